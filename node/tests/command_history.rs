@@ -72,6 +72,18 @@ async fn submissions_are_grouped(office: &Office) {
         let page = listed(api::ListSubmissionsRequest { sort: sort.to_owned(), offset: 1, ..Default::default() }).await;
         assert_eq!((ids(&page.submissions), page.total), (vec![second], 2), "{sort}");
     }
+    let with = |state: &str| api::ListSubmissionsRequest { state: state.to_owned(), limit: 1, ..Default::default() };
+    for (state, expected) in
+        [("failed", vec![1_001]), ("verified", vec![1_001]), ("refused", vec![9_001]), ("expired", vec![])]
+    {
+        let page = listed(with(state)).await;
+        assert_eq!(
+            (page.total as usize, ids(&page.running), ids(&page.submissions)),
+            (expected.len(), vec![1], expected)
+        );
+    }
+    let refused = office.node.commands().list_submissions(with("lost")).await.expect_err("no state");
+    assert!(refused.message().contains("lost") && refused.message().contains("failed"), "{refused}");
     for id in [1, 1_001, 9_001] {
         assert_eq!(ids(&listed(api::ListSubmissionsRequest { id, ..Default::default() }).await.submissions), [id]);
     }

@@ -29,7 +29,7 @@ impl Pages {
         let ledger = || LedgerClient::new(console.clone());
         let worst = api::ListLinesRequest { order: Order::Worst.into(), limit: 50, ..Default::default() };
         let flagged = api::ListReadingsRequest { from: midnight(), flagged: true, limit: 100, ..Default::default() };
-        let week = api::LedgerSummaryRequest { span: week(), by: vec!["day".to_owned()], zone: String::new() };
+        let week = api::LedgerSummaryRequest { span: week(), by: vec!["day".to_owned()], ..Default::default() };
         let calls = [
             ("status", call!(ClusterClient::new(console.clone()), status, api::StatusRequest::default())),
             ("slots of today", call!(ledger(), recent, api::RecentRequest::default())),
@@ -44,7 +44,7 @@ impl Pages {
     /// Missing, the search, and lists that are sorted.
     pub fn of_meters(console: &Console) -> Self {
         let (ledger, meters) = (|| LedgerClient::new(console.clone()), || MetersClient::new(console.clone()));
-        let reasons = api::LedgerSummaryRequest { span: week(), by: vec!["reason".to_owned()], zone: String::new() };
+        let reasons = api::LedgerSummaryRequest { span: week(), by: vec!["reason".to_owned()], ..Default::default() };
         let unread = api::UnreadRequest { span: week(), limit: 200, only_missed: true, ..Default::default() };
         let silent = |sort: &str| api::ListSilentRequest { sort: sort.to_owned(), limit: 500, ..Default::default() };
         let lines = api::ListLinesRequest { sort: "-meters".to_owned(), limit: 50, ..Default::default() };

@@ -2,7 +2,7 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { click, downloaded, fill, fitsPhone, isLoaded, isUsable, press, reads, shows, visits, WORKBOOK } from "./visitor";
 
 const visitor = visits();
@@ -41,6 +41,10 @@ test("a file names the meters, after a wrong one was refused, and the history is
   await press(page, "All commands");
   await press(page, "Meters", "[data-list] thead");
   await reads(page, "[data-list] tbody tr:first-child", "2 meters");
+  await page.select("[name=state]", "expired");
+  await shows(page, "No commands with this result");
+  await page.select("[name=state]", "verified");
+  await reads(page, "[data-list] tbody tr:first-child", "2 verified");
   expect(await downloaded(page, "Download XLSX", "main")).toMatch(WORKBOOK);
   await fitsPhone(page);
 });
@@ -99,8 +103,15 @@ test("the read rate has the ledger's figures for that meter, on the page and in 
   }
   expect(missed).toBeGreaterThan(0);
   expect(rate).toBe(Math.floor((10_000 * (onTime + late)) / (onTime + late + missed)) / 100);
-  const cells = await page.$$eval("tbody tr:last-child td", (cells) => cells.map((cell) => cell.textContent));
-  expect([...cells.slice(0, 6), cells.at(-1)]).toEqual(["line-001-m001", due, onTime, late, 0, missed, `${rate.toFixed(2)} %`].map(String));
+  // The page and the file are two calls, and a slot may begin or end between them.
+  const pageIsAsFile = async () => {
+    await page.reload();
+    await reads(page, "tbody tr:last-child", "line-001-m001");
+    const saved = (await downloaded(page, "Download CSV", "main")).trim().split("\r\n").at(-1)?.split(",") ?? [];
+    const cells = await page.$$eval("tbody tr:last-child td", (cells) => cells.map((cell) => cell.textContent));
+    expect([...cells.slice(0, 6), cells.at(-1)]).toEqual(["line-001-m001", ...saved.slice(1, 4), "0", saved[5], `${Number(saved.at(-1)).toFixed(2)} %`]);
+  };
+  await vi.waitFor(pageIsAsFile, { timeout: 30_000 });
   await fitsPhone(page);
 });
 

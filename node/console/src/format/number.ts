@@ -8,16 +8,13 @@ export function number(value: number, decimals = 0): string {
   return value.toLocaleString(locale(), { minimumFractionDigits: decimals, maximumFractionDigits: decimals });
 }
 
-/** Cut, not rounded; undefined where there is no whole. */
-export function cutPercent(part: number, whole: number, decimals = 2): number | undefined {
-  const step = 10 ** decimals;
-  return whole <= 0 ? undefined : Math.floor((100 * step * part) / whole) / step;
-}
+/** `99.31 %`; a dash where there is none. */
+export const percentText = (value: number | undefined, decimals = 2): string => (value === undefined ? "–" : `${number(value, decimals)} %`);
 
-/** `99.31 %`. Never 100 % where something is missing. */
+/** Cut, not rounded: never 100 % where something is missing. */
 export function percent(part: number, whole: number, decimals = 2): string {
-  const cut = cutPercent(part, whole, decimals);
-  return cut === undefined ? "–" : `${number(cut, decimals)} %`;
+  const step = 10 ** decimals;
+  return percentText(whole <= 0 ? undefined : Math.floor((100 * step * part) / whole) / step, decimals);
 }
 
 /** `1 line`, `2 lines`. */

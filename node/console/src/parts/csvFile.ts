@@ -16,13 +16,17 @@ export function csvText(rows: Rows): string {
   return rows.map((row) => `${row.map(quoted).join(",")}\r\n`).join("");
 }
 
+/** It tells spreadsheets that a file is UTF-8. */
+const BYTE_ORDER_MARK = "\uFEFF";
+
+export const csvBytes = (rows: Rows) => new TextEncoder().encode(BYTE_ORDER_MARK + csvText(rows));
+
 /** The browser needs the file until it has written it. */
 const KEPT_MS = 60_000;
 
 /** `parts` are the file in their order: a large one is never one text in memory. */
 export function saveText(name: string, parts: readonly BlobPart[]): void {
-  // Its first bytes tell spreadsheets that it is UTF-8.
-  saveFile(name, ["\uFEFF", ...parts]);
+  saveFile(name, [BYTE_ORDER_MARK, ...parts]);
 }
 
 /** A file exactly as it is. */

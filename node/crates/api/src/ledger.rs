@@ -5,20 +5,20 @@
 use base::clock::cluster_now;
 use base::timetable::Zone;
 use mysql::{
-    GROUPS, Group, LedgerSummary, MeterCondition, PlantZone, SlotCounts, SlotFilter, UNREAD_COLUMNS, UnreadPage,
-    UnreadQuery, UnreadRow,
+    GROUPS, Group, LedgerSummary, MeterCondition, PlantZone, SlotFilter, UNREAD_COLUMNS, UnreadPage, UnreadQuery,
+    UnreadRow,
 };
 use protocol::api::admin as api;
 use protocol::api::admin::ledger_server::Ledger;
 use protocol::coded;
 use tonic::Status;
 
-use super::Admin;
 use super::errors::database_error;
 use super::names::id_of;
 use super::page::rows;
 use super::selection::selector;
 use super::sorting::{order, rows_before};
+use super::{Admin, ledger_groups};
 
 /// The most groups in one answer.
 const GROUPS_MAX: u32 = 10_000;
@@ -39,6 +39,7 @@ impl Admin {
         request: api::LedgerSummaryRequest,
     ) -> Result<api::LedgerSummaryReply, Status> {
         let (filter, by) = (self.slot_filter(request.span).await?, groups(&request.by)?);
+        let order = ledger_groups::order(&request.sort, &by)?;
         let plant = self.plant_zone(&request.zone)?;
         let LedgerSummary { groups: counts, counted_at } =
             self.ledger.summary(&filter, &by, &plant, GROUPS_MAX + 1).await.map_err(database_error)?;
@@ -46,10 +47,10 @@ impl Admin {
             return Err(coded!(error::GroupsTooMany { most: GROUPS_MAX }).invalid_argument());
         }
         let (begins, horizon) = self.ledger.horizon().await.map_err(database_error)?;
-        let groups: Vec<_> = counts.into_iter().map(group_message).collect();
-        let total = groups.iter().fold(api::LedgerGroup::default(), |total, group| sum(&total, group));
+        let (total, group_count) = (Some(ledger_groups::total(&counts)), counts.len() as u32);
+        let groups = ledger_groups::page(counts, order, (request.offset, request.limit));
         let (zone, counted_at) = (plant.name().to_owned(), counted_at.unwrap_or(0));
-        Ok(api::LedgerSummaryReply { groups, total: Some(total), horizon, begins, zone, counted_at })
+        Ok(api::LedgerSummaryReply { groups, total, horizon, begins, zone, counted_at, group_count })
     }
 
     pub(super) async fn unread(&self, request: api::UnreadRequest) -> Result<api::UnreadReply, Status> {
@@ -144,25 +145,6 @@ fn page_start(token: &str) -> Result<Option<(u64, String)>, Status> {
     let parsed = token.split_once(':').and_then(|(meter, reason)| Some((meter.parse().ok()?, reason.to_owned())));
     let wrong = || coded!(error::PageTokenWrong { token }).invalid_argument();
     parsed.map(Some).ok_or_else(wrong)
-}
-
-fn group_message(counts: SlotCounts) -> api::LedgerGroup {
-    let SlotCounts { names, due, on_time, late, backfilled, missed, waiting, open, unaccounted } = counts;
-    api::LedgerGroup { names, due, on_time, late, backfilled, missed, waiting, open, unaccounted }
-}
-
-fn sum(total: &api::LedgerGroup, group: &api::LedgerGroup) -> api::LedgerGroup {
-    api::LedgerGroup {
-        names: Vec::new(),
-        due: total.due + group.due,
-        on_time: total.on_time + group.on_time,
-        late: total.late + group.late,
-        backfilled: total.backfilled + group.backfilled,
-        missed: total.missed + group.missed,
-        waiting: total.waiting + group.waiting,
-        open: total.open + group.open,
-        unaccounted: total.unaccounted + group.unaccounted,
-    }
 }
 
 fn unread_message(row: UnreadRow) -> api::Unread {

@@ -39,6 +39,7 @@ mod heat;
 mod import;
 mod kept_answers;
 mod ledger;
+mod ledger_groups;
 mod line_list;
 mod line_owner;
 mod line_streams;

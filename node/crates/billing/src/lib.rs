@@ -60,7 +60,7 @@ pub use issuers::{Issuer, IssuerHistory, Issuers};
 pub use mailing::{Mailing, MessageState, month};
 pub use messages::remark;
 pub use monthly::{MonthlyUse, monthly_uses};
-pub use place::{BUILDING, Labels, Place, PlaceKey};
+pub use place::{BUILDING, Labels, Place, PlaceKey, content_id, push_sort_key};
 pub use row::{Row, RunRow};
 pub use run::{Run, RunState};
 pub use rust_decimal::Decimal;

@@ -126,10 +126,9 @@ impl Place {
         std::iter::successors(Some(self.clone()), Self::parent)
     }
 
-    /// A shorter [`Self::key`], which is stored too. It has 63 bits: MariaDB uses no index for a list of numbers of which only some
-    /// fit a signed BIGINT.
+    /// A shorter [`Self::key`], which is stored too.
     pub fn id(&self) -> u64 {
-        u64::from_be_bytes(*self.key().first_chunk().expect("a key has 16 bytes")) >> 1
+        content_id(self.0.iter().map(String::as_str))
     }
 
     /// The places that are charged together share it. A place without a building is on its own.
@@ -151,12 +150,7 @@ impl Place {
     pub fn sort_key(&self) -> Vec<u8> {
         let mut key = Vec::new();
         for level in &self.0 {
-            for run in level.as_bytes().chunk_by(|one, next| one.is_ascii_digit() == next.is_ascii_digit()) {
-                if run.first().is_some_and(u8::is_ascii_digit) {
-                    key.extend([b'0', u8::try_from(run.len()).unwrap_or(u8::MAX)]);
-                }
-                key.extend(run);
-            }
+            push_sort_key(&mut key, level);
             key.push(0);
         }
         if key.len() > SORTED_BYTES {
@@ -165,6 +159,22 @@ impl Place {
         }
         key
     }
+}
+
+/// Appends bytes that put 9 before 10.
+pub fn push_sort_key(key: &mut Vec<u8>, name: &str) {
+    for run in name.as_bytes().chunk_by(|one, next| one.is_ascii_digit() == next.is_ascii_digit()) {
+        if run.first().is_some_and(u8::is_ascii_digit) {
+            key.extend([b'0', u8::try_from(run.len()).unwrap_or(u8::MAX)]);
+        }
+        key.extend(run);
+    }
+}
+
+/// An id for what these texts describe. Stored in the database: how it is made never changes.
+pub fn content_id<'a>(texts: impl IntoIterator<Item = &'a str>) -> u64 {
+    // 63 bits: MariaDB uses no index for a list of numbers of which only some fit a signed BIGINT.
+    u64::from_be_bytes(*digest(texts.into_iter()).first_chunk().expect("a key has 16 bytes")) >> 1
 }
 
 fn digest<'a>(texts: impl Iterator<Item = &'a str>) -> PlaceKey {

@@ -94,7 +94,8 @@ pub async fn run(args: Args, session: &Session, out: Out) -> Result<(), Failure>
         let rows = rows.await?;
         return out.list(&List::of("rows", &rows), || unread_table(&rows, &zone));
     }
-    let request = api::LedgerSummaryRequest { span, by: by.clone(), zone: zone.name().to_owned() };
+    let request =
+        api::LedgerSummaryRequest { span, by: by.clone(), zone: zone.name().to_owned(), ..Default::default() };
     let reply = session.ledger().summary(request).await.map_err(Failure::of_read)?.into_inner();
     if by.iter().any(|name| name == "hour" || name == "day") && reply.zone != zone.name() {
         let zone = if reply.zone.is_empty() { "UTC" } else { &reply.zone };
@@ -138,9 +139,7 @@ fn row(name: String, group: &api::LedgerGroup) -> [String; 10] {
 
 /// Cut to two digits, not rounded: 100.00 % means all.
 fn success(group: &api::LedgerGroup) -> String {
-    let read = u128::from(group.on_time) + u128::from(group.late) + u128::from(group.backfilled);
-    let closed = read + u128::from(group.missed) + u128::from(group.unaccounted);
-    match (read * 10_000).checked_div(closed) {
+    match lists::read_rate::share(group) {
         None => "-".to_owned(),
         Some(share) => format!("{}.{:02} %", share / 100, share % 100),
     }

@@ -25,7 +25,7 @@ pub const FIRST_COLUMNS: &[&str] = &[
 ];
 /// Fields that a message has gained since its columns were released, each with an older field that tells that message from others.
 /// Their columns come last, in this order. Only append.
-pub const ADDED_FIELDS: [(&str, &str); 47] = [
+pub const ADDED_FIELDS: [(&str, &str); 51] = [
     ("baud", "stop_bits"),
     ("read_at", "booked_at"),
     ("begin_at", "expected_by"),
@@ -73,6 +73,10 @@ pub const ADDED_FIELDS: [(&str, &str); 47] = [
     ("total", "comparisons"),
     ("total", "earlier"),
     ("horizon", "counted_at"),
+    ("horizon", "group_count"),
+    ("unaccounted", "read"),
+    ("unaccounted", "closed"),
+    ("unaccounted", "success_percent"),
 ];
 /// Objects that are written as one cell, name=value;name=value.
 const LABELS: [&str; 4] = ["labels", "requires", "parameters", "place"];

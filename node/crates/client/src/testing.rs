@@ -240,6 +240,7 @@ impl FullAnswers {
             ledger: api::LedgerSummaryReply {
                 counted_at: 0,
                 groups: vec![full_group()],
+                group_count: 1,
                 total: Some(full_group()),
                 horizon: 1,
                 begins: 2,
@@ -545,5 +546,8 @@ fn full_group() -> api::LedgerGroup {
         waiting: 6,
         open: 7,
         unaccounted: 8,
+        read: 9,
+        closed: 22,
+        success_percent: Some(40.9),
     }
 }

@@ -17,6 +17,7 @@ pub mod keys;
 pub mod language;
 pub mod local_time;
 pub mod meter_names;
+pub mod read_rate;
 pub mod reading_export;
 mod rows;
 mod serial_day;

@@ -17,6 +17,7 @@ import { Earlier } from "./Earlier";
 import { EXAMPLE } from "./example";
 import { One } from "./One";
 import { Running } from "./Running";
+import { askedState, StateFilter } from "./StateFilter";
 import { ValveRules } from "./ValveRules";
 import { w } from "./words";
 import "./commands.css";
@@ -30,11 +31,12 @@ export function Commands({ name }: { name?: string }) {
 
 function All() {
   const days = DAYS.find((days) => days === asked<string>("days", "")) ?? DAYS[0];
+  const state = askedState();
   const { download, line } = useDownload();
-  const save = () => download("commands", "xlsx", (options) => api.workbooks.commands({ from: since(Number(days)), workbookLanguage: language.value }, options));
+  const save = () => download("commands", "xlsx", (options) => api.workbooks.commands({ from: since(Number(days)), state, workbookLanguage: language.value }, options));
   // The status comes by itself: whatever moves in it is a reason to ask again.
   const { queued = 0, running = 0, ended = 0 } = status.value?.commands ?? {};
-  const found = useAnswer((options) => recent(Number(days), options), [days, JSON.stringify(askedPage()), queued, running, ended], EVERY_MS);
+  const found = useAnswer((options) => recent(Number(days), state, options), [days, state, JSON.stringify(askedPage()), queued, running, ended], EVERY_MS);
   return (
     <>
       <Head title={w.title} answer={running + queued ? w.busy(running, queued) : w.quiet} acts={[Calls.method.submitBatch]} />
@@ -47,6 +49,7 @@ function All() {
           <h2 class="h2">{w.earlier}</h2>
           <div class="row wrap">
             {line}
+            <StateFilter />
             <Choice name="days" label={w.span} chosen={days} among={[["30", w.days(30)], ["365", w.year], ["0", w.ever]]} />
             <Act call={Workbooks.method.commands} onClick={save}>
               {w.download}

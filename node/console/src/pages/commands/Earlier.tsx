@@ -8,6 +8,7 @@ import { SortHeading } from "../../parts/SortHeading";
 import { detailText } from "../../parts/Values";
 import { type Asked, type Recent, toAsked } from "./asked";
 import { inOrder, outcome, worst } from "./outcomes";
+import { askedState } from "./StateFilter";
 import { w } from "./words";
 
 export function Earlier({ asked, total, historyError }: Recent) {
@@ -15,7 +16,7 @@ export function Earlier({ asked, total, historyError }: Recent) {
     <>
       {historyError && <p class="small warn">{w.noHistory(historyError)}</p>}
       {asked.length === 0 ? (
-        <p class="sub">{w.none}</p>
+        <p class="sub">{askedState() ? w.noneWithResult : w.none}</p>
       ) : (
         <div class="scroll live">
           <table class="tbl" data-list>

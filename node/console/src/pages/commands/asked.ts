@@ -27,8 +27,8 @@ export interface Recent {
   historyError: string;
 }
 
-export async function recent(days: number, options: Options): Promise<Recent> {
-  const { running, submissions, total, historyError } = await api.commands.listSubmissions({ from: since(days), ...askedPage() }, options);
+export async function recent(days: number, state: string, options: Options): Promise<Recent> {
+  const { running, submissions, total, historyError } = await api.commands.listSubmissions({ from: since(days), state, ...askedPage() }, options);
   return { running: running.map(flat), asked: submissions.map(flat), total, historyError };
 }
 

@@ -23,6 +23,9 @@ const OUTCOMES: Readonly<Record<string, Outcome>> = {
   failed: { mark: "miss", colour: "var(--missed)", rank: 8 },
 };
 
+/** What needs a look comes first. */
+export const STATES = Object.keys(OUTCOMES).reverse();
+
 const NEW: Outcome = { mark: "open", colour: "var(--ink-3)", rank: 5 };
 
 export const outcome = (state: string): Outcome => OUTCOMES[state] ?? NEW;

@@ -134,6 +134,8 @@ export const w = words({
   ever: ["All", "全部", "Alle"],
   download: ["Download XLSX", "下载 XLSX", "XLSX herunterladen"],
   none: ["No commands in this period.", "这段时间没有下达过指令。", "Keine Befehle in diesem Zeitraum."],
+  anyResult: ["All results", "全部结果", "Alle Ergebnisse"],
+  noneWithResult: ["No commands with this result in this period.", "这段时间没有此结果的指令。", "Keine Befehle mit diesem Ergebnis in diesem Zeitraum."],
   noHistory: (error: string) => [
     `Only recent commands are shown: the database is unavailable (${error}).`,
     `仅显示最近结束的指令：数据库没有响应（${error}）。`,

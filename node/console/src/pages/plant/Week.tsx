@@ -2,11 +2,10 @@
 import { useState } from "preact/hooks";
 import { useAnswer } from "../../api/answer";
 import { now, plantZone } from "../../format/clock";
-import { number, percent } from "../../format/number";
+import { number, percentText } from "../../format/number";
 import { longDay } from "../../format/time";
 import { dayNumber } from "../../format/zoned";
 import { CountedAt } from "../../parts/CountedAt";
-import { closedSlots, readSlots } from "../../parts/readRate";
 import { type Day, lastDays } from "./calls";
 import { w } from "./words";
 
@@ -60,17 +59,16 @@ function Days({ selector, isWanted }: { selector: string; isWanted: boolean }) {
 
 function Row({ day: { begins, slots } }: { day: Day }) {
   const isToday = dayNumber(begins, plantZone.value) === dayNumber(now(), plantZone.value);
-  const closed = closedSlots(slots);
   const quiet = (value: number) => `num wide ${value ? "" : "faint"}`;
   return (
     <tr>
       <td>{isToday ? w.soFar(longDay(begins)) : longDay(begins)}</td>
-      <td class="num wide">{number(closed)}</td>
+      <td class="num wide">{number(slots.closed)}</td>
       <td class={quiet(slots.onTime)}>{number(slots.onTime)}</td>
       <td class={quiet(slots.late)}>{number(slots.late)}</td>
       <td class={quiet(slots.backfilled)}>{number(slots.backfilled)}</td>
       <td class={`num ${slots.missed ? "bad b" : "faint"}`}>{number(slots.missed)}</td>
-      <td class="num nowrap">{percent(readSlots(slots), closed)}</td>
+      <td class="num nowrap">{percentText(slots.successPercent)}</td>
     </tr>
   );
 }

@@ -46,6 +46,15 @@ const COLUMNS: &Columns<CommandColumn> = &[
 /// The rows before a page are read too.
 const OFFSET_MAX: u32 = 100_000;
 
+/// Refuses a filter by a state that no command can have.
+pub(super) fn check_state(word: &str) -> Result<(), Status> {
+    if !word.is_empty() && !OPEN_STATES.contains(&word) && !ENDED_STATES.contains(&word) {
+        let known = [&OPEN_STATES[..], &ENDED_STATES].concat().join(", ");
+        return Err(coded!(error::ChoiceUnknown { kind: "state", text: word, choices: known }).invalid_argument());
+    }
+    Ok(())
+}
+
 pub(super) fn urgency(state: &str) -> usize {
     BY_URGENCY.iter().position(|known| *known == state).unwrap_or(0)
 }
@@ -184,11 +193,7 @@ struct Filter {
 impl Filter {
     /// Without the name of the meter: the database may know more meters of that name.
     fn new(state: &State, request: &api::ListCommandsRequest) -> Result<Self, Status> {
-        let word = request.state.as_str();
-        if !word.is_empty() && !OPEN_STATES.contains(&word) && !ENDED_STATES.contains(&word) {
-            let known = [&OPEN_STATES[..], &ENDED_STATES].concat().join(", ");
-            return Err(coded!(error::ChoiceUnknown { kind: "state", text: word, choices: known }).invalid_argument());
-        }
+        check_state(&request.state)?;
         if request.to > 0 && request.from > request.to {
             return Err(coded!(error::SpanReversed { from: request.from, to: request.to }).invalid_argument());
         }

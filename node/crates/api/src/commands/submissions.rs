@@ -8,7 +8,7 @@ use protocol::meter::CommandId;
 use raft_store::state::State;
 use tonic::Status;
 
-use super::history::urgency;
+use super::history::{check_state, urgency};
 use super::messages::{batch_message, command_message, stored_message};
 use crate::Admin;
 use crate::page::rows;
@@ -47,6 +47,7 @@ impl Admin {
         &self,
         request: api::ListSubmissionsRequest,
     ) -> Result<api::ListSubmissionsReply, Status> {
+        check_state(&request.state)?;
         let limit = rows(request.limit, &self.config.admin)? as usize;
         let order = sorting::order(if request.sort.is_empty() { "-at" } else { &request.sort }, COLUMNS)?;
         let state = self.read().await?.state;
@@ -61,8 +62,9 @@ impl Admin {
             }
         }
         let newest = all.values().rev().map(|(batch, _)| batch);
-        let (running, others): (Vec<_>, Vec<_>) =
+        let (running, mut others): (Vec<_>, Vec<_>) =
             newest.partition(|batch| request.id == 0 && batch.meters > 1 && is_open(batch));
+        others.retain(|batch| request.state.is_empty() || batch.states.contains_key(&request.state));
         reply.total = others.len() as u32;
         let (page, _) = sorting::page(&(), others, order, (request.offset, limit));
         let only_command = |batch: &api::Batch| Some(all.get(&batch.id).filter(|_| batch.meters == 1)?.1);

@@ -30,7 +30,8 @@ impl Report {
         S: Future<Output = Result<api::LedgerSummaryReply, E>>,
         U: Future<Output = Result<api::UnreadReply, E>>,
     {
-        let whole = api::LedgerSummaryRequest { span: self.span(), by: Vec::new(), zone: self.zone_name().to_owned() };
+        let whole =
+            api::LedgerSummaryRequest { span: self.span(), zone: self.zone_name().to_owned(), ..Default::default() };
         for by in ["region", "model", "line", "reason"] {
             let mut groups =
                 summary(api::LedgerSummaryRequest { by: vec![by.to_owned()], ..whole.clone() }).await?.groups;

@@ -12,6 +12,7 @@ use protocol::api::admin as api;
 
 use crate::language::Language;
 use crate::local_time::local_time;
+use crate::read_rate::share;
 
 /// Everything the report says.
 #[derive(Debug)]
@@ -34,12 +35,6 @@ pub struct Section {
 
 pub const fn not_read(group: &api::LedgerGroup) -> u64 {
     group.missed + group.unaccounted
-}
-
-/// The share that was read of what is decided, in hundredths of a percent, cut: 10,000 means all.
-fn share(group: &api::LedgerGroup) -> Option<u64> {
-    let read = group.on_time + group.late + group.backfilled;
-    (read * 10_000).checked_div(read + not_read(group))
 }
 
 pub fn percent(group: &api::LedgerGroup, language: Language) -> String {

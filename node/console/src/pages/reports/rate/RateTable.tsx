@@ -1,10 +1,9 @@
 // A page of the ledger's groups, and the total of all pages.
 import type { LedgerGroup } from "../../../api/generated/admin_pb";
-import { number, percent } from "../../../format/number";
-import { askedPage, Pager } from "../../../parts/Pager";
-import { closedSlots, readSlots } from "../../../parts/readRate";
+import { number, percentText } from "../../../format/number";
+import { Pager } from "../../../parts/Pager";
 import { SortHeading } from "../../../parts/SortHeading";
-import { COUNTS, type Count } from "./columns";
+import { COUNTS, type Count, sortName } from "./columns";
 import { groupTitles, nameIn } from "./groups";
 import { w } from "./words";
 
@@ -13,8 +12,7 @@ const RARE: readonly Count[] = ["waiting", "open", "unaccounted"];
 const isBad = (count: Count): boolean => count === "missed" || count === "unaccounted";
 const look = (count: Count): string => (isBad(count) ? "num" : "num wide");
 
-export function RateTable({ rows, total, by }: { rows: readonly LedgerGroup[]; total: LedgerGroup; by: readonly string[] }) {
-  const { offset, limit } = askedPage();
+export function RateTable({ rows, groupCount, total, by }: { rows: readonly LedgerGroup[]; groupCount: number; total: LedgerGroup; by: readonly string[] }) {
   const counts = COUNTS.filter((count) => total[count] > 0 || !RARE.includes(count));
   return (
     <>
@@ -28,7 +26,7 @@ export function RateTable({ rows, total, by }: { rows: readonly LedgerGroup[]; t
                 </SortHeading>
               ))}
               {counts.map((count) => (
-                <SortHeading key={count} by={count} class={look(count)}>
+                <SortHeading key={count} by={sortName(count)} class={look(count)}>
                   {w[count]}
                 </SortHeading>
               ))}
@@ -38,7 +36,7 @@ export function RateTable({ rows, total, by }: { rows: readonly LedgerGroup[]; t
             </tr>
           </thead>
           <tbody>
-            {rows.slice(offset, offset + limit).map((row) => (
+            {rows.map((row) => (
               <tr key={JSON.stringify(row.names)}>
                 {by.map((group, index) => (
                   <td key={group}>
@@ -59,7 +57,7 @@ export function RateTable({ rows, total, by }: { rows: readonly LedgerGroup[]; t
           )}
         </table>
       </div>
-      <Pager total={rows.length} />
+      <Pager total={groupCount} />
     </>
   );
 }
@@ -73,7 +71,7 @@ function Figures({ slots, counts }: { slots: LedgerGroup; counts: readonly Count
           {number(slots[count])}
         </td>
       ))}
-      <td class="num nowrap">{percent(readSlots(slots), closedSlots(slots))}</td>
+      <td class="num nowrap">{percentText(slots.successPercent)}</td>
     </>
   );
 }
