@@ -35,6 +35,8 @@ use delay::Delay;
 use detection::Detection;
 
 const METERS_IN_A_BUILDING: u32 = 40;
+/// No two meters with the custom label share a building.
+const LABELLED_ONE_IN: usize = 43;
 /// These lines are really read, so many seconds apart.
 const LIVE_LINES: usize = 5;
 const INTERVAL_S: u32 = 10;
@@ -121,6 +123,9 @@ async fn register(cluster: &Cluster, town: &Town, live: &[String]) -> Result<()>
     let mut meters = town.meters();
     let daily = |meter: &mut MeterSpec| (meter.interval_s, meter.schedule) = (0, "daily 00:00".to_owned());
     meters.chunk_by_mut(|one, next| one.line == next.line).skip(live.len()).flatten().for_each(daily);
+    for meter in meters.iter_mut().step_by(LABELLED_ONE_IN) {
+        meter.labels.insert("pilot".to_owned(), "yes".to_owned());
+    }
     cluster.import_lines(lines).await?;
     cluster.import_meters(meters).await
 }

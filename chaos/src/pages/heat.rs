@@ -36,7 +36,8 @@ impl Pages {
             calls.push((format!("heat of a {level}, a year"), figures(&selector, 365)));
             calls.push((format!("findings of a {level}"), findings(&selector, "", "")));
         }
-        for selector in ["unit=1", "household=1-101"] {
+        let pilot_in_region = format!("pilot=yes,{}", terms.first().context("a home has no place")?);
+        for selector in ["unit=1", "household=1-101", "pilot=yes", &pilot_in_region] {
             calls.push((format!("heat of {selector}"), figures(selector, 30)));
             // As many homes as the console asks for.
             let year =

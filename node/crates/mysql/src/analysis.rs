@@ -11,6 +11,7 @@
 
 mod days;
 mod findings;
+mod label_sums;
 mod names;
 mod places;
 mod progress;
@@ -22,6 +23,7 @@ mod visits;
 
 pub use days::{HeatDay, PlaceDay};
 pub use findings::{FINDING_COLUMNS, FindingFilter, StoredFinding};
+pub use label_sums::{LabelDay, LabelSum};
 pub use names::PlaceName;
 pub use places::{Member, Members, Places};
 pub use progress::AnalysedDays;

@@ -7,6 +7,7 @@ use raft_store::state::UnixMillis;
 use sql::connection::{DatabaseError, Session, millis, only};
 
 use super::flagged;
+use super::rollup::slot_sum;
 
 /// Clocks that differ by no more than this agree.
 pub const CLOCK_TOLERANCE_MS: u64 = 10 * 60_000;
@@ -80,6 +81,10 @@ pub async fn repair_progress(session: &mut Session, clocks: Clocks) -> Result<()
         let duty: String = only(&row).ok_or_else(|| session.unexpected("table", "keeper_progress"))?;
         let day = match duty.as_str() {
             flagged::PROGRESS_KEY => "SELECT DATE(?) + INTERVAL 1 DAY",
+            slot_sum::PROGRESS_KEY => {
+                slot_sum::forget(session).await?;
+                continue;
+            }
             "rolled" => "SELECT MAX(day) FROM reading_day WHERE day < DATE(?)",
             "tallied" => "SELECT MAX(day) FROM slot_tally WHERE day < DATE(?)",
             _ => "SELECT DATE(MIN(slot)) FROM reading WHERE slot < DATE(?)",

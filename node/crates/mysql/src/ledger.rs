@@ -11,6 +11,7 @@
 //! once, only the one goes on that knows this entry. Writing the same again changes nothing.
 
 mod clock;
+mod count_statement;
 mod counted_days;
 mod coverage;
 mod open_count;
@@ -18,6 +19,7 @@ mod open_totals;
 mod plant_totals;
 mod query;
 mod summary;
+mod summed_days;
 mod sweep;
 mod unaccounted;
 mod unread;
@@ -35,7 +37,7 @@ pub use unread::{UNREAD_COLUMNS, UnreadPage, UnreadQuery, UnreadRow};
 
 use super::clocks::{CLOCK_TOLERANCE_MS, Clocks};
 use super::duty_pages::{DutyPage, DutyPages, ROWS_PER_QUERY};
-use super::rollup::slot_total;
+use super::rollup::{slot_sum, slot_total};
 
 #[derive(Debug, thiserror::Error)]
 pub enum LedgerError {
@@ -162,6 +164,7 @@ impl Ledger {
         }
         let now = vec![self.session.moment(clocks.cluster)?; 2];
         slot_total::forget_after(&mut self.session, clocks.cluster).await?;
+        slot_sum::forget(&mut self.session).await?;
         // The horizon last: until it has moved, an interrupted repair is made again.
         let slots = "UPDATE schedule SET made_from = LEAST(made_from, ?), made_to = LEAST(made_to, ?)";
         self.session.execute_with(slots, now.clone()).await?;
@@ -208,7 +211,6 @@ impl Ledger {
         let mut schedules: Vec<_> = schedules.iter().map(ScheduleRow::values).collect();
         let mut known = known;
         for part in duties.chunks(self.settings.batch_rows) {
-            let part = part.iter().map(|duty| self.duty_values(duty)).collect::<Result<_, _>>()?;
             self.session.begin().await?;
             let written = self.write_some_duties(known, applied, std::mem::take(&mut schedules), part).await;
             self.session.end_transaction(written).await?;
@@ -222,11 +224,13 @@ impl Ledger {
         known: u64,
         applied: u64,
         schedules: Vec<NamedRow>,
-        duties: Vec<NamedRow>,
+        duties: &[DutyRow],
     ) -> Result<(), LedgerError> {
         self.lock(known).await?;
         SCHEDULES.insert(&mut self.session, schedules).await?;
-        DUTIES.insert(&mut self.session, duties).await?;
+        let rows = duties.iter().map(|duty| self.duty_values(duty)).collect::<Result<_, _>>()?;
+        DUTIES.insert(&mut self.session, rows).await?;
+        slot_sum::request_changed(&mut self.session, &Vec::from_iter(duties.iter().map(|duty| duty.meter))).await?;
         let sql = "UPDATE ledger_horizon SET applied = ? WHERE id = 1";
         Ok(self.session.execute_with(sql, vec![applied.into()]).await?)
     }

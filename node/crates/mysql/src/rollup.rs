@@ -5,7 +5,7 @@
 //!   writer: a record of a day that is over -+
 //!                                           v
 //!   table maintenance: a day has ended -> rollup_due (day) --> reading_day --> rollup_due (month) --> reading_month
-//!                      its slots closed -> rollup_due (slots of the day) --> slot_tally
+//!                      its slots closed -> rollup_due (slots of the day) --> slot_tally --> slot_sum
 //! ```
 //!
 //! Rows are read without a lock. A request in `rollup_due` is removed in the transaction that writes its result, and
@@ -15,6 +15,7 @@ mod day;
 mod month;
 mod plant_zone;
 mod requests;
+pub mod slot_sum;
 pub mod slot_tally;
 pub mod slot_total;
 
@@ -44,7 +45,11 @@ pub async fn roll_up(session: &mut Session, zone: &PlantZone, now: UnixMillis) -
     let ended = days < limit && request_ended_day(session, zone, now).await?;
     let closed = tallied < limit && slot_tally::request_closed_day(session, zone, now).await?;
     let totalled = slot_total::total(session, zone).await?;
-    Ok(days > 0 || months > 0 || tallied > 0 || ended || closed || totalled)
+    let summed = match progress(session, slot_tally::PROGRESS_KEY).await? {
+        Some(counted) if counted.zone == zone.name() => slot_sum::sum_up(session, zone, counted.day, now).await?,
+        _ => false,
+    };
+    Ok(days > 0 || months > 0 || tallied > 0 || ended || closed || totalled || summed)
 }
 
 async fn roll_up_days(session: &mut Session, zone: &PlantZone, now: UnixMillis) -> Result<usize, DatabaseError> {

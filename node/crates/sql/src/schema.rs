@@ -18,7 +18,7 @@ use base::clock::cluster_now;
 pub use lock::SchemaLock;
 use lock::{count, create_migration_table, has_migration_table};
 pub use partitions::{drop_old_days, empty_old_frames, make_partitions};
-pub use progress::{progress, set_progress};
+pub use progress::{Progress, progress, set_progress};
 use raft_store::state::UnixMillis;
 use raft_store::state::level::FeatureLevel;
 pub use take_over::{TakeOverResult, take_over};
@@ -53,6 +53,8 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (19, "homes by name", include_str!("../../../../migrations/0019_homes_by_name.sql")),
     (20, "sums by name", include_str!("../../../../migrations/0020_sums_by_name.sql")),
     (21, "base flow", include_str!("../../../../migrations/0021_base_flow.sql")),
+    (22, "slot sums", include_str!("../../../../migrations/0022_slot_sums.sql")),
+    (23, "sums by label", include_str!("../../../../migrations/0023_sums_by_label.sql")),
 ];
 
 /// The feature level that each migration waits for: the lowest at which every node can work with its result.
@@ -70,6 +72,8 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     FeatureLevel::RECOVERY,
     FeatureLevel::RECOVERY,
     // A leader below this level would roll days up without noting their late readings.
+    FeatureLevel::INVENTORY,
+    FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,

@@ -13,10 +13,10 @@ use protocol::codes::Message;
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::PLACES;
 
-use super::names;
 use super::selection::Selection;
 use super::tree::{Sources, add_to};
 use super::wording::{amount, degrees};
+use super::{label_sums, names};
 
 const DAYS_USUAL: u32 = 30;
 const DAYS_MAX: u32 = 400;
@@ -129,7 +129,7 @@ impl Report {
         selection: &Selection,
         page: &[Place],
     ) -> Result<Result<(), Message>, DatabaseError> {
-        let needed = selection.parts_for(page);
+        let needed = label_sums::abridged(store, selection.parts_for(page), selection.depth).await?;
         let (parts, days) = (needed.len() + selection.whole.as_ref().map_or(0, Sources::len), self.seconds.len());
         if parts * days > ROWS_MAX {
             return Ok(Err(coded!(error::HeatSelectionTooLarge { parts, days })));

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!   a day ends, weather --> all meters --+
-//!   late readings, imports, edits, labels +--> meters --+--> sums: buildings, communities .. the plant; common names
+//!   late readings, imports, edits, labels +--> meters --+--> sums: buildings, communities .. the plant; labels; common names
 //!   floor areas ----------------------------------------^
 //!                                              meters -----> findings of each community --> alarms
 //! ```
@@ -13,6 +13,7 @@
 pub mod alarms;
 pub mod figures;
 mod findings;
+mod label_sums;
 pub mod labels;
 mod meters;
 mod names;
@@ -40,6 +41,8 @@ const YEARS_MAX: i16 = 10;
 const FIRST_DAYS: i32 = 62;
 /// Sites whose sums are made together.
 const PAGE_SITES: usize = 200;
+/// Days of meters and places that are in memory at once.
+const ROWS_AT_ONCE: usize = 200_000;
 /// Communities whose requests are taken together.
 const PAGE_COMMUNITIES: usize = 20;
 /// How often the figures are brought up to date before the rules see them, where requests keep coming.

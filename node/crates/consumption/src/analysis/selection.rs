@@ -6,7 +6,7 @@
 //! | units of several buildings | the sums of those units | the days of the homes on the page |
 //! | all units or homes of a common name | the sums of that name | the same |
 //! | a unit or a home | the days of its meters | the same |
-//! | any other label or field | the sums of whole buildings, the days of the other meters | the same |
+//! | any other label or field | the sums of the label in regions and stations, of whole buildings, the days of the other meters | the same |
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -103,7 +103,7 @@ impl Selection {
     async fn of_homes(store: &mut BillingStore, homes: &[Place]) -> Result<Self, DatabaseError> {
         let (parts, names) = (Sources::of_homes(store, homes).await?, names::stored_among(store, homes).await?);
         let members = parts.members.iter().filter(|member| !has_one_of(&names, &member.place)).cloned().collect();
-        let whole = (!names.is_empty()).then_some(Sources { stored: Vec::new(), members, is_partial: true });
+        let whole = (!names.is_empty()).then_some(Sources::partial(members));
         Ok(Self { depth: HOME, parts, whole, names, ..Self::default() })
     }
 
@@ -127,8 +127,7 @@ impl Selection {
             }
             first += count;
         }
-        let parts =
-            Sources { stored: Vec::new(), members: store.members(Members::OfUnits(&listed)).await?, is_partial: true };
+        let parts = Sources::partial(store.members(Members::OfUnits(&listed)).await?);
         let names = names::stored_among(store, &places).await?;
         places.retain(|unit| !has_one_of(&names, unit));
         Ok(Self { depth: UNIT, parts, whole: Some(Sources::default()), units: places, names, left_out })
@@ -150,7 +149,7 @@ impl Selection {
         // A meter that has moved may have been in one of those buildings.
         members.retain(|member| !buildings.contains(&member.place.top(BUILDING).id()));
         let is_partial = depth < BUILDING || depth == HOME;
-        Ok(Self { depth, parts: Sources { stored, members, is_partial }, ..Self::default() })
+        Ok(Self { depth, parts: Sources { stored, members, is_partial, ..Sources::default() }, ..Self::default() })
     }
 
     /// The asked place, unless there are several or none.
@@ -189,6 +188,7 @@ impl Selection {
             stored: self.parts.stored.iter().filter(|place| is_needed(place)).cloned().collect(),
             members: self.parts.members.iter().filter(|member| is_needed(&member.place)).cloned().collect(),
             is_partial: self.parts.is_partial,
+            ..Sources::default()
         }
     }
 }

@@ -6,10 +6,7 @@ use billing::{Days, Place};
 use mysql::{DatabaseError, Members, PlaceDay, Places, Request, Requests};
 
 use super::tree::{Sources, Totals, UNIT};
-use super::{Analysis, slices};
-
-/// Days of meters and places that are in memory at once.
-const ROWS_AT_ONCE: usize = 200_000;
+use super::{Analysis, ROWS_AT_ONCE, slices};
 
 impl Analysis<'_> {
     /// The requested sites are all of `depth`.
@@ -23,7 +20,8 @@ impl Analysis<'_> {
         let period = Days { from: self.first_day(from), to: self.days.requested.to };
         let sites = self.store.heat_places(Places::WithIds(&ids)).await?;
         let stored = self.store.heat_places(Places::Within(&ids)).await?;
-        let sources = Sources { stored, members: self.store.members(Members::OfSites(&ids)).await?, is_partial: false };
+        let sources =
+            Sources { stored, members: self.store.members(Members::OfSites(&ids)).await?, ..Sources::default() };
         let has_units = self.store.has_rooms().await?;
         for slice in slices(period, ROWS_AT_ONCE / sources.len().max(1)) {
             let mut totals = Totals::new();
@@ -43,6 +41,7 @@ impl Analysis<'_> {
                 self.store.commit().await?;
             }
         }
+        self.sum_up_labels(requests, depth, period).await?;
         let parents = sites.iter().filter_map(Place::parent);
         let units: BTreeSet<_> = sources.members.iter().map(|member| member.place.top(UNIT)).collect();
         let names = units.iter().filter_map(|unit| Request::name(unit, Some(period.from)));

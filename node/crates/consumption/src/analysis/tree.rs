@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, HashMap};
 use billing::{BUILDING, Days, Decimal, Household, Households, Place};
 use heat::Sums;
 use jiff::civil::Date;
-use mysql::{BillingStore, DatabaseError, Member, Members};
+use mysql::{BillingStore, DatabaseError, LabelDay, Member, Members};
 
 /// The [`Place::depth`] of a unit.
 pub const UNIT: usize = BUILDING + 1;
@@ -20,6 +20,8 @@ const DAYS_AT_ONCE: usize = 60_000;
 pub struct Sources {
     /// Places whose sums are stored.
     pub stored: Vec<Place>,
+    /// The ids of stored sums of some meters, each with the place that it is added to.
+    pub label_sums: Vec<(u64, Place)>,
     /// Each counts on the days on which the meter was at that place.
     pub members: Vec<Member>,
     /// The members are some meters of their buildings: the floor areas of the other homes do not count.
@@ -49,13 +51,17 @@ struct Tree {
 }
 
 impl Sources {
+    pub fn partial(members: Vec<Member>) -> Self {
+        Self { members, is_partial: true, ..Self::default() }
+    }
+
     pub async fn of_homes(store: &mut BillingStore, homes: &[Place]) -> Result<Self, DatabaseError> {
         let members = store.members(Members::AtPlaces(&Vec::from_iter(homes.iter().map(Place::id)))).await?;
-        Ok(Self { stored: Vec::new(), members, is_partial: true })
+        Ok(Self::partial(members))
     }
 
     pub fn len(&self) -> usize {
-        self.stored.len() + self.members.len()
+        self.stored.len() + self.label_sums.len() + self.members.len()
     }
 
     pub fn is_empty(&self) -> bool {
@@ -75,6 +81,17 @@ impl Sources {
         depth: usize,
         mut take: impl FnMut(Place, Vec<Sums>),
     ) -> Result<(), DatabaseError> {
+        self.add_up_with_areas(store, period, depth, |place, days, _| take(place, days)).await
+    }
+
+    /// The same with the floor area on each day, in 0.01 m2, whether it has a figure or not.
+    pub async fn add_up_with_areas(
+        &self,
+        store: &mut BillingStore,
+        period: Days,
+        depth: usize,
+        mut take: impl FnMut(Place, Vec<Sums>, Vec<i64>),
+    ) -> Result<(), DatabaseError> {
         let mut tree = Tree::new(period, depth);
         let at_once = (DAYS_AT_ONCE / tree.days.len().max(1)).clamp(1, QUERIED_AT_ONCE);
         for places in self.stored.chunks(at_once) {
@@ -90,6 +107,12 @@ impl Sources {
                 tree.add_meters(&by_id, days.iter().map(|it| ((it.meter, it.place), it.day, Sums::of(&it.summary))));
             }
             tree.fold(BUILDING, &self.households(store, &batch).await?, &mut take);
+        }
+        for sums in self.label_sums.chunks(at_once) {
+            tree.add_label_sums(
+                sums,
+                &store.label_days(&Vec::from_iter(sums.iter().map(|(id, _)| *id)), period).await?,
+            );
         }
         tree.fold(0, &Households::new(), &mut take);
         Ok(())
@@ -165,6 +188,26 @@ impl Tree {
         }
     }
 
+    fn add_label_sums(&mut self, sums: &[(u64, Place)], rows: &[LabelDay]) {
+        let count = self.days.len();
+        for (_, place) in sums {
+            let node = self.nodes.entry(place.clone()).or_default();
+            node.below.resize(count, Sums::default());
+            node.area_below.resize(count, 0);
+            node.is_metered = true;
+        }
+        let places: HashMap<u64, &Place> = sums.iter().map(|(id, place)| (*id, place)).collect();
+        for rows in rows.chunk_by(|(one, _), (next, _)| one.place == next.place) {
+            let Some(node) = rows.first().and_then(|(it, _)| self.nodes.get_mut(*places.get(&it.place)?)) else {
+                continue;
+            };
+            for (it, area) in rows {
+                node.below.get_mut(it.day).into_iter().for_each(|sum| *sum += it.sums);
+                node.area_below.get_mut(it.day).into_iter().for_each(|sum| *sum += area);
+            }
+        }
+    }
+
     fn add_meters(
         &mut self,
         places: &HashMap<(u64, u64), &Place>,
@@ -179,7 +222,7 @@ impl Tree {
     }
 
     /// Adds each place of the depth `from` or below to the place above it, and gives it to `take`.
-    fn fold(&mut self, from: usize, households: &Households, take: &mut impl FnMut(Place, Vec<Sums>)) {
+    fn fold(&mut self, from: usize, households: &Households, take: &mut impl FnMut(Place, Vec<Sums>, Vec<i64>)) {
         for place in households.keys() {
             self.nodes.entry(place.clone()).or_default();
         }
@@ -205,7 +248,7 @@ impl Tree {
                 parent.is_metered |= node.is_metered;
             }
             if node.is_metered {
-                take(place, days);
+                take(place, days, areas);
             }
         }
         self.nodes = above;
@@ -239,7 +282,7 @@ mod tests {
                 days.iter().enumerate().map(|(day, energy)| ((1, 1), day, sums(*energy))),
             );
         }
-        let mut take = |place, days| assert!(totals.insert(place, days).is_none(), "a place comes once");
+        let mut take = |place, days, _| assert!(totals.insert(place, days).is_none(), "a place comes once");
         tree.fold(BUILDING, &households, &mut take);
         tree.fold(0, &Households::new(), &mut take);
         totals.remove(&Place::default()).expect("the plant")

@@ -57,7 +57,7 @@ pub struct PlaceDay {
 }
 
 /// A page may read a million rows, and to find their columns by name takes a third of that time.
-fn at<T: FromValue>(row: &Row, position: usize) -> Option<T> {
+pub(super) fn at<T: FromValue>(row: &Row, position: usize) -> Option<T> {
     row.get_opt(position)?.ok()
 }
 
@@ -118,7 +118,7 @@ impl HeatDay {
 }
 
 impl PlaceDay {
-    /// Of the place's id, the [`SUMS`] and the day's number.
+    /// Of a row that begins with the place's id and the [`SUMS`], and ends with the day's number.
     pub(super) fn of(row: &Row) -> Option<Self> {
         let sums = Sums {
             energy: at(row, 1)?,
@@ -138,7 +138,7 @@ impl PlaceDay {
                 target: at(row, 18)?,
             },
         };
-        Some(Self { place: at(row, 0)?, day: at(row, 19)?, sums })
+        Some(Self { place: at(row, 0)?, day: at(row, row.len().checked_sub(1)?)?, sums })
     }
 
     pub(super) fn values(&self, period: Days) -> NamedRow {
@@ -195,7 +195,7 @@ impl BillingStore {
     }
 
     /// Each session takes a share of `ids`.
-    async fn days_of<T: Send + 'static>(
+    pub(super) async fn days_of<T: Send + 'static>(
         &mut self,
         (columns, table, id): (&str, &str, &str),
         ids: &[u64],

@@ -109,7 +109,7 @@ impl BillingStore {
         let (selected, values) = MeterCondition::together(conditions);
         let sql = format!(
             "SELECT h.site_id, h.meter_id FROM meter m LEFT JOIN line l ON l.line_id = m.line_id \
-             JOIN heat_meter h ON h.meter_id = m.meter_id WHERE {selected}"
+             STRAIGHT_JOIN heat_meter h ON h.meter_id = m.meter_id WHERE {selected}"
         );
         let mut sites = BTreeMap::<u64, (Vec<u64>, usize)>::new();
         for (site, meter) in self.select(&sql, values, |row| cell(row, "site_id").zip(cell(row, "meter_id"))).await? {

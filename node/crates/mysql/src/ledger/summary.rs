@@ -1,31 +1,27 @@
 //! Due slots counted by outcome, without looking up each slot.
 //!
 //! ```text
-//!   plant totals     of all meters, by time and reason. The other parts count what these leave out
-//!   whole duties     last all the time asked about: each has as many due slots as its schedule
-//!   partial duties   begin or end within it: due slots, one by one
-//!   tallies          of days that are counted in slot_tally: on time, late, backfilled, missed
-//!   readings         of all other days: on time, late, backfilled
-//!   missed slots     of all other days: missed
+//!   summed days        whole days of buildings, lines and regions
+//!   plant totals       what these leave out, if it is about all meters, by time and reason
+//!   count statements   all the rest, meter by meter
 //!
 //!   due, less all that was read or missed = open, waiting or unaccounted for, by where the end of the slot lies
 //! ```
 //!
-//! Each part is a statement with a time limit of its own. It groups by ids first and looks up names afterwards. All see
-//! the same moment of the database, and the counts are those of the view `slot_ledger`.
+//! Each statement has a time limit of its own. All see the same moment of the database, and the counts are those of the view
+//! `slot_ledger`.
 
 use std::collections::BTreeMap;
 
 use mysql_async::{Row, Value};
 use raft_store::state::UnixMillis;
-use sql::connection::{DatabaseError, Session, cell, moment};
+use sql::connection::{DatabaseError, Session, cell};
 
-use super::clock::LedgerClock;
-use super::counted_days::{CountedDays, DayRange};
+use super::count_statement::{END_CLASSES, corrections, moments, statements_for};
 use super::plant_totals::PlantTotals;
 use super::query::{Group, LedgerQuery, SlotFilter};
+use super::summed_days::SummedDays;
 use crate::rollup::PlantZone;
-use crate::rollup::slot_tally::{BACKFILLED, LATE, ON_TIME};
 use crate::rollup::slot_total::SlotTotal;
 
 /// Due slots by outcome, which add up to `due`.
@@ -54,58 +50,21 @@ pub struct LedgerSummary {
     pub counted_at: Option<u64>,
 }
 
-/// Where the end of a slot may lie: 0 before the horizon, 1 between that and now, 2 after now.
-const END_CLASSES: usize = 3;
-const END_CLASS: &str = "CASE WHEN s.ends > ? THEN 2 WHEN s.ends > ? THEN 1 ELSE 0 END";
-
-const DUTIES: &str = "duty d";
-
-/// A statement that counts slots, in pieces.
-#[derive(Debug, Default)]
-struct CountStatement {
-    /// The table with the duties `d`, which the others are joined to.
-    first_table: &'static str,
-    /// Expressions for hour, day, node and reason of a slot, and for where its end lies.
-    hour: String,
-    day: String,
-    node: &'static str,
-    reason: &'static str,
-    end_class: &'static str,
-    /// Expressions for due, on time, late, backfilled, missed.
-    counts: [&'static str; 5],
-    joins: String,
-    condition: String,
-    /// In the order of their places in the pieces.
-    values: Vec<Value>,
-}
-
-/// The moments that all statements compare with.
-#[derive(Debug, Clone)]
-struct CountMoments {
-    clock: LedgerClock,
-    now: Value,
-    horizon: Value,
-    from: Value,
-    to: Value,
-    /// How far the plant's clocks are ahead of UTC between `from` and `to`, seconds.
-    ahead: i32,
-}
-
 #[derive(Debug, Default)]
 struct OutcomeSum {
     /// Due slots that were neither read nor missed, by where their end lies.
     rest: [i64; END_CLASSES],
-    on_time: u64,
-    late: u64,
-    backfilled: u64,
-    missed: u64,
+    on_time: i64,
+    late: i64,
+    backfilled: i64,
+    missed: i64,
 }
 
 type OutcomeSums = BTreeMap<Vec<String>, OutcomeSum>;
 
 impl LedgerQuery {
     /// Due slots by outcome, for each combination of names in the groups `by`: at most `limit`. Hours and days are
-    /// those of `zone`.
+    /// those of `zone`. Where there are more groups, the counts may be incomplete.
     pub async fn summary(
         &self,
         filter: &SlotFilter,
@@ -132,32 +91,62 @@ async fn count(
     limit: u32,
 ) -> Result<(OutcomeSums, Option<u64>), DatabaseError> {
     let (mut sums, mut counted_at) = (OutcomeSums::new(), None);
-    let Some(moments) = moments(session, filter).await? else { return Ok((sums, None)) };
-    let mut spans = vec![(filter.from, filter.to)];
-    if filter.only.is_empty() && by.iter().all(|group| matches!(group.name, "hour" | "day" | "reason")) {
-        let plant = PlantTotals::of(session, filter.from..filter.to.min(moments.clock.now + 1), moments.clock).await?;
-        for total in plant.totals {
-            let names = by.iter().map(|group| total_name(&total, group, zone)).collect();
-            add(&mut sums, by, names, moments.clock.end_class(total.ends), total.counts);
-        }
-        (spans, counted_at) = (plant.rest, plant.counted_at);
+    let Some(mut moments) = moments(session, filter).await? else { return Ok((sums, None)) };
+    let is_of_plant = filter.only.is_empty() && by.iter().all(|group| matches!(group.name, "hour" | "day" | "reason"));
+    let named_zone = by.iter().any(|group| matches!(group.name, "hour" | "day")).then_some(zone);
+    let (mut spans, mut queries, mut statements) = (vec![(filter.from, filter.to)], Vec::new(), Vec::new());
+    // The plant's totals need no correction meter by meter.
+    if let Some(summed) = SummedDays::of(session, filter, by, named_zone, !is_of_plant).await? {
+        queries = summed.queries(filter, by, limit);
+        statements.extend(summed.outdated.iter().flat_map(|day| corrections(&moments, day)));
+        spans = vec![(filter.from, summed.time.start), (summed.time.end, filter.to)];
+        spans.retain(|(from, to)| from < to);
     }
-    let is_by_time = by.iter().any(|group| matches!(group.name, "hour" | "day"));
-    let mut statements = Vec::new();
+    if is_of_plant {
+        for (from, to) in std::mem::take(&mut spans) {
+            let plant = PlantTotals::of(session, from..to.min(moments.clock.now + 1), moments.clock).await?;
+            for total in plant.totals {
+                let names = by.iter().map(|group| total_name(&total, group, zone)).collect();
+                add(&mut sums, by, names, moments.clock.end_class(total.ends), total.counts.map(u64::cast_signed));
+            }
+            spans.extend(plant.rest);
+            counted_at = counted_at.or(plant.counted_at);
+        }
+    }
     for (from, to) in spans {
-        for (from, to, ahead) in if is_by_time { zone.stretches(from, to) } else { vec![(from, to, 0)] } {
-            let (moments, zone) = (CountMoments { ahead, ..moments.clone() }, is_by_time.then_some(zone));
-            statements.extend(statements_for(session, filter, &moments, by, (from, to), zone).await?);
+        for (from, to, ahead) in named_zone.map_or(vec![(from, to, 0)], |zone| zone.stretches(from, to)) {
+            moments.ahead = ahead;
+            statements.extend(statements_for(session, filter, &moments, by, (from, to), named_zone).await?);
         }
     }
-    for statement in statements {
-        let sql = statement.sql(filter, by, limit);
-        let values: Vec<_> = statement.values.into_iter().chain(filter.values()).collect();
-        let rows = session.query(&sql, values).await?;
-        let added = rows.iter().try_for_each(|row| add_row(&mut sums, by, row));
-        added.ok_or_else(|| session.unexpected("table", "slot_ledger"))?;
-    }
+    queries.extend(statements.into_iter().map(|statement| statement.query(filter, by, limit)));
+    add_queries(session, &mut sums, by, queries, limit).await?;
     Ok((sums, counted_at))
+}
+
+/// Stops once it is certain that there are more groups than `limit`.
+async fn add_queries(
+    session: &mut Session,
+    sums: &mut OutcomeSums,
+    by: &[Group],
+    queries: Vec<(String, Vec<Value>)>,
+    limit: u32,
+) -> Result<(), DatabaseError> {
+    for (sql, values) in queries {
+        let rows = session.query(&sql, values).await?;
+        let added = rows.iter().try_for_each(|row| add_row(sums, by, row));
+        added.ok_or_else(|| session.unexpected("table", "slot_ledger"))?;
+        // Later statements may still give slots another node or reason.
+        if sums
+            .keys()
+            .filter(|names| by.iter().zip(*names).all(|(group, name)| !is_outcome(group) || name.is_empty()))
+            .count()
+            > limit as usize
+        {
+            break;
+        }
+    }
+    Ok(())
 }
 
 fn total_name(total: &SlotTotal, group: &Group, zone: &PlantZone) -> String {
@@ -169,280 +158,34 @@ fn total_name(total: &SlotTotal, group: &Group, zone: &PlantZone) -> String {
     }
 }
 
-async fn statements_for(
-    session: &mut Session,
-    filter: &SlotFilter,
-    moments: &CountMoments,
-    by: &[Group],
-    span: (u64, u64),
-    zone: Option<&PlantZone>,
-) -> Result<Vec<CountStatement>, DatabaseError> {
-    let days = match by.iter().any(|group| group.name == "hour") {
-        true => CountedDays::none(span),
-        false => CountedDays::of(session, span, zone).await?,
-    };
-    let moments = moments.within(span);
-    let mut statements = vec![whole_duties(&moments, by), partial_duties(&moments)];
-    statements.extend(days.counted.iter().map(|range| tallies(range, &days.outdated, filter)));
-    for day in &days.outdated {
-        let moments = moments.within((day.from, day.to));
-        let statements_of_day = [readings(&moments), missed_slots(&moments)];
-        statements.extend(statements_of_day.map(|statement| statement.of_outdated_meters(day)));
-    }
-    for span in days.uncounted {
-        let moments = moments.within(span);
-        statements.extend([readings(&moments), missed_slots(&moments)]);
-    }
-    Ok(statements)
-}
-
-/// `None` where the ledger has not begun.
-async fn moments(session: &mut Session, filter: &SlotFilter) -> Result<Option<CountMoments>, DatabaseError> {
-    let Some(clock) = LedgerClock::read(session).await? else { return Ok(None) };
-    let (now, horizon) = (session.moment(clock.now)?, session.moment(clock.horizon)?);
-    let moments = CountMoments { clock, now, horizon, from: Value::NULL, to: Value::NULL, ahead: 0 };
-    Ok(Some(moments.within((filter.from, filter.to))))
-}
-
-impl CountMoments {
-    fn within(&self, (from, to): (u64, u64)) -> Self {
-        let moment = |millis| moment("slot", millis).unwrap_or(Value::NULL);
-        Self { from: moment(from), to: moment(to), ..self.clone() }
-    }
-
-    /// The number of the hour in which a slot begins.
-    fn hour(&self) -> String {
-        let begin = self.begin();
-        format!("TO_DAYS({begin}) * 24 + HOUR({begin})")
-    }
-
-    /// The number of the day on which a slot begins.
-    fn day(&self) -> String {
-        format!("TO_DAYS({})", self.begin())
-    }
-
-    fn begin(&self) -> String {
-        format!("s.slot + INTERVAL {} SECOND", self.ahead)
-    }
-}
-
-/// A slot in the time asked about that has begun. Values: from, to, now.
-fn has_begun(slot: &str) -> String {
-    format!("{slot} >= ? AND {slot} < ? AND {slot} <= ?")
-}
-
-fn is_due(slot: &str) -> String {
-    format!("d.due_from <= {slot} AND (d.due_until IS NULL OR {slot} < d.due_until)")
-}
-
-/// A duty that lasts from one moment to another. Values: from, to.
-const COVERS: &str = "d.due_from <= ? AND (d.due_until IS NULL OR d.due_until >= ?)";
-/// A duty of which some part lies between two moments. Values: to, from.
-const OVERLAPS: &str = "d.due_from < ? AND (d.due_until IS NULL OR d.due_until > ?)";
-
-fn values<const N: usize>(values: [&Value; N]) -> Vec<Value> {
-    values.into_iter().cloned().collect()
-}
-
-fn whole_duties(moments: &CountMoments, by: &[Group]) -> CountStatement {
-    let CountMoments { now, horizon, from, to, .. } = moments;
-    // Grouping by hours that nobody asked for would make many rows.
-    let if_asked = |name, sql: String| if by.iter().any(|group| group.name == name) { sql } else { "0".to_owned() };
-    let (hour, day) = (if_asked("hour", moments.hour()), if_asked("day", moments.day()));
-    CountStatement {
-        first_table: DUTIES,
-        hour: "s.hour".to_owned(),
-        day: "s.day".to_owned(),
-        node: "0",
-        reason: "''",
-        end_class: "s.end_class",
-        counts: ["SUM(s.n)", "0", "0", "0", "0"],
-        joins: format!(
-            "JOIN (SELECT s.schedule_id, {hour} AS hour, {day} AS day, {END_CLASS} AS end_class, COUNT(*) AS n \
-             FROM schedule_slot s WHERE {} GROUP BY 1, 2, 3, 4) s ON s.schedule_id = d.schedule_id",
-            has_begun("s.slot")
-        ),
-        condition: COVERS.to_owned(),
-        values: values([now, horizon, from, to, now, from, to]),
-    }
-}
-
-/// What the statements share that count single slots.
-fn of_slots(moments: &CountMoments) -> CountStatement {
-    let (hour, day, first_table) = (moments.hour(), moments.day(), DUTIES);
-    CountStatement { first_table, hour, day, node: "0", reason: "''", end_class: END_CLASS, ..Default::default() }
-}
-
-fn partial_duties(moments: &CountMoments) -> CountStatement {
-    let CountMoments { now, horizon, from, to, .. } = moments;
-    CountStatement {
-        counts: ["COUNT(*)", "0", "0", "0", "0"],
-        joins: "JOIN schedule_slot s ON s.schedule_id = d.schedule_id".to_owned(),
-        condition: format!("{OVERLAPS} AND NOT ({COVERS}) AND {} AND {}", has_begun("s.slot"), is_due("s.slot")),
-        values: values([now, horizon, to, from, from, to, from, to, now]),
-        ..of_slots(moments)
-    }
-}
-
-fn tallies(range: &DayRange, outdated: &[DayRange], filter: &SlotFilter) -> CountStatement {
-    let (first_table, joins) = if filter.names_meters() {
-        // The key begins with the day: the tallies of a meter are found only day by day.
-        let days = format!("SELECT t.day FROM slot_tally t WHERE {} GROUP BY t.day", range.tallies(&[]));
-        let same = "t.day = k.day AND t.meter_id = d.meter_id AND t.due_from = d.due_from";
-        (DUTIES, format!("CROSS JOIN ({days}) k JOIN slot_tally t ON {same}"))
-    } else {
-        ("slot_tally t JOIN duty d ON d.meter_id = t.meter_id AND d.due_from = t.due_from", String::new())
-    };
-    CountStatement {
-        first_table,
-        hour: "0".to_owned(),
-        day: "TO_DAYS(t.day)".to_owned(),
-        node: "t.node_id",
-        reason: "t.reason",
-        // All slots of a counted day are closed.
-        end_class: "0",
-        counts: ["0", "SUM(t.on_time)", "SUM(t.late)", "SUM(t.backfilled)", "SUM(t.missed)"],
-        joins,
-        condition: range.tallies(outdated),
-        values: Vec::new(),
-    }
-}
-
-/// Reads the readings in the order of their key: looking up each slot takes several times as long.
-fn readings(moments: &CountMoments) -> CountStatement {
-    let CountMoments { now, horizon, from, to, .. } = moments;
-    CountStatement {
-        node: "r.node_id",
-        counts: ["0", ON_TIME, LATE, BACKFILLED, "0"],
-        joins: "JOIN reading r FORCE INDEX (PRIMARY) ON r.meter_id = d.meter_id AND r.kind = 1 \
-                JOIN schedule_slot s ON s.schedule_id = d.schedule_id AND s.slot = r.slot"
-            .to_owned(),
-        condition: format!("{OVERLAPS} AND {} AND {}", has_begun("r.slot"), is_due("r.slot")),
-        values: values([now, horizon, to, from, from, to, now]),
-        ..of_slots(moments)
-    }
-}
-
-fn missed_slots(moments: &CountMoments) -> CountStatement {
-    let CountMoments { now, horizon, from, to, .. } = moments;
-    CountStatement {
-        node: "x.node_id",
-        reason: "x.reason",
-        counts: ["0", "0", "0", "0", "COUNT(*)"],
-        joins: "JOIN missed x FORCE INDEX (PRIMARY) ON x.meter_id = d.meter_id AND x.kind = 1 \
-                JOIN schedule_slot s ON s.schedule_id = d.schedule_id AND s.slot = x.slot \
-                LEFT JOIN reading r ON r.meter_id = x.meter_id AND r.slot = x.slot AND r.kind = 1"
-            .to_owned(),
-        condition: format!("{OVERLAPS} AND {} AND {} AND r.meter_id IS NULL", has_begun("x.slot"), is_due("x.slot")),
-        values: values([now, horizon, to, from, from, to, now]),
-        ..of_slots(moments)
-    }
-}
-
-impl CountStatement {
-    /// Only of meters whose tally of `day` is outdated.
-    fn of_outdated_meters(self, day: &DayRange) -> Self {
-        let first_table = "rollup_due u JOIN duty d ON d.meter_id = u.meter_id";
-        Self { first_table, condition: format!("{} AND {}", self.condition, day.outdated_tallies()), ..self }
-    }
-
-    /// A SELECT of a name for each of `by`, where the end of the slots lies, and the counts.
-    fn sql(&self, filter: &SlotFilter, by: &[Group], limit: u32) -> String {
-        let names: String = by.iter().map(|group| format!("{} AS by_{}, ", group.sql, group.name)).collect();
-        let first_columns = column_numbers(by.len() + 1);
-        // There may be a row for each class of ends.
-        let limit = u64::from(limit) * END_CLASSES as u64;
-        format!(
-            "SELECT {names}v.end_class, SUM(v.due) AS due_sum, SUM(v.on_time) AS on_time_sum, \
-             SUM(v.late) AS late_sum, SUM(v.backfilled) AS backfilled_sum, SUM(v.missed) AS missed_sum \
-             FROM ({}) v{} GROUP BY {first_columns} ORDER BY {first_columns} LIMIT {limit}",
-            self.sql_by_id(filter, by),
-            name_joins(by.iter().map(|group| group.sql), "v")
-        )
-    }
-
-    /// The same with ids in place of names.
-    fn sql_by_id(&self, filter: &SlotFilter, by: &[Group]) -> String {
-        let mut ids: Vec<_> = by.iter().map(|group| self.id(group)).collect();
-        ids.sort_unstable();
-        ids.dedup();
-        let columns: String = ids.iter().map(|(sql, name)| format!("{sql} AS {name}, ")).collect();
-        let conditions = filter.conditions();
-        let [due, on_time, late, backfilled, missed] = self.counts;
-        format!(
-            "SELECT STRAIGHT_JOIN {columns}{} AS end_class, {due} AS due, {on_time} AS on_time, {late} AS late, \
-             {backfilled} AS backfilled, {missed} AS missed FROM {} {} WHERE {}{} GROUP BY {}",
-            self.end_class,
-            self.first_tables(filter),
-            self.joins,
-            self.condition,
-            conditions,
-            column_numbers(ids.len() + 1)
-        )
-    }
-
-    /// The duties with the tables that `filter` is about. Meters come first then: an index finds those of a place, where
-    /// otherwise all duties would be read.
-    fn first_tables(&self, filter: &SlotFilter) -> String {
-        if self.first_table == DUTIES && filter.names_meters() {
-            return "meter m JOIN duty d ON d.meter_id = m.meter_id LEFT JOIN line l ON l.line_id = d.line_id"
-                .to_owned();
-        }
-        format!("{}{}", self.first_table, name_joins([filter.conditions().as_str()], "d"))
-    }
-
-    /// The expression for the id by which the name in `group` is looked up, and its column.
-    fn id(&self, group: &Group) -> (&str, &'static str) {
-        match group.name {
-            "line" => ("d.line_id", "line_id"),
-            "model" => ("d.model", "model"),
-            "schedule" => ("d.schedule_id", "schedule_id"),
-            "node" => (self.node, "node_id"),
-            "reason" => (self.reason, "reason"),
-            "hour" => (&self.hour, "hour"),
-            "day" => (&self.day, "day"),
-            _ => ("d.meter_id", "meter_id"),
-        }
-    }
-}
-
-/// Joins the tables of names that the expressions use, by the ids in `table`.
-fn name_joins<'a>(expressions: impl IntoIterator<Item = &'a str>, table: &str) -> String {
-    let expressions: Vec<_> = expressions.into_iter().collect();
-    let is_used = |alias: &str| expressions.iter().any(|sql| sql.contains(&format!("({alias}.")));
-    let joins = [("m", "meter", "meter_id"), ("l", "line", "line_id"), ("c", "schedule", "schedule_id")];
-    let joins = joins.iter().filter(|(alias, ..)| is_used(alias));
-    joins.map(|(alias, name, id)| format!(" LEFT JOIN {name} {alias} ON {alias}.{id} = {table}.{id}")).collect()
-}
-
-/// `1, 2, 3`
-fn column_numbers(count: usize) -> String {
-    (1..=count).map(|number| number.to_string()).collect::<Vec<_>>().join(", ")
-}
-
-/// Adds a row of [`CountStatement::sql`]; `None` where it is not as expected.
+/// Adds a row of [`super::count_statement::by_name`]; `None` where it is not as expected.
 fn add_row(sums: &mut OutcomeSums, by: &[Group], row: &Row) -> Option<()> {
     let names = by.iter().map(|group| cell(row, &format!("by_{}", group.name))).collect::<Option<_>>()?;
-    let count = |name| cell::<u64>(row, name);
+    let count = |name| cell::<i64>(row, name);
     let counts =
         [count("due_sum")?, count("on_time_sum")?, count("late_sum")?, count("backfilled_sum")?, count("missed_sum")?];
     add(sums, by, names, cell(row, "end_class")?, counts);
     Some(())
 }
 
-fn add(sums: &mut OutcomeSums, by: &[Group], names: Vec<String>, end_class: usize, counts: [u64; 5]) {
+/// A slot that was neither read nor missed has no name in such a group.
+fn is_outcome(group: &Group) -> bool {
+    matches!(group.name, "node" | "reason")
+}
+
+fn add(sums: &mut OutcomeSums, by: &[Group], names: Vec<String>, end_class: usize, counts: [i64; 5]) {
+    if counts == [0; 5] {
+        return;
+    }
     let [due, on_time, late, backfilled, missed] = counts;
     let accounted = on_time + late + backfilled + missed;
-    // A slot that was neither read nor missed has no node and no reason.
-    let without_outcome = |(group, name): (&Group, &String)| match group.name {
-        "node" | "reason" => String::new(),
-        _ => name.clone(),
-    };
+    let without_outcome =
+        |(group, name): (&Group, &String)| if is_outcome(group) { String::new() } else { name.clone() };
     let rest = by.iter().zip(&names).map(without_outcome).collect();
     if let Some(rest) = sums.entry(rest).or_default().rest.get_mut(end_class) {
-        *rest += due.cast_signed() - accounted.cast_signed();
+        *rest += due - accounted;
     }
-    if accounted > 0 {
+    if accounted != 0 {
         let sum = sums.entry(names).or_default();
         sum.on_time += on_time;
         sum.late += late;
@@ -454,7 +197,9 @@ fn add(sums: &mut OutcomeSums, by: &[Group], names: Vec<String>, end_class: usiz
 impl OutcomeSum {
     fn counts(self, names: Vec<String>) -> SlotCounts {
         let Self { rest, on_time, late, backfilled, missed } = self;
-        let [unaccounted, waiting, open] = rest.map(|slots| u64::try_from(slots).unwrap_or(0));
+        let count = |slots| u64::try_from(slots).unwrap_or(0);
+        let [unaccounted, waiting, open] = rest.map(count);
+        let [on_time, late, backfilled, missed] = [on_time, late, backfilled, missed].map(count);
         let due = on_time + late + backfilled + missed + waiting + open + unaccounted;
         SlotCounts { names, due, on_time, late, backfilled, missed, waiting, open, unaccounted }
     }

@@ -175,10 +175,10 @@ impl Ledger {
         let pruned: Result<u64, LedgerError> = pruned.await;
         let begins = self.session.end_transaction(pruned).await?;
         // Nothing reads these rows any more, so they need no lock.
-        let tallies = format!("DELETE FROM slot_tally WHERE day < DATE(?) LIMIT {limit}");
-        self.session.execute_with(&tallies, vec![self.session.moment(begins)?]).await?;
-        let totals = format!("DELETE FROM slot_total WHERE begins < DATE(?) LIMIT {limit}");
-        if_table_exists(self.session.execute_with(&totals, vec![self.session.moment(begins)?]).await)?;
+        for (table, column) in [("slot_tally", "day"), ("slot_sum", "day"), ("slot_total", "begins")] {
+            let sql = format!("DELETE FROM {table} WHERE {column} < DATE(?) LIMIT {limit}");
+            if_table_exists(self.session.execute_with(&sql, vec![self.session.moment(begins)?]).await)?;
+        }
         Ok(begins)
     }
 

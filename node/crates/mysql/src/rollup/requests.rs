@@ -4,6 +4,7 @@
 //!   span 1   a day of readings     -> reading_day
 //!   span 2   a month of days       -> reading_month
 //!   span 3   a day of slots        -> slot_tally
+//!   span 4   all slots of a meter  -> slot_sum
 //! ```
 //!
 //! Each request has a random number (the column `mark`). A request that came again while its day was read has another
@@ -32,6 +33,7 @@ pub enum RollupSpan {
     Day = 1,
     Month = 2,
     SlotsOfDay = 3,
+    SlotsOfMeter = 4,
 }
 
 /// Requests for some meters on one day, or in the month that begins on it.

@@ -24,6 +24,7 @@ use super::plant_zone::PlantZone;
 use super::requests::{
     Requests, RollupSpan, lock_unchanged, next_requests, remove_requests, request, request_next_meters,
 };
+use super::slot_sum;
 
 /// The key of `keeper_progress` under which stands how far days are counted.
 pub const PROGRESS_KEY: &str = "tallied";
@@ -115,11 +116,8 @@ async fn store(
     if meters.is_empty() {
         return Ok(true);
     }
-    let list = meters.iter().map(u64::to_string).collect::<Vec<_>>().join(",");
-    let delete = format!("DELETE FROM slot_tally WHERE day = ? AND meter_id IN ({list})");
-    session.execute_with(&delete, vec![requests.day.to_string().into()]).await?;
     let rows: Vec<_> = meters.iter().filter_map(|meter| tallies.remove(meter)).flatten().collect();
-    TALLIES.insert(session, rows).await?;
+    slot_sum::replace_tallies(session, (requests.day, zone), &meters, (&TALLIES, rows)).await?;
     remove_requests(session, requests, &meters).await?;
     Ok(true)
 }
@@ -158,6 +156,7 @@ async fn next_day(session: &mut Session, zone: &PlantZone) -> Result<Option<(Dat
     let rows = session.query(&sql, ()).await?;
     let Some(begins) = rows.first().and_then(only::<u64>) else { return Ok(None) };
     let first = zone.day_of(UnixMillis(begins));
+    slot_sum::forget(session).await?;
     if progress.is_some() {
         forget_tallies(session, first).await?;
     }

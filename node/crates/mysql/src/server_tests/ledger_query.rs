@@ -16,11 +16,11 @@ use crate::{
 
 const HOUR: u64 = 4 * QUARTER;
 
-fn group(name: &str) -> Group {
+pub fn group(name: &str) -> Group {
     GROUPS.into_iter().find(|group| group.name == name).unwrap()
 }
 
-async fn add_meters(db: &TestDatabase) {
+pub async fn add_meters(db: &TestDatabase) {
     db.sql("INSERT INTO line (line_id, name, endpoint) VALUES (3, 'l3', 'tcp://gw:1')").await;
     let row = |n: u64, region: &str| format!("({n}, 'm{n}', 3, 'mbus', '{n}', 900, 0, 1, '{region}')");
     let rows = [row(1, "north"), row(2, "north"), row(3, "south")].join(", ");
@@ -111,7 +111,8 @@ async fn counts_are_those_of_the_view_in_every_grouping() {
     let shanghai = PlantZone::new("Asia/Shanghai");
     compare_with_view(&db, &spans, &shanghai, 8).await;
 
-    // The same once past days are counted, and when a record comes for them after that.
+    // The same once past days are counted, and when a record comes for them after that: without their sums, as during an upgrade.
+    db.sql("DELETE FROM keeper_progress WHERE duty = 'summed'; DROP TABLE slot_sum, slot_group, summed_duty").await;
     db.sql("UPDATE ledger_horizon SET begins = '2026-11-20', horizon = '2026-11-26 00:30:00'").await;
     let mut session = maintenance(&db).await;
     roll_up_all(&mut session, &PlantZone::utc()).await;
@@ -277,12 +278,12 @@ fn sql_time(moment: u64) -> String {
 }
 
 /// Counts slots in small parts, and does not wait for late records.
-async fn maintenance(db: &TestDatabase) -> Session {
+pub async fn maintenance(db: &TestDatabase) -> Session {
     let settings = config::Mysql { rollup_settle: Duration::ZERO, rollup_meters: 2, batch_rows: 2, ..db.config() };
     connect(&settings, SessionPurpose::Maintain).await.unwrap()
 }
 
-async fn roll_up_all(session: &mut Session, zone: &PlantZone) {
+pub async fn roll_up_all(session: &mut Session, zone: &PlantZone) {
     while roll_up(session, zone, cluster_now()).await.unwrap() {}
 }
 
@@ -299,6 +300,16 @@ async fn summary_in(db: &TestDatabase, (from, to): (u64, u64), zone: &PlantZone)
 /// Compares the counts for `spans` with the view, in every grouping. The clocks of `zone` are `ahead` hours ahead of
 /// UTC. Returns how many groups there were.
 async fn compare_with_view(db: &TestDatabase, spans: &[(u64, u64)], zone: &PlantZone, ahead: u32) -> usize {
+    compare_some(db, spans, (zone, ahead), |(_, _, selected)| ["", "place"].contains(&selected)).await
+}
+
+/// The same for the questions that are wanted: two groups, and what is selected (nothing, `place`, `region` or `line`).
+pub async fn compare_some(
+    db: &TestDatabase,
+    spans: &[(u64, u64)],
+    (zone, ahead): (&PlantZone, u32),
+    is_wanted: fn((&str, &str, &str)) -> bool,
+) -> usize {
     let ledger_query = LedgerQuery::new(&db.config(), &settings());
     let by = [
         ("region", "COALESCE(m.region, '')"),
@@ -312,17 +323,23 @@ async fn compare_with_view(db: &TestDatabase, spans: &[(u64, u64)], zone: &Plant
     ];
     let mut compared = 0;
     for (from, to) in spans {
-        let of_all = by.iter().flat_map(|first| by.iter().map(move |second| (first, second, "TRUE", Vec::new())));
+        let of_all = by.iter().flat_map(|first| by.iter().map(move |second| (first, second, ("", "TRUE", 0..0))));
         // The slots of a place are counted by other statements.
-        let place = vec![MeterCondition::new("region", "north"), MeterCondition::new("line", "l3")];
-        let of_place = by.iter().map(|group| (group, group, "m.region = 'north' AND l.name = 'l3'", place.clone()));
-        for (first, second, condition, only) in of_all.chain(of_place) {
+        let place = [MeterCondition::new("region", "north"), MeterCondition::new("line", "l3")];
+        let selections = [
+            ("place", "m.region = 'north' AND l.name = 'l3'", 0..2),
+            ("region", "m.region = 'north'", 0..1),
+            ("line", "l.name = 'l3'", 1..2),
+        ];
+        let selected = by.iter().flat_map(|group| selections.clone().map(|selection| (group, group, selection)));
+        let questions = of_all.chain(selected).filter(|(first, second, it)| is_wanted((first.0, second.0, it.0)));
+        for (first, second, (_, condition, only)) in questions {
             let sql = format!(
                 "SELECT {}, {}, {VIEW} WHERE TIMESTAMPDIFF(MICROSECOND, '1970-01-01', v.slot) DIV 1000 BETWEEN {from} AND {to} - 1 \
                  AND {condition} GROUP BY 1, 2 ORDER BY 1, 2",
                 first.1, second.1
             );
-            let filter = SlotFilter { from: *from, to: *to, only };
+            let filter = SlotFilter { from: *from, to: *to, only: place[only].to_vec() };
             let counts =
                 ledger_query.summary(&filter, &[group(first.0), group(second.0)], zone, 100).await.unwrap().groups;
             let rows = counts.iter().map(|c| {

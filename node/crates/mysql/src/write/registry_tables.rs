@@ -16,6 +16,7 @@ use sql::row;
 
 use super::meter_history::keep_former_labels;
 use crate::analysis::requests::{Request, request};
+use crate::rollup::slot_sum;
 
 /// The columns that come from the labels of a line or a meter.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -122,7 +123,9 @@ pub async fn update_registry(session: &mut Session, changes: &RegistryChanges) -
     request(session, meters_gone.iter().map(|meter| Request::meter(*meter, changes.today))).await?;
     mark_removed(session, "line", lines_gone).await?;
     for lines in changes.lines.chunks(TRANSACTION_ROWS) {
-        commit_rows(session, &LINES, lines.iter().map(LineRow::values).collect(), Vec::new()).await?;
+        session.begin().await?;
+        let written = LINES.insert(session, lines.iter().map(LineRow::values).collect()).await;
+        session.end_transaction(written).await?;
     }
     for meters in changes.meters.chunks(TRANSACTION_ROWS) {
         let requests = match changes.today {
@@ -132,22 +135,23 @@ pub async fn update_registry(session: &mut Session, changes: &RegistryChanges) -
             }
             None => Vec::new(),
         };
-        commit_rows(session, &METERS, meters.iter().map(MeterRow::values).collect(), requests).await?;
+        commit_meters(session, meters, requests).await?;
     }
     Ok(())
 }
 
-async fn commit_rows(
+async fn commit_meters(
     session: &mut Session,
-    table: &Table,
-    rows: Vec<NamedRow>,
+    meters: &[MeterRow],
     requests: Vec<Request>,
 ) -> Result<(), DatabaseError> {
     session.begin().await?;
-    let mut written = table.insert(session, rows).await;
-    if written.is_ok() {
-        written = request(session, requests).await;
-    }
+    let written = async {
+        METERS.insert(session, meters.iter().map(MeterRow::values).collect()).await?;
+        slot_sum::request_changed(session, &Vec::from_iter(meters.iter().map(|meter| meter.id))).await?;
+        request(session, requests).await
+    };
+    let written = written.await;
     session.end_transaction(written).await
 }
 
