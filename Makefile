@@ -377,7 +377,7 @@ bench-findings: needs-compiler ## false findings and planted faults in real seri
 
 .PHONY: bench-towns
 bench-towns: needs-compiler ## false findings and planted faults in generated towns, on which the rules are never tuned (about 25 minutes; SEEDS="1 2")
-	$(CARGO) run --quiet --release --locked -p hearth-heat --example findings -- towns $(or $(SEEDS),$$(seq 79 102))
+	$(CARGO) run --quiet --release --locked -p hearth-heat --example findings -- towns $(or $(SEEDS),$$(seq 103 126))
 
 .PHONY: train-findings
 train-findings: needs-compiler ## trains the classifier of findings on the towns for tuning, and scores it on ten others (about two hours)

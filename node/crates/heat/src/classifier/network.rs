@@ -31,13 +31,11 @@ impl Inputs {
     }
 
     /// Of the [`pairs`](Self::pairs): all earlier days, the last of those, the day on which the change may have begun, its first
-    /// day, the others, and the newest one. A case without days has none.
-    pub fn phases(&self) -> impl Iterator<Item = Range<usize>> + use<> {
+    /// day, the others, and the newest one.
+    pub fn phases(&self) -> [Range<usize>; PHASES] {
         let end = self.pairs().len();
         let [before, onset, first, second] = [2 + BEFORE_DAYS, 2, 1, 0].map(|back| self.first.saturating_sub(back));
-        let phases: [_; PHASES] =
-            [0..onset, before..onset, onset..first, first..second, second..end, end.saturating_sub(1)..end];
-        phases.into_iter().filter(move |_| end > 0)
+        [0..onset, before..onset, onset..first, first..second, second..end, end.saturating_sub(1)..end]
     }
 }
 
@@ -97,7 +95,7 @@ impl Network {
     pub(super) fn zero(whole: usize, per_day: usize) -> Self {
         Self {
             convolution: Layer::zero(2 * per_day),
-            first: Layer::zero(whole + if per_day > 0 { PHASES * DAY_UNITS } else { 0 }),
+            first: Layer::zero(whole + PHASES * DAY_UNITS),
             second: Layer::zero(HIDDEN_UNITS[0]),
             output: Layer::zero(HIDDEN_UNITS[1]),
         }
@@ -116,7 +114,7 @@ impl Network {
             days.iter().for_each(|day| add(&mut mean, (days.len() as f32).recip(), day));
             mean
         };
-        let joined = [Vec::from_iter(inputs.phases().map(mean)).as_flattened(), &inputs.whole].concat();
+        let joined = [inputs.phases().map(mean).as_flattened(), &inputs.whole].concat();
         let first = self.first.activations(&joined);
         let second = self.second.activations(&first);
         let [score] = self.output.sums(&second);

@@ -4,18 +4,25 @@
 //! A blocked valve passes the same little water throughout, and the room floats with the weather. No one sign decides, so the
 //! [classifier](crate::classifier) weighs them.
 
+use std::ops::{Range, RangeInclusive};
+
 use super::blockage_features::describe;
 use super::cold::COLD;
 use super::devices::Room;
 use super::step::{Step, average, change, least, most};
 use super::window::{RECENT_DAYS, Window};
 use crate::classifier::Suspicion;
+use crate::physics::ROOM;
 use crate::summary::DaySummary;
 
 /// Water is scarce below this share of the usual volume.
 pub(super) const SCARCE: f64 = 0.8;
-/// It has been so for longer than a long weekend. After more days it is no longer told from a home that was left.
-const DAYS: std::ops::RangeInclusive<usize> = 4..=7;
+/// A cold spell raises the usual one, so it only has to be below this share of the former volume.
+const LESS: f64 = 0.9;
+/// Water that is too slow to be counted keeps such a share of its warmth on the way to the meter.
+const TRICKLE_WARMTH: Range<f64> = 0.4..0.97;
+/// Water has been scarce for longer than a long weekend. After more days it is no longer told from a home that was left.
+const DAYS: RangeInclusive<usize> = 4..=7;
 /// They begin once no more than this share of the water's fall is left to go.
 const FALL_LEFT: f64 = 0.4;
 /// The room has fallen by so many K.
@@ -36,8 +43,7 @@ pub(super) fn first_day(
     let volumes = meter.series(|number, _| Some(meter.throughput(number)?.volume));
     let recent = Step::at(meter.len().checked_sub(RECENT_DAYS)?, &volumes);
     let was = recent.before()?.max(recent.quantile(0.5)?);
-    // Water that has stopped is how a home is shut off.
-    let level = recent.level().filter(|level| *level > 0.0 && *level < SCARCE * was)?;
+    let level = recent.level().filter(|level| *level < LESS * was)?;
     let first = volumes.iter().rposition(|volume| *volume > Some(level + FALL_LEFT * (was - level)))? + 1;
     // Without a figure of the newest day, the water may be back. That day alone may lack with few readings: one that is
     // taken just after midnight is not yet there when its day is judged.
@@ -50,6 +56,7 @@ pub(super) fn first_day(
         || meter.len() - first - unread / 2 < *DAYS.start()
         || unknown > usize::from(meter.is_sparse(first..meter.len()))
         || water_left > SCARCE
+        || level == 0.0 && !is_trickling(meter, first)
         || room.before()? - room.level()? < FALLEN_MIN
         || room.level()? > -COLD && water_left < PLAIN.1 && is_cooled_as_before(meter, first) == Some(true)
     {
@@ -59,6 +66,12 @@ pub(super) fn first_day(
     let is_plain = is_starved && unread == 0 && has_seized(meter, first, &volumes) == Some(true);
     let description = describe(meter, first, [water, heat, &rooms], [was, level]);
     meter.is_fault(Suspicion::Blockage, is_plain, description).then_some(first)
+}
+
+/// Of a meter that counts no water. In a home that is shut off, its pipes cool down.
+fn is_trickling(meter: &Window<'_>, first: usize) -> bool {
+    let warmth = meter.series(|number, day| Some((f64::from(day.still_supply?) - ROOM) / meter.cooling_max(number)?));
+    least(&Step::at(first, &warmth).since).is_some_and(|warmth| TRICKLE_WARMTH.contains(&warmth))
 }
 
 fn cooling(meter: &Window<'_>, first: usize) -> Step {

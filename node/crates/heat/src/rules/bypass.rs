@@ -61,7 +61,8 @@ fn newest(days: &[Option<RelativeDay>], count: usize) -> impl Iterator<Item = (u
     days.iter().enumerate().rev().take(count).filter_map(|(number, day)| Some((number, (*day)?)))
 }
 
-/// The first of the recent days that are poorest together, if they began in a step, with more water but hardly more heat.
+/// The first of the recent days that are poorest together, if they began in a step, with more water but hardly more heat, and
+/// are more than a weekend.
 pub(super) fn first_suspect_day(days: &[Option<RelativeDay>]) -> Option<usize> {
     let lacking = newest(days, RECENT_DAYS + 1).scan(0.0, |sum, (number, day)| {
         *sum += FAINT.0 - day.cooling;
@@ -73,7 +74,7 @@ pub(super) fn first_suspect_day(days: &[Option<RelativeDay>]) -> Option<usize> {
     let is_step = least(cooling.since.get(..USUAL_DAYS)?)? < POOR * cooling.earlier.last()?;
     let has_more_water =
         volume.level()? > FAINT.1 * volume.before()? && heat.level()? < HEAT_MAX * heat.before()?.max(1.0);
-    (is_step && has_more_water && cooling.level()? < POOR).then_some(first)
+    (is_step && has_more_water && cooling.since.len() > USUAL_DAYS && cooling.level()? < POOR_START).then_some(first)
 }
 
 fn step(days: &[Option<RelativeDay>], first: usize, figure: fn(RelativeDay) -> f64) -> Step {
@@ -91,7 +92,20 @@ pub(super) fn explains(change: &CoolingChange<'_>, days: &[Option<RelativeDay>],
         heat_before: log(heat.before()?),
     };
     let features = [own, change.features(log(average(&cooling.since)?))].concat();
-    Some(change.window.is_fault(Suspicion::Bypass, is_plain, Description { features, ..Description::default() }))
+    let (window, usual_volume) = (change.window, step(days, first, |day| day.volume).quantile(0.5));
+    let of_day = |(number, day): (usize, Option<RelativeDay>)| {
+        features! {
+            cooling: log(day?.cooling),
+            cooling_off: change.cooling.residual(number)?,
+            heat: log(day?.heat),
+            volume: log(window.throughput(number)?.volume / usual_volume?),
+            base: log(window.day(number)?.daily_base_volume()? / usual_volume?),
+            sampled_share: window.day(number)?.difference()? / window.cooling_max(number)?,
+            is_in_gap: window.throughput(number)?.is_shared,
+        }
+    };
+    let days = days.iter().copied().enumerate().map(of_day).collect();
+    Some(window.is_fault(Suspicion::Bypass, is_plain, Description { features, days, first }))
 }
 
 /// The cooling from day `first` on, over the most that a bypass leaves. `None` if none has opened then.

@@ -10,7 +10,7 @@ use super::past::OwnPast;
 use super::window::{REFERENCE_DAYS, Window};
 use crate::finding::{Indication, Kind};
 use crate::physics::{self, CUBIC_METRE, KELVIN, KWH, ROOM};
-use crate::statistics::quantile;
+use crate::statistics::{mean, quantile};
 use crate::throughput::Throughput;
 
 /// Shares of the target below which cooling is poor, and from which it is good again.
@@ -89,7 +89,9 @@ fn against_past(window: &Window<'_>, cross_checks: CrossChecks<'_>) -> Vec<Optio
         plain.or_else(|| bypass::first_suspect_day(&days)).filter(|first| {
             let since = Vec::from_iter((*first..window.len()).filter(|day| window.heated(*day).is_some()));
             let change = CoolingChange { window, cross_checks, past: &past, cooling: &fit, days: &since };
-            bypass::explains(&change, &days, plain.is_some()) == Some(true)
+            let off = mean(since.iter().filter_map(|day| fit.residual(*day)));
+            let is_plain = plain.is_some() && off.is_none_or(|off| cross_checks.peers.stands_out(window, &since, off));
+            bypass::explains(&change, &days, is_plain) == Some(true)
         })
     } else {
         bypass::first_day(&days, of_radiators, 1.0)

@@ -39,7 +39,8 @@ pub(super) struct CoolingChange<'a> {
 impl CoolingChange<'_> {
     /// `size` is the logarithm of the change. Other changes are given as multiples of it.
     pub fn features(&self, size: f64) -> Vec<Feature> {
-        [self.course(size), self.water(), self.shifts(size)].concat()
+        let of_peers = self.cross_checks.peers.features(self.window, self.days, size);
+        [self.course(size), self.water(), self.shifts(size), of_peers].concat()
     }
 
     pub fn step(&self, figure: &dyn Fn(usize, &DaySummary) -> Option<f64>) -> Step {

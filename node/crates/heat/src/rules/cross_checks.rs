@@ -1,7 +1,8 @@
-//! Other measurements of the heat of a home: its building's main meter, and its room sensors.
+//! What a home's meter can be checked against: its building's main meter, its room sensors, and the other flats.
 
 use super::devices::PlaceDevices;
 use super::loss::Loss;
+use super::peers::Peers;
 use super::shift::level_before;
 use crate::input::WINDOW_DAYS;
 use crate::statistics::mean;
@@ -10,6 +11,7 @@ use crate::statistics::mean;
 pub(super) struct CrossChecks<'a> {
     pub loss: Option<&'a Loss>,
     pub home: Option<&'a PlaceDevices<'a>>,
+    pub peers: &'a Peers<'a>,
 }
 
 impl CrossChecks<'_> {

@@ -162,8 +162,14 @@ impl Indicators {
         [self.expected.0, self.expected.1].map(|expected| self.cooling.size.exp_m1() * expected)
     }
 
+    /// The logarithm of the evidence of the building's loss for a fault of that size.
+    pub fn loss_evidence(&self) -> Option<f64> {
+        let [_, heat] = self.miscounted();
+        Some(self.loss?.evidence(-heat))
+    }
+
     pub fn features(&self) -> Vec<Feature> {
-        let (size, [cooling, heat]) = (self.cooling.size, self.miscounted());
+        let (size, [cooling, _]) = (self.cooling.size, self.miscounted());
         features! {
             is_more: size > 0.0,
             kelvin: (cooling.abs() / KELVIN).ln(),
@@ -176,7 +182,7 @@ impl Indicators {
             supply_distance: self.supply?.along(size).asinh(),
             still_distance: self.still_return?.along(size).asinh(),
             loss_distance: self.loss?.along(size).asinh(),
-            loss_evidence: self.loss?.evidence(-heat),
+            loss_evidence: self.loss_evidence()?,
             factor_evidence: self.evidence(MeterDefect::Factor),
             supply_evidence: self.evidence(MeterDefect::SupplySensor),
             return_evidence: self.evidence(MeterDefect::ReturnSensor),

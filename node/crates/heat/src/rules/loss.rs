@@ -38,6 +38,8 @@ const RISE_DAYS: usize = 4;
 const RISE_DISTANCE: f64 = 5.0;
 const RISE_MIN: f64 = 0.05;
 const OF_HOME: f64 = 0.9;
+/// The heat of a home that is left out is part of the loss, and its people change it by up to this share.
+const OF_LEFT_OUT: f64 = 0.4;
 
 /// In J a day. A home's meter that has begun to count wrongly is left out on all days.
 pub(super) struct Loss {
@@ -52,7 +54,7 @@ impl Loss {
     /// `None` if a main meter has begun to count wrongly.
     pub fn of(mains: &[&Window<'_>], homes: &[&Window<'_>]) -> Option<Self> {
         let main = *mains.first().filter(|_| !mains.iter().any(|main| is_newly_faulty(main)))?;
-        let homes = Vec::from_iter(homes.iter().copied().filter(|home| !is_newly_faulty(home)));
+        let (left_out, homes): (Vec<_>, Vec<&Window<'_>>) = homes.iter().partition(|home| is_newly_faulty(home));
         let used = main.series(|day, _| total(&homes, day, |it| it.energy));
         let losses = main.series(|day, _| Some(total(mains, day, |it| it.energy)? - (*used.get(day)?)?));
         let warmths =
@@ -79,11 +81,13 @@ impl Loss {
             Some(Point { at: [warmth, used, peak, heat], value, rounding, doubt })
         });
         let (end, noise_min) = (main.reference_end(Kind::Imbalance), NOISE_MIN * usual);
+        let of_home = usual / homes.len() as f64;
         Some(Self {
             beyond_water: Fit::of(with_water.collect(), 0..end, [by_supply, by_use, BY_PEAK, BY_WATER], noise_min),
             whole: Fit::of(points, 0..end, [by_supply, by_use, BY_PEAK], noise_min),
             recent: end..main.len(),
-            rise_min: usual * RISE_MIN.max(OF_HOME / homes.len() as f64),
+            rise_min: (RISE_MIN * usual).max(OF_HOME * of_home)
+                + OF_LEFT_OUT * (left_out.len() as f64).sqrt() * of_home,
         })
     }
 
@@ -143,11 +147,13 @@ fn is_newly_faulty(meter: &Window<'_>) -> bool {
 mod tests {
     use super::*;
     use crate::classifier::Trained;
+    use crate::finding::Finding;
     use crate::input::{Meter, Period, WINDOW_DAYS};
     use crate::neighbours::Neighbours;
 
-    /// Of twenty homes, whose main meter counts a tenth more than they do, and a further `share` on the newest `days`.
-    fn risen_days(share: f64, days: usize) -> usize {
+    /// Of twenty homes, whose main meter counts a tenth more than they do, and a further `share` on the newest `days`. One of them has
+    /// the `open` findings.
+    fn risen_days(share: f64, days: usize, open: &[Finding]) -> usize {
         let meter = |factor: &dyn Fn(usize) -> f64| {
             let energy = |day| Some((factor(day) * (1e8 + 1e7 * (day as f64).sin())) as i64);
             let day =
@@ -155,14 +161,39 @@ mod tests {
             Vec::from_iter((0..WINDOW_DAYS).map(day))
         };
         let days = [meter(&|day| 20.0 * (1.1 + if day + days >= WINDOW_DAYS { share } else { 0.0 })), meter(&|_| 1.0)];
-        let meters = days.each_ref().map(|days| Meter { days, ..Meter::default() });
+        let meters = [(&days[0], &[][..]), (&days[1], &[]), (&days[1], open)].map(|(days, open)| Meter {
+            days,
+            open,
+            ..Meter::default()
+        });
         let (period, neighbours) = (Period { last: Default::default(), outdoor: &[] }, Neighbours::default());
-        let [main, home] = meters.each_ref().map(|meter| Window::new(&period, meter, &neighbours, false, &Trained));
-        Loss::of(&[&main], &[&home; 20]).expect("sound meters").risen().iter().flatten().count()
+        let [main, home, other] =
+            meters.each_ref().map(|meter| Window::new(&period, meter, &neighbours, false, &Trained));
+        Loss::of(&[&main], &[&[&home; 19][..], &[&other]].concat())
+            .expect("sound meters")
+            .risen()
+            .iter()
+            .flatten()
+            .count()
     }
 
     #[test]
     fn a_small_rise_has_to_last_and_to_be_more_than_a_home_may_hide() {
-        assert_eq!([risen_days(0.06, 4), risen_days(0.06, 3), risen_days(0.03, 6)], [4, 0, 0]);
+        assert_eq!([(0.06, 4), (0.06, 3), (0.03, 6)].map(|(share, days)| risen_days(share, days, &[])), [4, 0, 0]);
+    }
+
+    #[test]
+    fn it_has_to_be_greater_beside_a_home_whose_meter_is_stuck() {
+        let stuck = [Finding {
+            kind: Kind::StuckMeter,
+            indication: None,
+            since: Default::default(),
+            cost: 0,
+            value: 0,
+            expected: 0,
+            water: 0,
+            evidence: Vec::new(),
+        }];
+        assert_eq!([0.06, 0.08].map(|share| risen_days(share, 4, &stuck)), [0, 4]);
     }
 }

@@ -15,8 +15,10 @@ use crate::finding::Kind;
 
 /// The logarithm of the evidence that a finding needs: hundreds of sound meters come for one that fails in a week.
 const EVIDENCE_MIN: f64 = 6.4;
-/// That of a flat is left to the classifier between these.
-const DOUBTFUL: (f64, f64) = (0.5, 7.8);
+/// That of a flat is left to the classifier between these, and above them if its peers are restless too.
+const DOUBTFUL: (f64, f64) = (2.0, 7.8);
+/// It is not asked if the evidence of the main meter is below this.
+const REFUTED: f64 = -3.0;
 /// Two days may be a weekend and three a long one, so they need more.
 const BRIEF: [f64; 2] = [3.6, 1.0];
 /// So do days on which the room has become warmer or cooler by over so many K: somebody has changed the heating.
@@ -58,7 +60,9 @@ impl Miscount {
             let change =
                 CoolingChange { window, cross_checks, past: &figures.past, cooling: &figures.cooling, days: &days };
             let description = || describe(&change, &figures, (evidence, &indicators));
-            evidence > DOUBTFUL.0 && window.is_fault(Suspicion::Miscount, evidence > DOUBTFUL.1, description())
+            let is_plain = evidence > DOUBTFUL.1 && cross_checks.peers.stands_out(window, &days, size);
+            let is_doubtful = evidence > DOUBTFUL.0 && indicators.loss_evidence().is_none_or(|loss| loss > REFUTED);
+            (is_plain || is_doubtful) && window.is_fault(Suspicion::Miscount, is_plain, description())
         } else {
             evidence > EVIDENCE_MIN
         };

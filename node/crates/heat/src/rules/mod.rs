@@ -24,6 +24,7 @@ mod miscount_features;
 mod mismatch;
 mod occupants;
 mod past;
+mod peers;
 mod shift;
 mod standstill;
 mod step;
@@ -37,10 +38,12 @@ mod verdict;
 mod window;
 
 use std::collections::{HashMap, HashSet};
+use std::ptr;
 
 use self::check::Check;
 use self::cross_checks::CrossChecks;
 use self::miscount::Miscount;
+use self::peers::Peers;
 use self::verdict::conclude;
 use self::window::Window;
 use crate::classifier::{Classifier, Trained};
@@ -76,8 +79,13 @@ pub fn findings_by(classifier: &dyn Classifier, period: &Period<'_>, meters: &[M
     let homes = buildings.iter().flat_map(|building| &building.homes);
     let homes: HashMap<_, _> =
         homes.flat_map(|home| home.meters.iter().map(move |(meter, _)| (*meter, home))).collect();
-    let judge = |(meter, window)| {
-        of_meter(window, CrossChecks { loss: losses.get(&meter).copied(), home: homes.get(&meter).copied() })
+    let (mut peers, alone) = (HashMap::<_, Peers<'_>>::new(), Peers::default());
+    for flat in windows.iter().filter(|window| window.is_of_flat() && window.meter.has_energy()) {
+        peers.entry(ptr::from_ref(flat.neighbours)).or_default().flats.push(flat);
+    }
+    let judge = |(meter, window): (usize, &Window<'_>)| {
+        let peers = peers.get(&ptr::from_ref(window.neighbours)).unwrap_or(&alone);
+        of_meter(window, CrossChecks { loss: losses.get(&meter).copied(), home: homes.get(&meter).copied(), peers })
     };
     let mut all: Vec<Vec<Finding>> = windows.iter().enumerate().map(judge).collect();
     for (meter, finding) in [balance::findings(&windows, &circuits, &all), climate::findings(&buildings)].concat() {

@@ -20,7 +20,7 @@ const SHARPNESS: f32 = 0.6;
 const RATE: f32 = 0.008;
 const DECAY: f32 = 0.2;
 /// Added to the scaled features, so that nothing depends on a fine point of the generator.
-const NOISE: f64 = 0.15;
+const NOISE: f64 = 0.3;
 /// It is drawn from so many values, which is faster than to make each anew.
 const NOISES: usize = 100_000;
 

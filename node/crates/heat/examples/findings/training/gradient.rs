@@ -11,7 +11,7 @@ pub fn backpropagate(network: &Network, (inputs, seen): (&Inputs, &Activations),
     learn(&mut gradient.first, &seen.joined, &first);
     let phases: [f32; PHASES * DAY_UNITS] = by_inputs(&network.first, &first);
     let mut days = vec![[0.0; DAY_UNITS]; seen.days.len()];
-    for (phase, slopes) in inputs.phases().zip(phases.as_chunks().0) {
+    for (phase, slopes) in inputs.phases().into_iter().zip(phases.as_chunks().0) {
         let share = (phase.len() as f32).recip();
         days.get_mut(phase).into_iter().flatten().for_each(|day| add(day, share, slopes));
     }

@@ -18,9 +18,9 @@ pub struct Plan {
 }
 
 pub const PLANS: [Plan; 3] = [
-    Plan { suspicion: Suspicion::Blockage, name: "blockage", networks: 3, false_homes: 5.5 },
+    Plan { suspicion: Suspicion::Blockage, name: "blockage", networks: 3, false_homes: 12.0 },
     Plan { suspicion: Suspicion::Miscount, name: "miscount", networks: 3, false_homes: 4.5 },
-    Plan { suspicion: Suspicion::Bypass, name: "bypass", networks: 1, false_homes: 1.0 },
+    Plan { suspicion: Suspicion::Bypass, name: "bypass", networks: 1, false_homes: 2.0 },
 ];
 /// This share of a feature's values lies beyond each end of its range.
 const CLIPPED: f64 = 0.02;

@@ -1,8 +1,9 @@
 //! One home: its valve, its radiators and its room.
 
+use super::blockage::{Blockage, Usual};
 use super::meter::Water;
 use super::people::{Customs, Demand, People};
-use super::{Moment, STEP_HOURS, STEPS_A_DAY, STEPS_AN_HOUR, WATER, maybe};
+use super::{Moment, STEP_HOURS, STEPS_AN_HOUR, WATER, maybe};
 use crate::town::Random;
 
 /// Of all homes of a building.
@@ -27,8 +28,9 @@ pub struct Design {
     /// The power of the transfer units that the cooling follows, and the share of the water that passes uncooled.
     exponent: f64,
     mixed: f64,
-    /// The scatter from day to day of the radiators' output, and from hour to hour of the flow.
+    /// The scatter of the radiators' output and of the flow, and how much of the first is left after an hour.
     scatter: (f64, f64),
+    memory: f64,
     /// m³/h: a trickle that keeps the pipe warm, and the flow that loses 63 % of its warmth on the way.
     trickle: f64,
     branch: f64,
@@ -39,22 +41,23 @@ impl Design {
     pub fn new(random: &mut Random) -> Self {
         let (supply, cooled) = match random.chance(0.2) {
             true => (random.between(40.0, 50.0), random.between(0.3, 0.5)),
-            false => (random.between(58.0, 82.0), random.between(0.35, 0.65)),
+            false => (random.between(58.0, 82.0), random.between(0.3, 0.7)),
         };
         Self {
             supply,
             cooled,
-            loss: 0.1 * random.factor(0.35),
-            walls: maybe(random, 0.8, 1.5),
-            inertia: 40.0 * random.factor(0.6),
-            switched: if random.chance(0.15) { 1.0 } else { maybe(random, 0.4, 0.4) },
-            by_hand: maybe(random, 0.4, 0.35),
+            loss: 0.11 * random.factor(0.3),
+            walls: maybe(random, 0.9, 1.3),
+            inertia: 48.0 * random.factor(0.5),
+            switched: if random.chance(0.12) { 1.0 } else { maybe(random, 0.2, 0.4) },
+            by_hand: if random.chance(0.08) { 1.0 } else { maybe(random, 0.3, 0.3) },
             recovery: random.chance(0.35).then(|| 12.0 * random.factor(0.7)),
-            band: random.between(1.0, 4.0),
+            band: 2.5 * random.factor(0.4),
             reserve: random.between(1.0, 2.0),
             exponent: random.between(0.7, 1.0),
-            mixed: maybe(random, 0.5, 0.15),
-            scatter: (maybe(random, 0.7, 0.08), maybe(random, 0.5, 0.12)),
+            mixed: maybe(random, 0.5, 0.2),
+            scatter: (0.075 * random.factor(0.7).min(4.0), maybe(random, 0.7, 0.25)),
+            memory: random.between(0.96, 0.992),
             trickle: maybe(random, 0.25, 0.006),
             branch: maybe(random, 0.7, 0.002),
             customs: Customs::new(random),
@@ -85,12 +88,8 @@ pub struct Home {
     pub room: f64,
     /// K by which its radiators have just cooled their water.
     cooling: f64,
-    /// Of the last days, m³/h.
-    usual_flow: f64,
-    /// The share of `flow_max` that a blockage will leave, leaves now, and the share of the way there that it goes in a step.
-    blockage: (f64, f64, f64),
-    /// It scales the flow at any opening. Otherwise it only caps it.
-    is_scaled: bool,
+    usual: Usual,
+    blockage: Option<Blockage>,
     bypass: f64,
 }
 
@@ -112,48 +111,51 @@ impl Home {
             sunny: random.between(2.0, 14.0),
             room: 21.0,
             cooling: 20.0,
-            usual_flow: flow / 2.0,
-            blockage: (1.0, 1.0, 1.0),
-            is_scaled: random.chance(0.5),
+            usual: Usual { flow: flow / 2.0, heat: 18.0 * loss, warmth: 40.0, demand: 20.0 },
+            blockage: None,
             bypass: 0.0,
         }
     }
 
     pub fn block(&mut self, random: &mut Random) {
-        let usual = self.usual_flow / self.flow_max;
-        let left = if random.chance(0.6) { usual * random.between(0.08, 0.5) } else { random.between(0.03, 0.2) };
-        self.blockage = (left.min(0.6 * usual), usual, random.either(0.8, 1.0, STEP_HOURS / 20.0));
+        self.blockage = Some(Blockage::new(self.usual, self.design.loss * (1.0 + self.design.walls), random));
     }
 
     pub fn open_bypass(&mut self, random: &mut Random) {
-        self.bypass = (self.usual_flow * 1.6 * random.factor(0.5)).max(0.02);
+        self.bypass = (self.usual.flow * 1.5 * random.factor(0.55)).max(0.02);
     }
 
     /// `pressure` multiplies the flow, and the neighbours have `around` °C.
     pub fn step(&mut self, now: Moment, [supply, pressure, around]: [f64; 3], random: &mut Random) -> Water {
         let (design, demand) = (self.design, self.people.demand(now, random));
-        if now.begins(STEPS_A_DAY) {
-            self.scatter.0 = random.wander(self.scatter.0, 0.6, design.scatter.0);
-        }
         if now.begins(STEPS_AN_HOUR) {
+            self.scatter.0 = random.wander(self.scatter.0, design.memory, design.scatter.0);
             self.scatter.1 = random.normal(design.scatter.1);
         }
         let lost = demand.airing * (self.room - now.outdoor) + design.walls * (self.room - around);
         let lost = design.loss * (lost - self.sunny * now.sun) - demand.gains;
         self.opening = self.control(now, &demand, lost, random).clamp(0.0, 1.0);
-        self.blockage.1 += (self.blockage.0 - self.blockage.1) * self.blockage.2;
-        let passed = if self.is_scaled { self.opening * self.blockage.1 } else { self.opening.min(self.blockage.1) };
-        let heating = passed * self.flow_max * pressure * (1.0 + self.scatter.1);
+        let (opening, flow_max, needed) =
+            (self.opening, self.flow_max, demand.airing * (demand.comfort - now.outdoor).max(1.0));
+        let passed = self.blockage.as_mut().map_or(opening * flow_max, |it| it.passed(opening, flow_max, needed));
+        let heating = passed * pressure * (1.0 + self.scatter.1);
         let uncooled = (design.trickle + self.bypass) * pressure;
         let flow = heating + uncooled + demand.taps / (WATER * (supply - 18.0).max(15.0));
         let warmth = (supply - self.room) * (-design.branch / flow.max(1e-6)).exp();
-        let radiators = self.radiators * demand.radiators * (1.0 + self.scatter.0);
+        let output = self.scatter.0.exp();
+        let radiators = self.radiators * demand.radiators * output;
         let units = radiators * (warmth.max(0.0) / (design.supply - 20.0)).sqrt().sqrt() / (WATER * heating.max(1e-6));
-        let heat = WATER * heating * warmth * (1.0 - design.mixed) * -(-units.powf(design.exponent)).exp_m1();
+        let heat = WATER
+            * heating
+            * warmth
+            * (1.0 - (design.mixed / output.powi(3)).min(0.5))
+            * -(-units.powf(design.exponent)).exp_m1();
         let (supply, is_closed) = (self.room + warmth, self.valve == Valve::Switched && flow == 0.0);
         self.room += (heat - lost) / design.loss * STEP_HOURS / design.inertia;
         self.cooling = if heating > 0.0 { (heat / (WATER * heating)).max(3.0) } else { self.cooling };
-        self.usual_flow += (heating - self.usual_flow) * STEP_HOURS / 150.0;
+        if !self.people.are_away(now) {
+            self.usual.follow(Usual { flow: heating, heat, warmth, demand: needed });
+        }
         let power = heat + demand.taps + WATER * design.trickle * 0.15 * warmth;
         Water { flow, supply, cooling: power / (WATER * flow.max(1e-9)), is_closed }
     }
@@ -169,7 +171,12 @@ impl Home {
             }
             Valve::Switched if lacking.abs() > 0.1 * self.design.band => f64::from(lacking > 0.0),
             Valve::Switched => self.opening.round(),
-            Valve::ByHand if self.people.are_away(now) => self.setting * (1.0 - (demand.comfort - demand.wanted) / 7.0),
+            // Few people know how far to turn it, so most leave it or shut it.
+            Valve::ByHand if self.people.are_away(now) => match demand.comfort - demand.wanted {
+                ..3.5 => self.setting,
+                lower @ ..5.0 => self.setting * (1.0 - lower / 7.0),
+                _ => 0.0,
+            },
             Valve::ByHand => {
                 if !now.is_night() && lacking.abs() > 1.0 && random.chance(0.015) {
                     self.setting = (self.setting * (0.15 * lacking.clamp(-3.0, 3.0)).exp()).clamp(0.03, 1.0);

@@ -20,6 +20,8 @@ pub struct Model {
     sends_valve: bool,
     /// The scatter of a flow as a share, and of a temperature in K.
     noise: (f64, f64),
+    /// It counts no flow below so many m³/h.
+    cut_off: f64,
     /// Time constants in h: of standing water, and of the return.
     standing: f64,
     lag: f64,
@@ -34,16 +36,17 @@ pub struct Model {
 impl Model {
     pub fn new(readout: Readout, random: &mut Random) -> Self {
         let steps: [&[f64]; 4] = [
-            &[0.01, 0.1, 1.0, 1.0, 1.0, 1.0, 1.0, 10.0 / 3.6, 10.0],
+            &[0.01, 0.1, 0.1, 1.0, 1.0, 1.0, 1.0, 1.0, 1.0, 10.0 / 3.6, 10.0],
             &[0.001, 0.01, 0.01, 0.01, 0.01, 0.001, 0.1],
-            &[0.0, 0.0, 0.001, 0.001, 0.001, 0.001, 0.001, 0.01],
+            &[0.0, 0.001, 0.001, 0.001, 0.001, 0.001, 0.001, 0.01],
             &[0.0, 0.01, 0.01, 0.01, 0.1, 0.1, 0.1, 0.1, 0.1, 1.0],
         ];
-        let firsts = [Some(0), Some(1), Some(random.within(0..STEPS_A_DAY)), None];
+        let firsts = [Some(0), Some(0), Some(1), Some(random.within(0..STEPS_A_DAY)), None];
         Self {
             steps: steps.map(|steps| one_of(random, steps)),
             sends_valve: random.chance(0.6),
-            noise: (0.04 * random.factor(0.8), 0.15 * random.factor(0.8)),
+            noise: (0.06 * random.factor(0.7), 0.25 * random.factor(0.8)),
+            cut_off: maybe(random, 0.7, 0.004),
             standing: 1.5 * random.factor(0.6),
             lag: maybe(random, 0.4, 1.0),
             shaft: random.chance(0.6).then(|| random.between(12.0, 24.0)),
@@ -77,7 +80,7 @@ impl Meter {
             energy: random.between(1e3, 5e4),
             volume: random.between(1e2, 2e3),
             pipes: [50.0, 30.0],
-            errors: [random.normal(0.2), random.normal(0.2)],
+            errors: [random.normal(0.15), random.normal(0.15)],
             drift: ([0.0; 2], 0),
             factors: (random.factor(0.015), 1.0),
             silent_until: 0,
@@ -87,12 +90,12 @@ impl Meter {
 
     pub fn drift(&mut self, random: &mut Random) {
         let steps = random.within(1..6 * STEPS_A_DAY);
-        let rate = random.between(3.0, 8.0) * random.either(0.8, 1.0, -1.0) / steps as f64;
+        let rate = random.between(3.0, 8.0) * random.either(0.55, 1.0, -1.0) / steps as f64;
         self.drift = (random.either(0.65, [0.0, rate], [-rate, 0.0]), steps);
     }
 
     pub fn miscount(&mut self, random: &mut Random) {
-        self.factors.1 = (random.between(0.18, 0.6) * random.either(0.6, -1.0, 1.0)).exp();
+        self.factors.1 = (random.between(0.14, 0.45) * random.either(0.5, -1.0, 1.0)).exp();
     }
 
     pub fn step(&mut self, now: Moment, water: Water, room: f64, random: &mut Random) {
@@ -105,7 +108,8 @@ impl Meter {
             true => [water.supply, towards(self.pipes[1], water.supply - water.cooling, model.lag)],
             false => self.pipes.map(|pipe| towards(pipe, model.shaft.unwrap_or(room), model.standing)),
         };
-        let (flow, cooling) = (water.flow * self.factors.0, water.cooling + self.errors[0] - self.errors[1]);
+        let flow = if water.flow < model.cut_off { 0.0 } else { water.flow * self.factors.0 };
+        let cooling = water.cooling + self.errors[0] - self.errors[1];
         self.volume += flow * STEP_HOURS;
         self.energy += WATER * flow * STEP_HOURS * cooling.max(0.0) * self.factors.1;
         if now.begins(STEPS_A_DAY) && random.chance(0.004) {

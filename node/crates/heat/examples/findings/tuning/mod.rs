@@ -2,8 +2,9 @@
 //! whose models must stay unknown to whoever tunes.
 //!
 //! Nobody knows which model of a home is right, so each building draws its own (domain randomisation). Only the faults that look
-//! like people are planted: blockages, drifts, wrong factors and bypasses.
+//! like people are planted: blockages, drifts, wrong factors and bypasses. Unmetered draws mislead the search for them.
 
+mod blockage;
 mod building;
 mod home;
 mod meter;
@@ -67,7 +68,7 @@ fn one_of(random: &mut Random, values: &[f64]) -> f64 {
 }
 
 fn weather(random: &mut Random) -> Vec<Moment> {
-    let (level, trend, spread) = (random.between(-3.0, 5.0), random.normal(0.04), random.between(2.5, 4.5));
+    let (level, trend, spread) = (random.between(-4.0, 5.0), random.normal(0.04), random.between(2.5, 4.0));
     let (mut spell, mut smooth, mut moments) = (0.0, level, Vec::new());
     for day in 0..=DAYS {
         spell = random.wander(spell, 0.78, spread);

@@ -1,7 +1,9 @@
 //! What the people of a home ask of its heating.
 
-use super::{Moment, STEPS_A_DAY, STEPS_AN_HOUR, maybe};
+use super::{Moment, STEP_HOURS, STEPS_A_DAY, STEPS_AN_HOUR, maybe};
 use crate::town::Random;
+
+const WAKING_STEPS: f64 = 17.0 / STEP_HOURS;
 
 /// Of all homes of a building.
 #[derive(Clone, Copy)]
@@ -15,20 +17,22 @@ pub struct Customs {
     /// The scatter of the heat loss from day to day and from hour to hour, and that of the wanted temperature in K.
     airing: (f64, f64),
     whim: f64,
-    /// kWh of hot water a day.
+    /// kWh of hot water a day, and the draws that take it.
     taps: f64,
+    draws: f64,
 }
 
 impl Customs {
     pub fn new(random: &mut Random) -> Self {
         Self {
-            setbacks: (random.between(0.2, 0.7), maybe(random, 0.7, 0.4)),
-            leaving: random.between(0.01, 0.04),
-            resetting: random.between(0.003, 0.04),
-            closing: maybe(random, 0.6, 0.015),
-            airing: (random.between(0.04, 0.16), maybe(random, 0.6, 0.3)),
-            whim: maybe(random, 0.7, 0.7),
-            taps: if random.chance(0.35) { random.between(2.0, 7.0) } else { 0.0 },
+            setbacks: (random.between(0.15, 0.6), maybe(random, 0.7, 0.4)),
+            leaving: random.between(0.01, 0.035),
+            resetting: random.between(0.003, 0.025),
+            closing: maybe(random, 0.5, 0.012),
+            airing: (random.between(0.03, 0.17), maybe(random, 0.6, 0.3)),
+            whim: maybe(random, 0.6, 0.6),
+            taps: if random.chance(0.45) { random.between(2.0, 7.0) } else { 0.0 },
+            draws: random.between(3.0, 12.0),
         }
     }
 }
@@ -63,7 +67,7 @@ impl People {
     pub fn new(customs: Customs, random: &mut Random) -> Self {
         let mut setback = |share| if random.chance(share) { random.between(1.0, 4.0) } else { 0.0 };
         let setbacks = (setback(customs.setbacks.0), setback(customs.setbacks.1));
-        let (usual, unruliness) = (21.2 + random.normal(1.2), random.factor(0.35));
+        let (usual, unruliness) = (20.9 + random.normal(1.05), random.factor(0.35));
         Self {
             customs: Customs { airing: (customs.airing.0 * unruliness, customs.airing.1), ..customs },
             usual,
@@ -98,14 +102,14 @@ impl People {
         let is_at_work = now.day() % 7 < 5 && (8.0..16.0).contains(&now.hour());
         let setback = self.setbacks.0 * f64::from(now.is_night()) + self.setbacks.1 * f64::from(is_at_work);
         let guests = f64::from(now.step < self.guests_until);
-        let draws = !now.is_night() && random.chance(0.06 * (1.0 + guests));
+        let draws = !now.is_night() && random.chance(self.customs.draws / WAKING_STEPS * (1.0 + guests));
         Demand {
             wanted: self.comfort + self.whim - setback + guests,
             comfort,
             airing: (self.airing.0 + self.airing.1 + 0.15 * guests).exp(),
             radiators: radiators.max(guests),
             gains: if is_at_work { 0.15 } else { 0.3 },
-            taps: if draws { self.customs.taps * random.factor(0.5) } else { 0.0 },
+            taps: if draws { self.customs.taps / self.customs.draws / STEP_HOURS * random.factor(0.5) } else { 0.0 },
         }
     }
 
@@ -118,8 +122,8 @@ impl People {
                 _ => random.between(16.0, 60.0),
             };
             let wanted = match random.within(0..10) {
-                0..2 => self.comfort,
-                2..4 => 6.0,
+                0..3 => self.comfort,
+                3 => 6.0,
                 4..7 => self.comfort - random.between(2.0, 6.0),
                 _ => random.between(12.0, 18.0),
             };

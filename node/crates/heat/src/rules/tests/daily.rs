@@ -165,3 +165,18 @@ fn a_cooling_that_is_coming_back_is_no_drift() {
     };
     assert_eq!([found(0.8), found(0.97)], [1, 0]);
 }
+
+#[test]
+fn a_drift_has_to_be_clearer_if_the_cooling_of_other_flats_has_moved_too() {
+    let among = |moved: f64| {
+        let counted = |share| [1.0, share, 1.0 + moved, 1.0 - moved, 1.0 + moved, 1.0 - moved, 1.0];
+        found_of_faint(|share| {
+            let building = Building::new(24, |meter, number, hour| {
+                let share = counted(share).get(meter).copied().filter(|_| number / 24 >= BEGIN).unwrap_or(1.0);
+                Hour { energy: hour.energy * share, return_: hour.supply - 30.0 * KELVIN * share, ..hour }
+            });
+            building.without_main()
+        })
+    };
+    assert!(among(0.1) < among(0.0), "{} {}", among(0.1), among(0.0));
+}

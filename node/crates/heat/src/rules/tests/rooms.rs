@@ -255,3 +255,11 @@ fn its_room_tells_a_home_that_is_off_from_a_stuck_meter_that_sends_no_temperatur
         assert_eq!([21.0, 17.0].map(is_stuck_at), [true, false], "every {every} h");
     }
 }
+
+#[test]
+fn warm_pipes_tell_a_trickle_that_is_not_counted_from_a_home_that_is_shut_off() {
+    let trickling = |_, hour| Hour { supply: 50.0 * KELVIN, return_: 16.0 * KELVIN, ..scaled(hour, 0.0) };
+    let shut_off = |_, hour| Hour { supply: 18.0 * KELVIN, return_: 16.0 * KELVIN, ..scaled(hour, 0.0) };
+    let homes = [trickling, shut_off].map(|water| sampled(water, [19.5, 18.0, 17.0, 16.2, 15.8]));
+    assert_eq!(homes.map(|it| found(&it, 6)), [vec![(SENSOR, Kind::ColdHome, Some(Indication::LittleWater))], vec![]]);
+}
