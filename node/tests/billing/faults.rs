@@ -149,12 +149,14 @@ async fn every_faulty_history_is_billed_rightly_or_held_with_its_reason_and_can_
     let cases = [devices(), values(), gaps()].concat();
     let labels = |name| if name == "tenant" { "tenant=Ada" } else { "" };
     let meters = cases.iter().map(|(name, ..)| format!("{name},Cases,9,{name},{}", labels(*name)));
-    let meters = meters.chain(FLATS.map(str::to_owned)).chain(["new,Cases,9,new,".to_owned()]);
+    let meters =
+        meters.chain(FLATS.map(str::to_owned)).chain(["new", "just-new"].map(|name| format!("{name},Cases,9,{name},")));
     let Some(office) = Office::open(&meters.collect::<Vec<_>>()).await else { return };
     let clerk = &office.admin;
     office.store(&cases.iter().map(|(name, readings, _)| (*name, readings.clone())).collect::<Vec<_>>());
     office.store(&["elm-a", "elm-b", "elm-c", "oak"].map(|name| (name, until(49))));
-    office.store(&[("new", daily(40..=49, register))]);
+    office
+        .store(&[("new", daily(40..=49, register)), ("just-new", vec![Reading { minutes: 20, ..reading(30, 7_000) }])]);
     for change in ["remove removed --yes", "remove removed-early --yes", "disable disabled"] {
         clerk.run(&format!("meter {change}"));
     }
@@ -164,6 +166,7 @@ async fn every_faulty_history_is_billed_rightly_or_held_with_its_reason_and_can_
     assert_billed(clerk, NOVEMBER, &expected);
     let before = bill(clerk, NOVEMBER);
     assert_eq!(before.get("new"), None, "a meter that was put in later has no row");
+    assert_eq!(before.get("just-new"), None, "nor has one that was first read 20 minutes after the end");
     assert_billed(clerk, "--from 2025-12-01 --to 2025-12-11", &[("zero-at-end", "400 estimated estimated")]);
     assert_billed(clerk, "--from 2025-10-26 --to 2025-10-27", &[("hourly", "25 measured")]);
     assert_billed(clerk, "--from 2025-10-01 --to 2025-11-01", &[("hourly", "745 measured")]);

@@ -153,7 +153,11 @@ impl Calculator {
         for ((meter, estimated, registers), _) in all.iter_mut().zip(&gaps).filter(|(_, ends)| !ends.is_empty()) {
             *estimated = pieces(meter, &registers.history, &near.of(meter));
         }
-        let unread = all.iter().filter(|(_, pieces, _)| pieces.iter().any(|piece| piece.part.used.is_none()));
+        let unread = all.iter().filter(|(_, pieces, registers)| {
+            // A first reading just after the end counts as that of the boundary, and gives a consumption of zero.
+            let first_read = registers.history.ends().map(|(first, _)| first.at);
+            pieces.iter().any(|piece| piece.part.used.is_none() || first_read > Some(self.span(piece.days).1))
+        });
         let unread: Vec<u64> = unread.map(|(meter, ..)| meter.place.id).collect();
         let first_due = store.first_due(&unread).await?;
         let rows: Vec<_> =

@@ -66,8 +66,10 @@ impl Calculator {
     ) -> Vec<(Row, Calculated)> {
         let first_read = registers.history.ends().map(|(first, _)| first.at);
         let added = first_due.zip(first_read).map_or(0, |(due, read)| due.min(read));
-        let was_there =
-            |piece: &Piece<'_>| piece.part.used.is_some() || !meter.place.is_removed && added < self.span(piece.days).1;
+        let was_there = |piece: &Piece<'_>| {
+            let end = self.span(piece.days).1;
+            if piece.part.used.is_some() { added <= end } else { !meter.place.is_removed && added < end }
+        };
         let numbered = (1..).zip(pieces.into_iter().filter(was_there));
         let selected = numbered.filter(|(_, piece)| piece.stretch.is_selected);
         let values = registers.history.readings_from(0).filter(|read| !read.source.is_manual());
