@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::io::{Read as _, Write as _};
 use std::net::TcpListener;
 use std::path::Path;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 use crate::harness::{Node, eventually, free_port, run};
 use crate::server::Server;
@@ -40,9 +40,10 @@ fn now() -> ZonedDateTime {
     Timestamp::now().to_zoned_datetime(TimeZone::UTC)
 }
 
-/// The first, or the second where the first is about to come: no month ends while the test runs.
+/// One that is far from today: the slot of the latest freeze is over, and no month ends while the test runs.
 fn settlement_day() -> u8 {
-    if now().day() == now().days_in_month() { 2 } else { 1 }
+    static DAY: LazyLock<u8> = LazyLock::new(|| if (8..=22).contains(&now().day()) { 1 } else { 15 });
+    *DAY
 }
 
 fn civil(time: &ZonedDateTime) -> CivilTime {
