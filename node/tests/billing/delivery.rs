@@ -181,7 +181,7 @@ async fn letters_reach_their_residents_once_and_show_nobody_elses_figures() {
     let [first, newcomer, former] = ["a", "g", "f"].map(|user| server.got(name, user, "text").concat());
     assert_eq!(first.matches(": 300 kWh\n").count(), 3, "{first}");
     has(&first, &["Vergleichbare Wohnung: 425 kWh\n"], &[]);
-    has(&newcomer, &["kWh (估算)", "上月：无数据", "去年同月：无数据"], &["600"]);
+    has(&newcomer, &["kWh (估算)", "上月：无数据", "去年同月：无数据"], &["600 kWh"]);
     has(&former, &["Month before", "600 kWh"], &[PAGES]);
 
     let link = |text: &str| text.lines().find_map(|line| line.strip_prefix(PAGES)).expect("a link").to_owned();
