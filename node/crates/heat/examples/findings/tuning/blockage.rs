@@ -5,7 +5,7 @@ use crate::town::Random;
 
 /// Means of the last days of a sound home.
 #[derive(Clone, Copy)]
-pub struct Usual {
+pub struct SoundMeans {
     /// m³/h, kW, and K of the supply above the room.
     pub flow: f64,
     pub heat: f64,
@@ -14,7 +14,7 @@ pub struct Usual {
     pub demand: f64,
 }
 
-impl Usual {
+impl SoundMeans {
     pub fn follow(&mut self, now: Self) {
         let towards = |mean: &mut f64, now: f64| *mean += (now - *mean) * STEP_HOURS / 100.0;
         towards(&mut self.flow, now.flow);
@@ -31,7 +31,7 @@ impl Usual {
 }
 
 #[derive(Clone, Copy)]
-enum Effect {
+enum FlowLimit {
     /// No more passes than is left.
     Cap,
     /// That passes the open valve, and less a valve that is partly shut.
@@ -41,7 +41,7 @@ enum Effect {
 }
 
 pub struct Blockage {
-    effect: Effect,
+    effect: FlowLimit,
     /// m³/h, now and in the end; and the share of the way there that it goes in a step.
     left: (f64, f64),
     pace: f64,
@@ -49,16 +49,16 @@ pub struct Blockage {
 
 impl Blockage {
     /// Of a home that loses so many kW for each K of its room.
-    pub fn new(usual: Usual, conductance: f64, random: &mut Random) -> Self {
+    pub fn new(usual: SoundMeans, conductance: f64, random: &mut Random) -> Self {
         let left = match random.within(0..20) {
             0..11 => usual.flow_for(1.0 - (conductance * 4.8 * random.factor(0.25) / usual.heat).min(0.85)),
             11..18 => usual.flow * random.between(0.03, 0.45),
             // About the least that a meter counts.
             _ => random.between(0.000_5, 0.003),
         };
-        let fixed = random.either(0.5, Effect::Cap, Effect::Scale);
+        let fixed = random.either(0.5, FlowLimit::Cap, FlowLimit::Scale);
         Self {
-            effect: random.either(0.18, Effect::ShareOf(usual.demand), fixed),
+            effect: random.either(0.18, FlowLimit::ShareOf(usual.demand), fixed),
             left: (usual.flow, left),
             pace: random.either(0.75, 1.0, STEP_HOURS / 14.0),
         }
@@ -68,9 +68,9 @@ impl Blockage {
     pub fn passed(&mut self, opening: f64, flow_max: f64, demand: f64) -> f64 {
         self.left.0 += (self.left.1 - self.left.0) * self.pace;
         (opening * flow_max).min(match self.effect {
-            Effect::Cap => self.left.0,
-            Effect::Scale => self.left.0 * opening,
-            Effect::ShareOf(usual) => self.left.0 * demand / usual,
+            FlowLimit::Cap => self.left.0,
+            FlowLimit::Scale => self.left.0 * opening,
+            FlowLimit::ShareOf(usual) => self.left.0 * demand / usual,
         })
     }
 }
