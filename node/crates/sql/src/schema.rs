@@ -55,6 +55,7 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (21, "base flow", include_str!("../../../../migrations/0021_base_flow.sql")),
     (22, "slot sums", include_str!("../../../../migrations/0022_slot_sums.sql")),
     (23, "sums by label", include_str!("../../../../migrations/0023_sums_by_label.sql")),
+    (24, "recent sums", include_str!("../../../../migrations/0024_recent_sums.sql")),
 ];
 
 /// The feature level that each migration waits for: the lowest at which every node can work with its result.
@@ -72,6 +73,7 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     FeatureLevel::RECOVERY,
     FeatureLevel::RECOVERY,
     // A leader below this level would roll days up without noting their late readings.
+    FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,

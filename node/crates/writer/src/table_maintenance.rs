@@ -18,6 +18,8 @@ use raft_store::state::UnixMillis;
 use status::leader_status::LeaderStatus;
 use tokio_util::sync::CancellationToken;
 
+use crate::advance_counts::AdvanceCounts;
+
 /// The most steps of table maintenance at one look.
 const MAINTENANCE_STEPS: usize = 2_000;
 /// How often the leader looks whether days and months have to be summed up.
@@ -26,10 +28,6 @@ const MAINTENANCE_EVERY: Duration = Duration::from_secs(10);
 const PARTITIONS_EVERY: Duration = Duration::from_secs(3600);
 /// Ticks that are left out after a change of partitions that failed: whoever uses the table has to wait behind such a change.
 const TICKS_BETWEEN_TRIES: u32 = 6;
-/// From so many meters on, open slots are counted in advance. Fewer are counted within a second when somebody asks.
-const LARGE_PLANT: usize = 100_000;
-/// From the end of one such count to the next.
-const OPEN_SLOTS_EVERY: Duration = Duration::from_secs(60);
 
 #[derive(Debug)]
 pub(super) struct TableMaintenance {
@@ -37,7 +35,7 @@ pub(super) struct TableMaintenance {
     leader_status: LeaderStatus,
     config: Arc<Config>,
     partitioned_at: Option<Moment>,
-    open_slots_counted_at: Option<Moment>,
+    counts: AdvanceCounts,
     /// Before partitions are changed again.
     ticks_left: u32,
     is_failing: bool,
@@ -46,13 +44,13 @@ pub(super) struct TableMaintenance {
 }
 
 impl TableMaintenance {
-    pub(super) const fn new(cluster: Cluster, leader_status: LeaderStatus, config: Arc<Config>) -> Self {
+    pub(super) fn new(cluster: Cluster, leader_status: LeaderStatus, config: Arc<Config>) -> Self {
         Self {
             cluster,
             leader_status,
             config,
             partitioned_at: None,
-            open_slots_counted_at: None,
+            counts: AdvanceCounts::default(),
             ticks_left: 0,
             is_failing: false,
             held: Vec::new(),
@@ -104,16 +102,6 @@ impl TableMaintenance {
         partitioned
     }
 
-    async fn count_open_slots(&mut self, session: &mut Session) -> Result<(), DatabaseError> {
-        let is_recent = self.open_slots_counted_at.is_some_and(|at| Moment::now().since(at) < OPEN_SLOTS_EVERY);
-        if is_recent || self.cluster.state().state.registry.meters.len() < LARGE_PLANT {
-            return Ok(());
-        }
-        let counted = mysql::count_open_slots(session).await;
-        self.open_slots_counted_at = Some(Moment::now());
-        counted
-    }
-
     async fn guard_retention(&mut self, session: &mut Session, clocks: Clocks) -> Result<(), DatabaseError> {
         let approved = self.cluster.state().state.database.approved_deletions.clone();
         let (mut held, mut deletions) = (Vec::new(), Vec::new());
@@ -154,8 +142,9 @@ impl TableMaintenance {
             let rolled = mysql::roll_up(session, &zone, now).await?;
             let emptied = !self.held.contains(&Retention::Frames) && mysql::empty_old_frames(session, now).await?;
             let forgot = mysql::forget_old_flags(session, now).await?;
-            self.count_open_slots(session).await?;
-            if !rolled && !emptied && !forgot {
+            let meters = self.cluster.state().state.registry.meters.len();
+            let counted = self.counts.step(session, &zone, meters).await?;
+            if !rolled && !emptied && !forgot && !counted {
                 break;
             }
         }

@@ -13,7 +13,8 @@ use sql::connection::{DatabaseError, Session, moment};
 
 use super::clock::LedgerClock;
 use super::counted_days::{CountedDays, DayRange};
-use super::query::{Group, SlotFilter};
+use super::narrowing::MeterIds;
+use super::query::{Group, SlotFilter, is_by};
 use crate::rollup::PlantZone;
 use crate::rollup::slot_tally::{BACKFILLED, LATE, ON_TIME};
 
@@ -62,7 +63,7 @@ pub async fn statements_for(
     span: (u64, u64),
     zone: Option<&PlantZone>,
 ) -> Result<Vec<CountStatement>, DatabaseError> {
-    let days = match by.iter().any(|group| group.name == "hour") {
+    let days = match is_by(by, &["hour"]) {
         true => CountedDays::none(span),
         false => CountedDays::of(session, span, zone).await?,
     };
@@ -129,7 +130,7 @@ fn has_begun(slot: &str) -> String {
     format!("{slot} >= ? AND {slot} < ? AND {slot} <= ?")
 }
 
-fn is_due(slot: &str) -> String {
+pub fn is_due(slot: &str) -> String {
     format!("d.due_from <= {slot} AND (d.due_until IS NULL OR {slot} < d.due_until)")
 }
 
@@ -145,7 +146,7 @@ fn values<const N: usize>(values: [&Value; N]) -> Vec<Value> {
 fn whole_duties(moments: &CountMoments, by: &[Group]) -> CountStatement {
     let CountMoments { now, horizon, from, to, .. } = moments;
     // Grouping by hours that nobody asked for would make many rows.
-    let if_asked = |name, sql: String| if by.iter().any(|group| group.name == name) { sql } else { "0".to_owned() };
+    let if_asked = |name, sql: String| if is_by(by, &[name]) { sql } else { "0".to_owned() };
     let (hour, day) = (if_asked("hour", moments.hour()), if_asked("day", moments.day()));
     CountStatement {
         first_table: DUTIES,
@@ -242,6 +243,12 @@ impl CountStatement {
     fn of_outdated_meters(self, day: &DayRange) -> Self {
         let first_table = "rollup_due u JOIN duty d ON d.meter_id = u.meter_id";
         Self { first_table, condition: format!("{} AND {}", self.condition, day.outdated_tallies()), ..self }
+    }
+
+    pub fn narrow(&mut self, meters: &MeterIds) {
+        if let MeterIds::Listed(meters) = meters {
+            self.condition = format!("{} AND d.meter_id {meters}", self.condition);
+        }
     }
 
     /// As [`by_name`], with its values.

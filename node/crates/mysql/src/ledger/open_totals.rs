@@ -12,8 +12,6 @@ use crate::rollup::slot_total::{QUARTER_MS, SlotTotal, quarter_of};
 
 /// A count has the slots that begin so long after it. The next one is usually there by then.
 pub(super) const AHEAD_MS: u64 = 3 * 60_000;
-/// An older count is not used. A count is late where counting is slow, and then counting for a query would time out.
-const LIFE_MS: u64 = 30 * 60_000;
 
 /// The end of a span, from the last count.
 #[derive(Debug)]
@@ -44,8 +42,7 @@ impl OpenTotals {
         let Some((counted_at, counted_from)) = rows.first().and_then(moments) else { return Ok(None) };
         // Closed quarters are one row each, which cannot be cut.
         let from = counted_from.max(span.start.next_multiple_of(QUARTER_MS));
-        let is_recent = (counted_at..counted_at + LIFE_MS).contains(&clock.now);
-        if !is_recent || span.end < quarter_of(counted_at) || span.end <= from {
+        if !clock.is_recent(counted_at) || span.end < quarter_of(counted_at) || span.end <= from {
             return Ok(None);
         }
         let totals: Option<Vec<_>> = rows.iter().map(SlotTotal::from_row).collect();

@@ -33,6 +33,11 @@ pub const GROUPS: [Group; 12] = [
     Group { name: "day", sql: "DATE_FORMAT(FROM_DAYS(v.day), '%Y-%m-%d')" },
 ];
 
+/// Whether any of these groups is among `by`.
+pub fn is_by(by: &[Group], names: &[&str]) -> bool {
+    by.iter().any(|group| names.contains(&group.name))
+}
+
 /// Which slots a query is about.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct SlotFilter {

@@ -3,6 +3,7 @@
 //! ```text
 //!   summed days        whole days of buildings, lines and regions
 //!   plant totals       what these leave out, if it is about all meters, by time and reason
+//!   recent days        or else its whole hours of today and yesterday, if it is about many meters
 //!   count statements   all the rest, meter by meter
 //!
 //!   due, less all that was read or missed = open, waiting or unaccounted for, by where the end of the slot lies
@@ -13,13 +14,16 @@
 
 use std::collections::BTreeMap;
 
+use jiff::civil::Date;
 use mysql_async::{Row, Value};
 use raft_store::state::UnixMillis;
 use sql::connection::{DatabaseError, Session, cell};
 
 use super::count_statement::{END_CLASSES, corrections, moments, statements_for};
+use super::narrowing::MeterIds;
 use super::plant_totals::PlantTotals;
-use super::query::{Group, LedgerQuery, SlotFilter};
+use super::query::{Group, LedgerQuery, SlotFilter, is_by};
+use super::recent_days::RecentDays;
 use super::summed_days::SummedDays;
 use crate::rollup::PlantZone;
 use crate::rollup::slot_total::SlotTotal;
@@ -93,14 +97,23 @@ async fn count(
     let (mut sums, mut counted_at) = (OutcomeSums::new(), None);
     let Some(mut moments) = moments(session, filter).await? else { return Ok((sums, None)) };
     let is_of_plant = filter.only.is_empty() && by.iter().all(|group| matches!(group.name, "hour" | "day" | "reason"));
-    let named_zone = by.iter().any(|group| matches!(group.name, "hour" | "day")).then_some(zone);
+    let named_zone = is_by(by, &["hour", "day"]).then_some(zone);
     let (mut spans, mut queries, mut statements) = (vec![(filter.from, filter.to)], Vec::new(), Vec::new());
-    // The plant's totals need no correction meter by meter.
-    if let Some(summed) = SummedDays::of(session, filter, by, named_zone, !is_of_plant).await? {
+    let recent =
+        if is_of_plant { None } else { RecentDays::of(session, filter, by, named_zone, moments.clock).await? };
+    // These need no correction meter by meter.
+    let has_other_sums =
+        |day: &Date| is_of_plant || recent.as_ref().is_some_and(|recent| recent.replaces_outdated(*day));
+    if let Some(summed) = SummedDays::of(session, filter, by, named_zone, has_other_sums).await? {
         queries = summed.queries(filter, by, limit);
         statements.extend(summed.outdated.iter().flat_map(|day| corrections(&moments, day)));
         spans = vec![(filter.from, summed.time.start), (summed.time.end, filter.to)];
         spans.retain(|(from, to)| from < to);
+    }
+    if let Some(recent) = recent {
+        let taken = recent.take(&mut spans, filter, by, limit);
+        counted_at = (!taken.is_empty()).then_some(recent.counted_at);
+        queries.extend(taken);
     }
     if is_of_plant {
         for (from, to) in std::mem::take(&mut spans) {
@@ -114,10 +127,17 @@ async fn count(
         }
     }
     for (from, to) in spans {
+        if !moments.clock.has_slots(session, from..to).await? {
+            continue;
+        }
         for (from, to, ahead) in named_zone.map_or(vec![(from, to, 0)], |zone| zone.stretches(from, to)) {
             moments.ahead = ahead;
             statements.extend(statements_for(session, filter, &moments, by, (from, to), named_zone).await?);
         }
+    }
+    if !statements.is_empty() {
+        let meters = MeterIds::of(session, filter).await?;
+        statements.iter_mut().for_each(|statement| statement.narrow(&meters));
     }
     queries.extend(statements.into_iter().map(|statement| statement.query(filter, by, limit)));
     add_queries(session, &mut sums, by, queries, limit).await?;

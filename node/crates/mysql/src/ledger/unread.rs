@@ -3,13 +3,12 @@
 //! Days that are counted come from `slot_tally`, all others from `missed`. No slot that was read is looked at, but for those behind
 //! the horizon. A page in the order of meters is filled from ever wider ranges of them, so its time does not grow with the silent ones.
 
-use std::ops::RangeInclusive;
-
 use jiff::ToSpan as _;
 use mysql_async::{Row, Value};
 use sql::connection::{DatabaseError, Session, cell, millis, only};
 
 use super::counted_days::{CountedDays, DayRange};
+use super::narrowing::MeterIds;
 use super::query::{LedgerQuery, SlotFilter};
 use crate::{Columns, Order};
 
@@ -71,14 +70,18 @@ impl LedgerQuery {
 impl UnreadQuery {
     async fn rows(&self, session: &mut Session) -> Result<Vec<UnreadRow>, DatabaseError> {
         let days = CountedDays::of(session, (self.filter.from, self.filter.to), None).await?;
-        let UnreadPage::After(after) = &self.page else {
-            return self.rows_of(session, &days, 0..=u64::MAX, self.limit).await;
+        let mut first = match (MeterIds::of(session, &self.filter).await?, &self.page) {
+            (MeterIds::From(lowest), UnreadPage::After(after)) => after.as_ref().map_or(lowest, |(meter, _)| *meter),
+            (MeterIds::From(lowest), _) => {
+                return self.rows_of(session, &days, &format!(">= {lowest}"), self.limit).await;
+            }
+            (MeterIds::Listed(meters), _) => return self.rows_of(session, &days, &meters, self.limit).await,
         };
         let last_meter = session.select("SELECT COALESCE(MAX(meter_id), 0) FROM duty", Vec::new(), only).await?;
-        let (mut first, mut width) = (after.as_ref().map_or(0, |(meter, _)| *meter), u64::from(self.limit));
-        let mut rows = Vec::new();
+        let (mut rows, mut width) = (Vec::new(), u64::from(self.limit));
         while rows.len() < self.limit as usize && last_meter.first().is_some_and(|last: &u64| first <= *last) {
-            rows.extend(self.rows_of(session, &days, first..=first + width, self.limit - rows.len() as u32).await?);
+            let meters = format!("BETWEEN {first} AND {}", first + width);
+            rows.extend(self.rows_of(session, &days, &meters, self.limit - rows.len() as u32).await?);
             (first, width) = (first + width + 1, width * WIDENING);
         }
         Ok(rows)
@@ -88,11 +91,10 @@ impl UnreadQuery {
         &self,
         session: &mut Session,
         days: &CountedDays,
-        meters: RangeInclusive<u64>,
+        meters: &str,
         limit: u32,
     ) -> Result<Vec<UnreadRow>, DatabaseError> {
-        let (parts, mut values) =
-            self.parts(session, days, &format!("BETWEEN {} AND {}", meters.start(), meters.end()))?;
+        let (parts, mut values) = self.parts(session, days, meters)?;
         if parts.is_empty() {
             return Ok(Vec::new());
         }
@@ -101,7 +103,7 @@ impl UnreadQuery {
             UnreadPage::After(None) => ("", USUAL_ORDER.to_owned(), 0),
             UnreadPage::After(Some((meter, reason))) => {
                 values.extend([meter.into(), reason.into()]);
-                (" AND (v.meter_id > ? OR v.reason > ?)", USUAL_ORDER.to_owned(), 0)
+                (" AND (v.meter_id, v.reason) > (?, ?)", USUAL_ORDER.to_owned(), 0)
             }
             UnreadPage::Sorted(order, offset) => ("", order.sql(USUAL_ORDER), *offset),
         };

@@ -1,8 +1,12 @@
 //! The time zone of the plant, which says where its days begin and end.
 
+use std::ops::Range;
+
 use base::timetable::Zone;
 use jiff::civil::{Date, DateTime};
 use raft_store::state::UnixMillis;
+
+use super::slot_total::QUARTER_MS;
 
 #[derive(Debug, Clone)]
 pub struct PlantZone {
@@ -47,5 +51,37 @@ impl PlantZone {
     /// The first moment of a day and of the next one, Unix ms. They are 23 or 25 hours apart where clocks are changed.
     pub fn bounds(&self, day: Date) -> (u64, u64) {
         self.zone.day(day).unwrap_or_default()
+    }
+
+    /// The times of a day in which the clocks show the same hour, Unix ms.
+    pub(crate) fn hours(&self, day: Date) -> Vec<Range<u64>> {
+        let (begin, end) = self.bounds(day);
+        let (quarters, hour) =
+            (Vec::from_iter((begin..end).step_by(QUARTER_MS as usize)), |at| self.civil(UnixMillis(at)).hour());
+        let hours = quarters.chunk_by(|one, next| hour(*one) == hour(*next));
+        hours.filter_map(|quarters| Some(*quarters.first()?..quarters.last()? + QUARTER_MS)).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use jiff::civil::date;
+
+    use super::*;
+
+    #[test]
+    fn the_hours_fill_a_day_on_which_clocks_are_changed() {
+        for (zone, day, count, third_minutes) in [
+            ("Europe/Berlin", date(2026, 3, 29), 23, 60),
+            ("Europe/Berlin", date(2026, 10, 25), 24, 120),
+            ("Australia/Lord_Howe", date(2026, 10, 4), 24, 30),
+        ] {
+            let zone = PlantZone::new(zone);
+            let hours = zone.hours(day);
+            let third = hours.get(2).expect("three hours");
+            assert_eq!((hours.len(), (third.end - third.start) / 60_000), (count, third_minutes));
+            let (begin, end) = zone.bounds(day);
+            assert_eq!(hours.iter().try_fold(begin, |at, hour| (at == hour.start).then_some(hour.end)), Some(end));
+        }
     }
 }

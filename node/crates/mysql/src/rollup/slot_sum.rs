@@ -18,6 +18,7 @@ use std::collections::BTreeSet;
 use billing::Days;
 use changes::{Changes, DaySlots};
 use duties::Duties;
+pub use duties::{present_duties, store_groups};
 use jiff::ToSpan as _;
 use jiff::civil::Date;
 use raft_store::state::UnixMillis;
@@ -203,8 +204,8 @@ async fn begun(session: &mut Session) -> Result<Option<Progress>, DatabaseError>
     Ok(progress(session, PROGRESS_KEY).await?.filter(|summed| summed.zone != NO_ZONE))
 }
 
-/// `None` until the tables are made.
-async fn lock(session: &mut Session) -> Result<Option<Progress>, DatabaseError> {
+/// Nobody else changes sums until the transaction ends. `None` until the tables are made.
+pub async fn lock(session: &mut Session) -> Result<Option<Progress>, DatabaseError> {
     session.query("SELECT 1 FROM keeper_progress WHERE duty = ? FOR UPDATE", vec![PROGRESS_KEY]).await?;
     progress(session, PROGRESS_KEY).await
 }

@@ -25,14 +25,14 @@ use crate::begun_slots::BegunSlots;
 
 pub const QUARTER_MS: u64 = 15 * 60_000;
 /// Meter ids in a block. A late record has one block counted again.
-const BLOCK: u64 = 10_000;
+pub const BLOCK: u64 = 10_000;
 /// Other maintenance waits for a step.
 const BLOCKS_PER_STEP: usize = 10;
 
 const TOTALS: Table = Table { name: "slot_total", on_duplicate: OnDuplicate::Keep };
 
 /// Slots that have the same reason.
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, Hash)]
 pub struct SlotTotal {
     /// When they begin, or their quarter does, Unix ms.
     pub slot: u64,
@@ -46,20 +46,26 @@ pub struct SlotTotal {
 
 impl SlotTotal {
     pub fn from_row(row: &Row) -> Option<Self> {
-        let counts = [
-            cell(row, "due")?,
-            cell(row, "on_time")?,
-            cell(row, "late")?,
-            cell(row, "backfilled")?,
-            cell(row, "missed")?,
-        ];
         Some(Self {
             slot: cell(row, "slot_ms")?,
             reason: cell(row, "missed_for")?,
             ends: cell(row, "ends_ms")?,
-            counts,
+            counts: counts(row)?,
         })
     }
+}
+
+/// For a statement of [`BegunSlots`].
+pub fn count_columns() -> String {
+    format!(
+        "COUNT(*) AS due, CAST(COALESCE({ON_TIME}, 0) AS UNSIGNED) AS on_time, CAST(COALESCE({LATE}, 0) AS UNSIGNED) AS late, \
+         CAST(COALESCE({BACKFILLED}, 0) AS UNSIGNED) AS backfilled, COUNT(x.meter_id) AS missed"
+    )
+}
+
+/// The values of these columns.
+pub fn counts(row: &Row) -> Option<[u64; 5]> {
+    Some([cell(row, "due")?, cell(row, "on_time")?, cell(row, "late")?, cell(row, "backfilled")?, cell(row, "missed")?])
 }
 
 /// A block of a quarter that has to be counted.
@@ -84,13 +90,8 @@ pub async fn count_slots(
     span: Range<u64>,
     blocks: RangeInclusive<u64>,
 ) -> Result<Vec<SlotTotal>, DatabaseError> {
-    let columns = format!(
-        "{}, COALESCE(x.reason, '') AS missed_for, {}, COUNT(*) AS due, CAST(COALESCE({ON_TIME}, 0) AS UNSIGNED) AS on_time, \
-         CAST(COALESCE({LATE}, 0) AS UNSIGNED) AS late, CAST(COALESCE({BACKFILLED}, 0) AS UNSIGNED) AS backfilled, \
-         COUNT(x.meter_id) AS missed",
-        as_ms("s.slot"),
-        as_ms("s.ends")
-    );
+    let columns =
+        format!("{}, COALESCE(x.reason, '') AS missed_for, {}, {}", as_ms("s.slot"), as_ms("s.ends"), count_columns());
     let meters = blocks.start() * BLOCK..=blocks.end().saturating_mul(BLOCK).saturating_add(BLOCK - 1);
     let (mut slots, mut sums) = (BegunSlots::find(session, span, meters).await?, BTreeMap::new());
     while let Some(rows) = slots.next(session, &columns, "GROUP BY s.slot, s.ends, x.reason").await? {
@@ -101,7 +102,7 @@ pub async fn count_slots(
     Ok(sums.into_iter().map(|((slot, ends, reason), counts)| SlotTotal { slot, reason, ends, counts }).collect())
 }
 
-fn add(sums: &mut [u64; 5], counts: [u64; 5]) {
+pub fn add(sums: &mut [u64; 5], counts: [u64; 5]) {
     sums.iter_mut().zip(counts).for_each(|(sum, count)| *sum += count);
 }
 
@@ -126,6 +127,21 @@ pub async fn counted(session: &mut Session, span: Range<u64>) -> Result<Vec<Slot
     );
     let rows = session.query(&sql, vec![session.moment(span.start)?, session.moment(span.end)?]).await?;
     totals(session, &rows)
+}
+
+/// The same of one block, in order. `None`: it is outdated in one of the quarters.
+pub async fn of_block(
+    session: &mut Session,
+    span: Range<u64>,
+    block: u64,
+) -> Result<Option<Vec<SlotTotal>>, DatabaseError> {
+    let sql = format!(
+        "SELECT {} AS slot_ms, reason AS missed_for, 0 AS ends_ms, due, on_time, late, backfilled, missed, outdated FROM slot_total \
+         WHERE begins >= ? AND begins < ? AND block = ? ORDER BY begins, reason",
+        millis("begins")
+    );
+    let rows = session.query(&sql, vec![session.moment(span.start)?, session.moment(span.end)?, block.into()]).await?;
+    rows.iter().all(|row| cell(row, "outdated") == Some(0_u64)).then(|| totals(session, &rows)).transpose()
 }
 
 /// In the order of quarters and blocks.

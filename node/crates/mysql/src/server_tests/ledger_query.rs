@@ -98,6 +98,12 @@ async fn counts_are_those_of_the_view_in_every_grouping() {
     db.sql("DELETE FROM missed WHERE meter_id = 5 AND slot = '2026-11-23 09:15:00'").await;
 
     let query = LedgerQuery::new(&db.config(), &settings());
+    // Meter 2 has two duties, 3 is due later, and 4 no more.
+    for (to, meters) in [(NINE + 3 * QUARTER, 4), (now, 5)] {
+        let filter = SlotFilter { from: NINE, to, only: Vec::new() };
+        assert!(query.has_more_meters(&filter, meters - 1).await.unwrap());
+        assert!(!query.has_more_meters(&filter, meters).await.unwrap());
+    }
     let mut ended = query.ended_slots((NINE, now), (0, 10)).await.unwrap();
     ended.sort_by_key(|slot| (slot.meter, slot.slot));
     let of_view = "SELECT meter_id, outcome FROM slot_ledger WHERE node_id IS NOT NULL ORDER BY meter_id, slot";
@@ -273,7 +279,7 @@ fn unread_query(filter: &SlotFilter, page: UnreadPage, limit: u32) -> UnreadQuer
     UnreadQuery { filter: filter.clone(), with_waiting: true, page, limit }
 }
 
-fn sql_time(moment: u64) -> String {
+pub fn sql_time(moment: u64) -> String {
     format!("'1970-01-01' + INTERVAL {} SECOND", moment / 1_000)
 }
 
@@ -299,7 +305,7 @@ async fn summary_in(db: &TestDatabase, (from, to): (u64, u64), zone: &PlantZone)
 
 /// Compares the counts for `spans` with the view, in every grouping. The clocks of `zone` are `ahead` hours ahead of
 /// UTC. Returns how many groups there were.
-async fn compare_with_view(db: &TestDatabase, spans: &[(u64, u64)], zone: &PlantZone, ahead: u32) -> usize {
+async fn compare_with_view(db: &TestDatabase, spans: &[(u64, u64)], zone: &PlantZone, ahead: i64) -> usize {
     compare_some(db, spans, (zone, ahead), |(_, _, selected)| ["", "place"].contains(&selected)).await
 }
 
@@ -307,7 +313,7 @@ async fn compare_with_view(db: &TestDatabase, spans: &[(u64, u64)], zone: &Plant
 pub async fn compare_some(
     db: &TestDatabase,
     spans: &[(u64, u64)],
-    (zone, ahead): (&PlantZone, u32),
+    (zone, ahead): (&PlantZone, i64),
     is_wanted: fn((&str, &str, &str)) -> bool,
 ) -> usize {
     let ledger_query = LedgerQuery::new(&db.config(), &settings());
@@ -372,6 +378,15 @@ async fn unread_meters_are_found_across_wide_gaps_and_sorted_by_any_column() {
     let first = |limit| unread_query(&filter, UnreadPage::After(None), limit);
     assert_eq!(listed(first(9)).await, "1 waiting, 2 no-owner, 2 waiting, 90000 no-owner, 90000 waiting");
     assert_eq!(listed(UnreadQuery { with_waiting: false, ..first(2) }).await, "2 no-owner, 90000 no-owner");
+    for (field, value, after, expected) in [
+        ("region", "north", None, "1 waiting, 2 no-owner, 2 waiting"),
+        ("region", "north", Some((2, "no-owner".to_owned())), "2 waiting"),
+        ("line", "l3", Some((2, "waiting".to_owned())), "90000 no-owner, 90000 waiting"),
+        ("region", "east", None, ""),
+    ] {
+        let filter = SlotFilter { only: vec![MeterCondition::new(field, value)], ..filter.clone() };
+        assert_eq!(listed(unread_query(&filter, UnreadPage::After(after), 9)).await, expected);
+    }
     sweep(&mut ledger, &until(later + QUARTER)).await;
     for (sort, before, expected) in [
         ("-slots", 0, [2, 90_000, 1].as_slice()),

@@ -66,7 +66,7 @@ async fn move_meter(writer: &mut RecordWriter, id: u64, region: &str) {
 }
 
 /// Compares with the view, and returns whether the counts come from the sums.
-async fn compare(db: &TestDatabase, zone: &PlantZone, ahead: u32) -> bool {
+async fn compare(db: &TestDatabase, zone: &PlantZone, ahead: i64) -> bool {
     assert!(compare_some(db, &[ALL], (zone, ahead), |question| QUESTIONS.contains(&question)).await > 20);
     let (query, filter) =
         (LedgerQuery::new(&db.config(), &settings()), SlotFilter { from: ALL.0, to: ALL.1, only: Vec::new() });

@@ -10,6 +10,7 @@ mod galera;
 mod ledger;
 mod ledger_pages;
 mod ledger_query;
+mod ledger_recent;
 mod ledger_sums;
 mod lookups;
 mod read;

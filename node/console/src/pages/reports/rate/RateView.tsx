@@ -34,9 +34,12 @@ function Sums({ span, by, days, reply: { groups, groupCount, total, begins, coun
   const beginning = begins > span.from && w.begins(when(begins));
   if (!total?.due)
     return (
-      <Blank title={w.noneDue}>
-        {beginning} {w.chooseOthers}
-      </Blank>
+      <>
+        <CountedAt at={countedAt} />
+        <Blank title={w.noneDue}>
+          {beginning} {w.chooseOthers}
+        </Blank>
+      </>
     );
   const { read, closed, successPercent } = total;
   return (

@@ -29,9 +29,9 @@ export const w = words({
     `Der erste Tag, ${first}, hat noch nicht begonnen. Wählen Sie heute oder einen früheren Tag.`,
   ],
   tooSlow: [
-    "If the database ran out of time, choose a smaller place, or fewer days that end before today.",
-    "如果是数据库查询超时，请缩小范围，或缩短时间段且不含今天。",
-    "Falls die Datenbank zu lange brauchte, wählen Sie einen kleineren Ort oder weniger Tage, die vor heute enden.",
+    "If the database ran out of time, choose a smaller place or fewer days.",
+    "如果是数据库查询超时，请缩小范围或缩短时间段。",
+    "Falls die Datenbank zu lange brauchte, wählen Sie einen kleineren Ort oder weniger Tage.",
   ],
 
   // the answer

@@ -25,7 +25,7 @@ pub struct SlotGroup {
 pub struct Duty {
     pub meter: u64,
     pub from: u64,
-    until: Option<u64>,
+    pub until: Option<u64>,
     pub group: SlotGroup,
 }
 
@@ -83,6 +83,17 @@ pub async fn summed(session: &mut Session, meters: &str) -> Result<BTreeSet<Duty
     select(session, "line_id FROM summed_duty d STRAIGHT_JOIN slot_group g ON g.group_id = d.group_id", meters).await
 }
 
+/// `meters` as for [`summed`].
+pub async fn present_duties(session: &mut Session, meters: &str) -> Result<BTreeSet<Duty>, DatabaseError> {
+    select(session, "d.line_id FROM duty d LEFT JOIN meter m ON m.meter_id = d.meter_id", meters).await
+}
+
+/// Also those of their regions.
+pub async fn store_groups(session: &mut Session, groups: Vec<&SlotGroup>) -> Result<(), DatabaseError> {
+    let groups = BTreeSet::from_iter(groups.into_iter().flat_map(|group| [group.clone(), group.of_region()]));
+    GROUPS.insert(session, groups.iter().map(SlotGroup::values).collect()).await
+}
+
 async fn select(session: &mut Session, line_and_tables: &str, meters: &str) -> Result<BTreeSet<Duty>, DatabaseError> {
     let sql = format!(
         "SELECT d.meter_id, {}, {}, schedule_id, model, region, station, community, building, {line_and_tables} \
@@ -96,9 +107,7 @@ async fn select(session: &mut Session, line_and_tables: &str, meters: &str) -> R
 impl Duties {
     /// `meters` as for [`summed`].
     pub async fn of(session: &mut Session, meters: &str) -> Result<Self, DatabaseError> {
-        let present =
-            select(session, "d.line_id FROM duty d LEFT JOIN meter m ON m.meter_id = d.meter_id", meters).await?;
-        Ok(Self { present, summed: summed(session, meters).await? })
+        Ok(Self { present: present_duties(session, meters).await?, summed: summed(session, meters).await? })
     }
 
     /// The meters whose slots within `time` are other ones now, or belong to another group.
@@ -122,8 +131,7 @@ impl Duties {
             let due_until = until.map(|until| session.moment(until)).transpose()?;
             rows.push(row! { meter_id: meter, due_from: session.moment(*from)?, due_until, group_id });
         }
-        let groups = BTreeSet::from_iter(ids.into_keys().flat_map(|group| [group.clone(), group.of_region()]));
-        GROUPS.insert(session, groups.iter().map(SlotGroup::values).collect()).await?;
+        store_groups(session, ids.into_keys().collect()).await?;
         FORMER.delete(session, former).await?;
         SUMMED.insert(session, rows).await
     }

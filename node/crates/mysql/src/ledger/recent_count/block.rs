@@ -1,0 +1,140 @@
+//! Which hours of a block of meters have to be counted, and their slots by group.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+use std::ops::{Range, RangeInclusive};
+
+use jiff::civil::Date;
+use mysql_async::Row;
+use sql::connection::{DatabaseError, Session, as_ms, cell, only};
+
+use super::table::{self, CountedHour, SumKey};
+use crate::begun_slots::BegunSlots;
+use crate::ledger::clock::LedgerClock;
+use crate::rollup::PlantZone;
+use crate::rollup::slot_sum::{present_duties, store_groups};
+use crate::rollup::slot_total::{self, BLOCK};
+
+/// Meter ids of one statement, which returns a row or more for each.
+const PAGE: u64 = 1_000;
+
+#[derive(Debug)]
+pub struct Block {
+    number: u64,
+    /// By the meter and the duty's beginning.
+    duties: BTreeMap<(u64, u64), GroupedDuty>,
+    /// Each with its digest.
+    hours_left: Vec<(Range<u64>, Option<u64>)>,
+}
+
+#[derive(Debug)]
+struct GroupedDuty {
+    until: u64,
+    group: u64,
+    region: u64,
+}
+
+fn pages(block: u64) -> impl Iterator<Item = RangeInclusive<u64>> {
+    (block * BLOCK..(block + 1) * BLOCK).step_by(PAGE as usize).map(|first| first..=first + PAGE - 1)
+}
+
+impl Block {
+    /// Also deletes its sums of other days.
+    pub async fn read(
+        session: &mut Session,
+        number: u64,
+        (days, zone): (&BTreeSet<Date>, &PlantZone),
+        now: u64,
+    ) -> Result<Self, DatabaseError> {
+        let mut block = Self { number, duties: grouped_duties(session, number).await?, hours_left: Vec::new() };
+        let mut stored = table::digests(session, number).await?;
+        let totalled = slot_total::quarters(session).await?.unwrap_or_default();
+        for hour in days.iter().flat_map(|day| zone.hours(*day)).filter(|hour| hour.start <= now) {
+            let digest = block.digest(session, &hour, zone, &totalled).await?;
+            if stored.remove(&hour.start).flatten().is_none_or(|stored| Some(stored) != digest) {
+                block.hours_left.push((hour, digest));
+            }
+        }
+        for begins in stored.into_keys() {
+            table::forget(session, number, begins).await?;
+        }
+        Ok(block)
+    }
+
+    /// Of all that the hour's sums depend on. `None`: `slot_total` has no valid count of it. Another release may give another digest,
+    /// which costs one count.
+    async fn digest(
+        &self,
+        session: &mut Session,
+        hour: &Range<u64>,
+        zone: &PlantZone,
+        totalled: &Range<u64>,
+    ) -> Result<Option<u64>, DatabaseError> {
+        let sql = format!("SELECT {} FROM schedule_slot WHERE slot >= ? AND slot < ? ORDER BY slot", as_ms("slot"));
+        let time = vec![session.moment(hour.start)?, session.moment(hour.end)?];
+        let slots: Vec<u64> = session.select(&sql, time, only).await?;
+        let totals = slot_total::of_block(session, hour.clone(), self.number).await?;
+        let Some(totals) = totals.filter(|_| slots.iter().all(|slot| totalled.contains(slot))) else { return Ok(None) };
+        let mut hasher = DefaultHasher::new();
+        (zone.name(), slots, totals).hash(&mut hasher);
+        for (key, duty) in self.duties.iter().filter(|((_, from), duty)| *from < hour.end && hour.start < duty.until) {
+            (key, duty.until.min(hour.end), duty.group).hash(&mut hasher);
+        }
+        Ok(Some(hasher.finish()))
+    }
+
+    /// `None`: none is left.
+    pub async fn count_next_hour(
+        mut self,
+        session: &mut Session,
+        zone: &PlantZone,
+    ) -> Result<Option<Self>, DatabaseError> {
+        let Some((hour, digest)) = self.hours_left.pop() else { return Ok(None) };
+        let clock = LedgerClock::read(session).await?.ok_or_else(|| session.unexpected("table", "ledger_horizon"))?;
+        let mut counted = CountedHour { block: self.number, begins: hour.start, digest, sums: BTreeMap::new() };
+        // Slots with an outcome are all taken as closed, which makes fewer rows.
+        let columns = format!(
+            "d.meter_id, d.due_from, COALESCE(r.node_id, x.node_id, 0) AS by_node, COALESCE(x.reason, '') AS missed_for, \
+             IF(COALESCE(r.meter_id, x.meter_id) IS NULL, {}, 0) AS end_class, {}, {}",
+            clock.end_class_sql("s.ends"),
+            as_ms("d.due_from"),
+            slot_total::count_columns()
+        );
+        for meters in pages(self.number) {
+            let mut slots = BegunSlots::find(session, hour.start..hour.end.min(clock.now + 1), meters).await?;
+            while let Some(rows) = slots.next(session, &columns, "GROUP BY 1, 2, 3, 4, 5 ORDER BY NULL").await? {
+                let added = rows.iter().try_for_each(|row| self.add(&mut counted, row));
+                added.ok_or_else(|| session.unexpected("table", "slot_ledger"))?;
+            }
+        }
+        counted.store(session, zone).await?;
+        Ok(Some(self))
+    }
+
+    /// A duty that was written since the block was read waits for the next count.
+    fn add(&self, counted: &mut CountedHour, row: &Row) -> Option<()> {
+        let Some(duty) = self.duties.get(&(cell(row, "meter_id")?, cell(row, "due_from_ms")?)) else { return Some(()) };
+        let (node_id, reason): (u64, String) = (cell(row, "by_node")?, cell(row, "missed_for")?);
+        let (end_class, counts) = (cell(row, "end_class")?, slot_total::counts(row)?);
+        for (is_region, group_id) in [(false, duty.group), (true, duty.region)] {
+            let key = SumKey { is_region, group_id, node_id, reason: reason.clone(), end_class };
+            slot_total::add(counted.sums.entry(key).or_default(), counts);
+        }
+        Some(())
+    }
+}
+
+/// Also stores their groups.
+async fn grouped_duties(session: &mut Session, block: u64) -> Result<BTreeMap<(u64, u64), GroupedDuty>, DatabaseError> {
+    let mut all = BTreeMap::new();
+    for meters in pages(block) {
+        let duties = present_duties(session, &format!("BETWEEN {} AND {}", meters.start(), meters.end())).await?;
+        let mut ids = BTreeMap::new();
+        for duty in &duties {
+            let (group, region) = *ids.entry(&duty.group).or_insert_with_key(|it| (it.id(), it.of_region().id()));
+            all.insert((duty.meter, duty.from), GroupedDuty { until: duty.until.unwrap_or(u64::MAX), group, region });
+        }
+        store_groups(session, ids.into_keys().collect()).await?;
+    }
+    Ok(all)
+}

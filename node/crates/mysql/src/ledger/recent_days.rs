@@ -1,0 +1,128 @@
+//! The part of a summary that comes from `recent_sum`. Moments are Unix ms.
+
+use std::ops::Range;
+
+use jiff::civil::Date;
+use mysql_async::{Row, Value};
+use raft_store::state::UnixMillis;
+use sql::connection::{DatabaseError, Session, as_ms, cell, day_cell, if_table_exists};
+
+use super::clock::LedgerClock;
+use super::group_sums::{GroupLevel, GroupSums};
+use super::query::{Group, SlotFilter, is_by};
+use crate::rollup::{PlantZone, slot_tally};
+
+/// The slots of so many meters are counted when somebody asks, so their counts are the present ones.
+const FEW_METERS: usize = 1_000;
+
+#[derive(Debug)]
+pub struct RecentDays {
+    /// In order.
+    days: Vec<Date>,
+    pub counted_at: u64,
+    zone: PlantZone,
+    level: GroupLevel,
+    are_many_outdated: bool,
+    /// The end of the question, if no slot has begun since: it then cuts no hour.
+    open_end: Option<u64>,
+}
+
+impl RecentDays {
+    /// `None` unless there is a recent count that serves this question. Where `zone` is given, the days must be its own.
+    pub async fn of(
+        session: &mut Session,
+        filter: &SlotFilter,
+        by: &[Group],
+        zone: Option<&PlantZone>,
+        clock: LedgerClock,
+    ) -> Result<Option<Self>, DatabaseError> {
+        let Some(level) = GroupLevel::of(filter, by) else { return Ok(None) };
+        let sql = format!(
+            "SELECT day, zone, {} FROM recent_day WHERE counted_at = (SELECT MAX(counted_at) FROM recent_day) ORDER BY day",
+            as_ms("counted_at")
+        );
+        let read = |row: &Row| Some((day_cell(row, "day")?, cell::<String>(row, "zone")?, cell(row, "counted_at_ms")?));
+        let rows = if_table_exists(session.select(&sql, Vec::new(), read).await)?.unwrap_or_default();
+        let Some((own, counted_at)) = rows.first().map(|(_, zone, at)| (PlantZone::new(zone), *at)) else {
+            return Ok(None);
+        };
+        let is_usable = clock.is_recent(counted_at) && zone.is_none_or(|zone| zone.has_days_of(&own));
+        if !is_usable || selects_few(session, filter).await? {
+            return Ok(None);
+        }
+        let outdated = format!("SELECT 1 FROM rollup_due WHERE span = {} LIMIT {FEW_METERS}, 1", slot_tally::SPAN);
+        let are_many_outdated = !session.query(&outdated, ()).await?.is_empty();
+        let open_end = (!clock.has_slots(session, filter.to..u64::MAX).await?).then_some(filter.to);
+        Ok(Some(Self {
+            days: rows.into_iter().map(|(day, ..)| day).collect(),
+            counted_at,
+            zone: own,
+            level,
+            are_many_outdated,
+            open_end,
+        }))
+    }
+
+    /// Whether a day with outdated tallies is taken from here. A few of them are corrected instead, which gives the present counts.
+    pub fn replaces_outdated(&self, day: Date) -> bool {
+        self.are_many_outdated && self.days.contains(&day)
+    }
+
+    /// Takes its whole days and hours out of `spans`. Returns statements for them, as [`GroupSums::sql`], with their values.
+    pub fn take(
+        &self,
+        spans: &mut Vec<(u64, u64)>,
+        filter: &SlotFilter,
+        by: &[Group],
+        limit: u32,
+    ) -> Vec<(String, Vec<Value>)> {
+        let mut parts = Vec::new();
+        for (mut from, to) in std::mem::take(spans) {
+            for (time, is_day) in self.within(from..to, by) {
+                spans.push((from, time.start));
+                parts.push(self.part(time.start, is_day));
+                from = time.end;
+            }
+            spans.push((from, to));
+        }
+        spans.retain(|(from, to)| from < to);
+        let query = |parts: &[String]| {
+            let rows = format!(
+                "({}) k JOIN recent_sum t ON t.begins = k.begins AND t.is_day = k.is_day AND t.is_region = {} \
+                 LEFT JOIN slot_group m ON m.group_id = t.group_id LEFT JOIN line l ON l.line_id = m.line_id WHERE TRUE{}",
+                parts.join(" UNION ALL "),
+                u8::from(self.level == GroupLevel::Regions),
+                filter.conditions()
+            );
+            (GroupSums { rows, due: "t.due", end_class: "t.end_class" }.sql(by, limit), filter.values().collect())
+        };
+        // The first hours may have too many groups already.
+        parts.chunks(if is_by(by, &["hour"]) { 2 } else { usize::MAX }).map(query).collect()
+    }
+
+    /// In order, each with whether it is a day.
+    fn within(&self, span: Range<u64>, by: &[Group]) -> Vec<(Range<u64>, bool)> {
+        let fits =
+            |time: &Range<u64>| span.contains(&time.start) && (time.end <= span.end || self.open_end == Some(span.end));
+        let of_day = |day: &Date| match self.zone.bounds(*day) {
+            (begin, end) if fits(&(begin..end)) && !is_by(by, &["hour"]) => vec![(begin..end, true)],
+            _ => self.zone.hours(*day).into_iter().filter(fits).map(|hour| (hour, false)).collect(),
+        };
+        self.days.iter().flat_map(of_day).collect()
+    }
+
+    /// A row of the table `k`.
+    fn part(&self, begins: u64, is_day: bool) -> String {
+        let [utc, civil] = [&PlantZone::utc(), &self.zone].map(|zone| zone.civil(UnixMillis(begins)));
+        let (utc, day, hour) = (utc.strftime("%F %T"), format!("TO_DAYS('{}')", civil.date()), civil.hour());
+        format!("SELECT TIMESTAMP '{utc}' AS begins, {is_day} AS is_day, {day} AS day, {day} * 24 + {hour} AS hour")
+    }
+}
+
+async fn selects_few(session: &mut Session, filter: &SlotFilter) -> Result<bool, DatabaseError> {
+    let sql = format!(
+        "SELECT 1 FROM meter m LEFT JOIN line l ON l.line_id = m.line_id WHERE TRUE{} LIMIT {FEW_METERS}, 1",
+        filter.conditions()
+    );
+    Ok(session.query(&sql, Vec::from_iter(filter.values())).await?.is_empty())
+}
