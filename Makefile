@@ -396,6 +396,10 @@ bench-sharing: needs-mariadb release ## a year's run for 100,000 homes with five
 bench-heat: needs-mariadb release ## 100,000 meters: the heat analysis, planted faults, and the pages with a year of history (about 35 minutes, 25 GB of disk)
 	$(TARGET)/release/chaos heat --seconds-max 120 --page-ms-max 1000 --found-percent-min 95 $(ARGS)
 
+.PHONY: bench-read-rates
+bench-read-rates: needs-mariadb release ## 100,000 meters with a year's ledger: read rates and unread meters (about 20 minutes; ARGS="--meters 1000000 --slots 4")
+	$(TARGET)/release/chaos read-rates $(or $(ARGS),--page-ms-max 1000)
+
 .PHONY: bench-search
 bench-search: release ## a line of 2400 bit/s searched for 250 secondary addresses: probes, time, all found (about 10 minutes)
 	$(TARGET)/release/chaos search

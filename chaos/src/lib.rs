@@ -24,6 +24,7 @@
 //!   archive      a day of readings                     --> its bytes in the database and in Parquet files
 //!   billing      a month of very many meters           --> time and memory of a billing run, its total
 //!   heat         a large town with a past              --> time of the analysis and of pages, faults found
+//!   read_rates   a year's ledger of a large plant      --> time of its pages
 //! ```
 
 pub mod archive;
@@ -45,6 +46,7 @@ pub mod programs;
 pub mod push;
 pub mod radio;
 pub mod random;
+pub mod read_rates;
 pub mod scale;
 pub mod scenario;
 pub mod search;

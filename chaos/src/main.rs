@@ -16,7 +16,9 @@ use chaos::ledger;
 use chaos::scenario::{self, Checks, Setup};
 use chaos::steady::plant::Plant;
 use chaos::steady::report::Bounds;
-use chaos::{archive, billing, city, commands, demo, drain, efficiency, failover, heat, push, scale, search, steady};
+use chaos::{
+    archive, billing, city, commands, demo, drain, efficiency, failover, heat, push, read_rates, scale, search, steady,
+};
 use clap::{Args, Parser, Subcommand};
 use serde::Serialize;
 
@@ -82,6 +84,8 @@ enum Tool {
     /// Measures the heat analysis and its pages in a large town, and counts the planted faults that are found; exit code 1
     /// where a named bound was passed
     Heat(Measured<heat::Options>),
+    /// Measures read rates and the lists of unread meters in a year's ledger; exit code 1 where a named bound was passed
+    ReadRates(Measured<read_rates::Options>),
     /// Plays named faults on a real cluster and checks what has to hold; exit code 1 where something did not
     #[command(subcommand)]
     Scenario(ScenarioCommand),
@@ -319,6 +323,7 @@ async fn run_tool(tool: Tool) -> ExitCode {
         Tool::Scale(args) => scale(args).await,
         Tool::Billing(args) => billing(args).await,
         Tool::Heat(args) => heat(args).await,
+        Tool::ReadRates(args) => read_rates(args).await,
         Tool::Scenario(ScenarioCommand::List) => list_scenarios(),
         Tool::Scenario(ScenarioCommand::Run(args)) => run_scenarios(args).await,
         Tool::SteadyField(args) => steady_field(args).await,
@@ -419,6 +424,12 @@ async fn archive(Measured { options, bench }: Measured<archive::Options>) -> Res
 async fn heat(Measured { options, bench }: Measured<heat::Options>) -> Result<ExitCode> {
     let (hearth, seed) = (bench.hearth()?, bench.seed);
     let run = async |dir: &Path| heat::run(&hearth, &options, seed, dir).await;
+    bench.measure(run, |report| (report.is_kept(), report.table())).await
+}
+
+async fn read_rates(Measured { options, bench }: Measured<read_rates::Options>) -> Result<ExitCode> {
+    let hearth = bench.hearth()?;
+    let run = async |dir: &Path| read_rates::run(&hearth, &options, dir).await;
     bench.measure(run, |report| (report.is_kept(), report.table())).await
 }
 

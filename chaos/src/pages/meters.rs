@@ -13,7 +13,7 @@ use super::Pages;
 use crate::clock::Stamp;
 use crate::programs::Console;
 
-const DAY_MS: u64 = 86_400_000;
+pub(super) const DAY_MS: u64 = 86_400_000;
 
 fn midnight() -> u64 {
     Stamp::now().wall.cast_unsigned() / 1_000 / DAY_MS * DAY_MS

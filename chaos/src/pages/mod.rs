@@ -31,6 +31,7 @@ macro_rules! call {
 
 mod billing;
 mod heat;
+mod ledger;
 mod meters;
 
 impl Pages {

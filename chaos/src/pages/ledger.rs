@@ -1,0 +1,55 @@
+//! The calls about past slots: a place's last days, read rates, and unread meters.
+
+use protocol::api::admin as api;
+use protocol::api::admin::ledger_client::LedgerClient;
+
+use super::Pages;
+use super::meters::DAY_MS;
+use crate::programs::Console;
+
+/// Days up to now, the selector, and the groups.
+const SUMMARIES: [(u64, &str, &str); 14] = [
+    (7, "", "day"),
+    (7, "", "reason"),
+    (7, "region=1", "day"),
+    (7, "region=1", "reason"),
+    (7, "region=1,station=1", "day"),
+    (7, "line=line-1", "meter"),
+    (1, "", "station"),
+    (1, "station=1*", "line"),
+    (2, "", "region,hour"),
+    (31, "", "station"),
+    (31, "", "node,model"),
+    (31, "station=1*", "community,building"),
+    (365, "", "region,day"),
+    (365, "", "station"),
+];
+/// The same with the order.
+const UNREAD: [(u64, &str, &str); 5] =
+    [(1, "", ""), (7, "", ""), (7, "station=1", ""), (1, "", "-slots"), (7, "", "line")];
+
+impl Pages {
+    /// Places are named by numbers. `midnight` is the plant's last one, Unix ms.
+    pub fn of_ledger(console: &Console, midnight: u64) -> Self {
+        let ledger = || LedgerClient::new(console.clone());
+        let span = |days: u64, selector: &str| {
+            Some(api::LedgerSpan {
+                from: midnight - (days - 1) * DAY_MS,
+                selector: selector.to_owned(),
+                ..Default::default()
+            })
+        };
+        let summaries = SUMMARIES.map(|(days, selector, groups)| {
+            let by = groups.split(',').map(str::to_owned).collect();
+            let request =
+                api::LedgerSummaryRequest { span: span(days, selector), by, limit: 100, ..Default::default() };
+            (format!("rate, {days:>3} d [{selector}] {groups}"), call!(ledger(), summary, request))
+        });
+        let unread = UNREAD.map(|(days, selector, order)| {
+            let (span, sort) = (span(days, selector), order.to_owned());
+            let request = api::UnreadRequest { span, sort, limit: 200, only_missed: true, ..Default::default() };
+            (format!("unread, {days} d [{selector}] {order}"), call!(ledger(), unread, request))
+        });
+        Self(summaries.into_iter().chain(unread).collect())
+    }
+}

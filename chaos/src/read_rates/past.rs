@@ -1,0 +1,138 @@
+//! The plant's past, written by SQL. One meter in 100 is silent, and the others miss one slot in 1,000.
+
+use std::time::{Duration, Instant};
+
+use anyhow::{Context as _, Result, ensure};
+use mysql_async::Conn;
+use mysql_async::prelude::Queryable as _;
+
+use super::Options;
+use crate::partitions::split_first_partition_of;
+use crate::town::{DAY_S, date};
+
+pub const YEAR_DAYS: i64 = 365;
+/// Each meter's counts are copied to so many days. Their key begins with the day, so older ones would not be read.
+const TALLIED_DAYS: i64 = 8;
+const ROWS_AT_ONCE: u32 = 100_000;
+const WAIT_LIMIT: Duration = Duration::from_secs(3_600);
+const IS_MISSED: &str = "(meter_id % 100 = 0 OR CRC32(CONCAT(meter_id, slot)) % 1000 = 0)";
+
+#[derive(Debug)]
+pub struct Past {
+    /// With the variables `@midnight` and `@today`.
+    conn: Conn,
+    options: Options,
+    /// Unix seconds.
+    midnight: i64,
+}
+
+impl Past {
+    /// Waits until the database has the meters. The plant's clocks are so many hours `ahead`.
+    pub async fn open(url: &str, options: &Options, midnight: i64, ahead: i64) -> Result<Self> {
+        let mut past = Self { conn: Conn::from_url(url).await?, options: options.clone(), midnight };
+        past.run(&format!(
+            "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED; SET @midnight = '1970-01-01' + INTERVAL {midnight} SECOND; \
+             SET @today = DATE(@midnight + INTERVAL {ahead} HOUR)"
+        ))
+        .await?;
+        past.until("EXISTS (SELECT 1 FROM information_schema.tables WHERE table_name = 'recent_day')").await?;
+        past.until(&format!("COUNT(*) = {} FROM meter, ledger_horizon", options.meters)).await?;
+        Ok(past)
+    }
+
+    /// Yesterday and today, as if the ledger had begun with them. The node must not run.
+    pub async fn write(&mut self, zone: &str) -> Result<()> {
+        let Options { meters, slots, .. } = self.options;
+        // The ledger is pruned up to the first partition.
+        let earlier = [YEAR_DAYS + 1, 3].map(|days| date(self.midnight - days * DAY_S));
+        for table in ["reading", "missed"] {
+            split_first_partition_of(table, &mut self.conn, [earlier.clone()].into_iter()).await?;
+        }
+        let begin_of = |nth: &str| format!("@first + INTERVAL ({nth}) * {DAY_S} DIV {slots} SECOND");
+        let (begin, end, last) = (begin_of("seq"), begin_of("seq + 1"), (YEAR_DAYS + 1) * i64::from(slots) - 1);
+        self.run(&format!(
+            "SET @first = @midnight - INTERVAL {YEAR_DAYS} DAY, @end = @midnight + INTERVAL 1 DAY, @begins = @midnight - INTERVAL 1 DAY; \
+             INSERT INTO schedule VALUES (1, '{slots} a day', '', @first, @end); \
+             INSERT INTO schedule_slot SELECT 1, {begin}, {end}, {end}, 2, NULL FROM seq_0_to_{last}; \
+             INSERT INTO duty SELECT meter_id, @first, @end, 1, line_id, 'mbus' FROM meter ORDER BY meter_id; \
+             INSERT INTO reading_latest SELECT meter_id, @midnight, 1 FROM meter ORDER BY meter_id; \
+             UPDATE ledger_horizon SET begins = @begins; DELETE FROM recent_day; DELETE FROM slot_total; \
+             INSERT INTO slot_total SELECT DISTINCT @begins, meter_id DIV 10000, '', 1, 0, 0, 0, 0, 0 FROM meter; \
+             REPLACE INTO keeper_progress VALUES ('rolled', @today, 0, '{zone}'), ('tallied', @today - INTERVAL 1 DAY, 0, '{zone}')"
+        ))
+        .await?;
+        let first: u32 = self.conn.query_first("SELECT MIN(meter_id) FROM meter").await?.context("no meters")?;
+        let at_once = ROWS_AT_ONCE / slots / 2;
+        for from in (first..first + meters).step_by(at_once as usize) {
+            let slots = format!(
+                "FROM duty d STRAIGHT_JOIN schedule_slot s FORCE INDEX (PRIMARY) ON s.schedule_id = 1 AND slot >= @begins \
+                 WHERE meter_id >= {from} AND meter_id < {from} + {at_once}"
+            );
+            let (key, values) =
+                ("meter_id, slot, kind, node_id, line_id, epoch, attempts", "meter_id, slot, 1, 1, line_id, 1, 1");
+            self.run(&format!(
+                "INSERT INTO reading ({key}, read_at, quality, identity, raw) SELECT {values}, slot, 0, '', REPEAT('x', 60) {slots} \
+                 AND NOT {IS_MISSED} ORDER BY 1, 2; \
+                 INSERT INTO missed ({key}, at, reason, detail) SELECT {values}, slot, 'no-answer', '' {slots} AND {IS_MISSED} ORDER BY 1, 2"
+            ))
+            .await?;
+        }
+        Ok(())
+    }
+
+    pub async fn until_counted(&mut self) -> Result<()> {
+        self.until(&format!(
+            "(SELECT day = @today FROM keeper_progress WHERE duty = 'summed') AND NOT EXISTS (SELECT 1 FROM rollup_due) \
+             AND EXISTS (SELECT 1 FROM recent_day) AND (SELECT MAX(begins) > UTC_TIMESTAMP() - INTERVAL 35 MINUTE FROM slot_total) \
+             AND ({} < 100000 OR EXISTS (SELECT 1 FROM open_total WHERE counted_at > UTC_TIMESTAMP() - INTERVAL 2 MINUTE))",
+            self.options.meters
+        ))
+        .await
+    }
+
+    /// Every earlier day of the year gets yesterday's counts.
+    pub async fn lengthen(&mut self) -> Result<()> {
+        let month = "day - INTERVAL DAY(day) - 1 DAY";
+        self.run(&format!(
+            "UPDATE ledger_horizon SET begins = @first; \
+             CREATE TEMPORARY TABLE sums SELECT * FROM slot_sum WHERE span IN (1, 4); DELETE FROM slot_sum; \
+             CREATE TEMPORARY TABLE days SELECT DATE(@today - INTERVAL seq DAY) AS day FROM seq_1_to_{YEAR_DAYS}"
+        ))
+        .await?;
+        let week = format!("{month} + INTERVAL LEAST((DAY(day) - 1) DIV 7, 3) WEEK");
+        for (span, source, first) in [(1, 1, "day"), (2, 1, &week), (3, 1, month), (4, 4, "day")] {
+            let spans = format!("SELECT CAST({first} AS CHAR), COUNT(*) FROM days GROUP BY 1");
+            for (day, n) in self.conn.query::<(String, u32), _>(spans).await? {
+                self.run(&format!(
+                    "INSERT INTO slot_sum SELECT '{day}', {span}, group_id, node_id, reason, unaccounted * {n}, on_time * {n}, \
+                     late * {n}, backfilled * {n}, missed * {n} FROM sums WHERE span = {source}"
+                ))
+                .await?;
+            }
+        }
+        for ago in (1..TALLIED_DAYS).map(|days| format!("INTERVAL {days} DAY")) {
+            self.run(&format!(
+                "INSERT INTO slot_tally SELECT meter_id, due_from, day - {ago}, node_id, reason, on_time, late, backfilled, missed, \
+                 first_slot - {ago}, last_slot - {ago} FROM slot_tally WHERE day = @today - INTERVAL 1 DAY"
+            ))
+            .await?;
+        }
+        Ok(())
+    }
+
+    async fn run(&mut self, statements: &str) -> Result<()> {
+        for statement in statements.split("; ") {
+            self.conn.query_drop(statement).await.with_context(|| statement.to_owned())?;
+        }
+        Ok(())
+    }
+
+    async fn until(&mut self, condition: &str) -> Result<()> {
+        let began = Instant::now();
+        while self.conn.query_first(format!("SELECT {condition}")).await? != Some(Some(true)) {
+            ensure!(began.elapsed() < WAIT_LIMIT, "not within {WAIT_LIMIT:?}: {condition}");
+            tokio::time::sleep(Duration::from_secs(2)).await;
+        }
+        Ok(())
+    }
+}
