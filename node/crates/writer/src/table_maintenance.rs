@@ -20,8 +20,8 @@ use tokio_util::sync::CancellationToken;
 
 use crate::advance_counts::AdvanceCounts;
 
-/// The most steps of table maintenance at one look.
-const MAINTENANCE_STEPS: usize = 2_000;
+/// A look goes by the time at which it began, so no request settles while it lasts.
+const LOOK_MAX: Duration = Duration::from_secs(60);
 /// How often the leader looks whether days and months have to be summed up.
 const MAINTENANCE_EVERY: Duration = Duration::from_secs(10);
 /// How often the leader looks whether partitions are needed.
@@ -138,7 +138,8 @@ impl TableMaintenance {
 
     async fn roll_up(&mut self, session: &mut Session, now: UnixMillis) -> Result<(), DatabaseError> {
         let zone = PlantZone::new(&self.cluster.applied().borrow().state.plant.calendar.zone);
-        for _ in 0..MAINTENANCE_STEPS {
+        let began = Moment::now();
+        while Moment::now().since(began) < LOOK_MAX {
             let rolled = mysql::roll_up(session, &zone, now).await?;
             let emptied = !self.held.contains(&Retention::Frames) && mysql::empty_old_frames(session, now).await?;
             let forgot = mysql::forget_old_flags(session, now).await?;
