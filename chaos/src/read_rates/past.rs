@@ -83,7 +83,8 @@ impl Past {
     pub async fn until_counted(&mut self) -> Result<()> {
         self.until(&format!(
             "(SELECT day = @today FROM keeper_progress WHERE duty = 'summed') AND NOT EXISTS (SELECT 1 FROM rollup_due) \
-             AND EXISTS (SELECT 1 FROM recent_day) AND (SELECT MAX(begins) > UTC_TIMESTAMP() - INTERVAL 35 MINUTE FROM slot_total) \
+             AND EXISTS (SELECT 1 FROM recent_day WHERE counted_at > UTC_TIMESTAMP() - INTERVAL 10 MINUTE) \
+             AND (SELECT MAX(begins) > UTC_TIMESTAMP() - INTERVAL 35 MINUTE FROM slot_total) \
              AND ({} < 100000 OR EXISTS (SELECT 1 FROM open_total WHERE counted_at > UTC_TIMESTAMP() - INTERVAL 2 MINUTE))",
             self.options.meters
         ))
