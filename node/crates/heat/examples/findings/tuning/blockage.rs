@@ -5,7 +5,7 @@ use crate::town::Random;
 
 /// Means of the last days of a sound home.
 #[derive(Clone, Copy)]
-pub struct SoundMeans {
+pub struct Baseline {
     /// m³/h, kW, and K of the supply above the room.
     pub flow: f64,
     pub heat: f64,
@@ -14,7 +14,7 @@ pub struct SoundMeans {
     pub demand: f64,
 }
 
-impl SoundMeans {
+impl Baseline {
     pub fn follow(&mut self, now: Self) {
         let towards = |mean: &mut f64, now: f64| *mean += (now - *mean) * STEP_HOURS / 100.0;
         towards(&mut self.flow, now.flow);
@@ -49,7 +49,7 @@ pub struct Blockage {
 
 impl Blockage {
     /// Of a home that loses so many kW for each K of its room.
-    pub fn new(usual: SoundMeans, conductance: f64, random: &mut Random) -> Self {
+    pub fn new(usual: Baseline, conductance: f64, random: &mut Random) -> Self {
         let left = match random.within(0..20) {
             0..11 => usual.flow_for(1.0 - (conductance * 4.8 * random.factor(0.25) / usual.heat).min(0.85)),
             11..18 => usual.flow * random.between(0.03, 0.45),

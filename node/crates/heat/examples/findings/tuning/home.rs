@@ -1,6 +1,6 @@
 //! One home: its valve, its radiators and its room.
 
-use super::blockage::{Blockage, SoundMeans};
+use super::blockage::{Baseline, Blockage};
 use super::meter::Water;
 use super::people::{Customs, Demand, People};
 use super::{Moment, STEP_HOURS, STEPS_AN_HOUR, WATER, maybe};
@@ -88,7 +88,7 @@ pub struct Home {
     pub room: f64,
     /// K by which its radiators have just cooled their water.
     cooling: f64,
-    usual: SoundMeans,
+    usual: Baseline,
     blockage: Option<Blockage>,
     bypass: f64,
 }
@@ -111,7 +111,7 @@ impl Home {
             sunny: random.between(2.0, 14.0),
             room: 21.0,
             cooling: 20.0,
-            usual: SoundMeans { flow: flow / 2.0, heat: 18.0 * loss, warmth: 40.0, demand: 20.0 },
+            usual: Baseline { flow: flow / 2.0, heat: 18.0 * loss, warmth: 40.0, demand: 20.0 },
             blockage: None,
             bypass: 0.0,
         }
@@ -154,7 +154,7 @@ impl Home {
         self.room += (heat - lost) / design.loss * STEP_HOURS / design.inertia;
         self.cooling = if heating > 0.0 { (heat / (WATER * heating)).max(3.0) } else { self.cooling };
         if !self.people.are_away(now) {
-            self.usual.follow(SoundMeans { flow: heating, heat, warmth, demand: needed });
+            self.usual.follow(Baseline { flow: heating, heat, warmth, demand: needed });
         }
         let power = heat + demand.taps + WATER * design.trickle * 0.15 * warmth;
         Water { flow, supply, cooling: power / (WATER * flow.max(1e-9)), is_closed }
