@@ -75,6 +75,8 @@ const INSERT_REJECTED: &str = "INSERT INTO rejected \
 const ERROR_CHARS: usize = 512;
 /// Fewer rows are not worth a transaction of a second connection.
 const LEAST_ROWS: usize = 100;
+/// The server's error number.
+const DEADLOCK: u16 = 1213;
 
 /// Why one record is no row.
 struct Rejection {
@@ -171,8 +173,16 @@ impl RecordWriter {
             batch.push(BatchRecord { index, record, is_new: is_first && is_new(record) });
         }
         let parts = parts(&batch, 1 + self.others.len());
-        let written = self.sessions().zip(parts).map(|(session, part)| write_by_one_connection(session, part));
-        all_rejections(join_all(written).await)
+        let written = self.sessions().zip(&parts).map(|(session, part)| write_by_one_connection(session, part));
+        let mut results = join_all(written).await;
+        // While a day has few missed slots, MariaDB scans them in spite of the hint. The parts then lock each other's rows, and would
+        // do so again whenever they are retried together.
+        for ((session, part), result) in self.sessions().zip(parts).zip(&mut results) {
+            if result.as_ref().is_err_and(|error| error.fault().code == DEADLOCK) {
+                *result = write_by_one_connection(session, part).await;
+            }
+        }
+        all_rejections(results)
     }
 
     async fn request_tallies(&mut self, records: &[&SpoolRecord]) -> Result<(), DatabaseError> {

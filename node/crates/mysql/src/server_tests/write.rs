@@ -306,6 +306,17 @@ async fn a_batch_is_written_once_though_one_of_two_connections_failed() {
 }
 
 #[tokio::test]
+async fn the_first_missed_slots_of_a_day_are_written_though_the_connections_deadlock() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let mut writer = db.migrated().await;
+    let batch: Vec<_> = (1..=400).map(|meter| miss(meter, NINE, "line-down")).collect();
+    for _ in 0..10 {
+        assert_eq!(writer.write_all(&batch).await.unwrap(), all(400));
+        assert_eq!(db.sql("SELECT COUNT(*) FROM missed").await, ["400"]);
+    }
+}
+
+#[tokio::test]
 async fn a_record_that_fits_no_row_is_rejected_with_its_bytes_and_the_others_are_written() {
     let Some(db) = TestDatabase::shared().await else { return };
     let mut writer = db.migrated().await;
