@@ -58,7 +58,8 @@ impl Report {
             }
             Err(error) => Some(format!("the outage: {error}")),
         });
-        self.counts.faults_and_misses().into_iter().chain(late).chain(outage).collect()
+        let silence = self.silence.is_none().then(|| "the run with silent meters failed: see above".to_owned());
+        self.counts.faults_and_misses().into_iter().chain(late).chain(silence).chain(outage).collect()
     }
 
     pub fn is_kept(&self) -> bool {
