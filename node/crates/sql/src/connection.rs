@@ -2,6 +2,7 @@
 //!
 //! ```text
 //!   session         one connection, with a time limit on every answer
+//!   shared          a connection for the queries of many callers
 //!   row_stream      the rows of a query one by one
 //!   error           errors, sorted by what they ask for: to try again, another endpoint, a person ..
 //!   statement       INSERT and DELETE of many rows
@@ -20,6 +21,7 @@ mod locks;
 mod owner;
 mod row_stream;
 mod session;
+mod shared;
 mod socket;
 mod statement;
 mod tls;
@@ -36,9 +38,9 @@ pub use owner::{
 };
 pub use row_stream::RowStream;
 pub use session::{LoadResult, Session, SessionPurpose};
+pub use shared::{ExpectedCheckpoint, SharedConnection};
 pub use statement::{Delete, Insert, NamedRow, OnDuplicate, StatementRow, Table};
 pub use tls::TlsFileError;
-use tokio::sync::Mutex;
 pub use values::{
     Cell, as_ms, cell, civil_moment, day_cell, day_value, millis, moment, only, optional_day, push_field, push_literal,
 };
@@ -118,87 +120,4 @@ fn most_urgent(mut errors: Vec<DatabaseError>) -> DatabaseError {
         urgent.fault_mut().text.push_str(&format!("; {text}"));
     }
     urgent
-}
-
-/// A connection that only reads, shared by all clones. It is made with the first query, and made again with the next
-/// query after it was lost. One query runs at a time, which bounds what a node asks of the database at once.
-#[derive(Debug, Clone)]
-pub struct SharedConnection {
-    settings: Arc<config::Mysql>,
-    session: Arc<Mutex<Option<Session>>>,
-    expected: ExpectedCheckpoint,
-}
-
-/// Gives the number of the last checkpoint in the replicated state.
-#[derive(Clone)]
-pub struct ExpectedCheckpoint(pub Arc<dyn Fn() -> u64 + Send + Sync>);
-
-impl std::fmt::Debug for ExpectedCheckpoint {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        (self.0)().fmt(f)
-    }
-}
-
-impl SharedConnection {
-    pub fn new(settings: config::Mysql) -> Self {
-        Self { settings: Arc::new(settings), session: Arc::default(), expected: ExpectedCheckpoint(Arc::new(|| 0)) }
-    }
-
-    pub fn expecting(self, expected: ExpectedCheckpoint) -> Self {
-        Self { expected, ..self }
-    }
-
-    /// A new connection to the server that takes writes; failing that, to a read-only one that has the last checkpoint.
-    pub async fn connect(&self) -> Result<Session, DatabaseError> {
-        let (mut read_only, mut errors) = (None, Vec::new());
-        let settings = self.settings.current().await;
-        for url in &settings.endpoints {
-            match open(url, &settings, SessionPurpose::Read).await {
-                Ok(mut session) => match self.is_primary(&mut session).await {
-                    Ok(true) => return Ok(session),
-                    Ok(false) => read_only = read_only.or(Some(session)),
-                    Err(error) => errors.push(error),
-                },
-                Err(error) => errors.push(error),
-            }
-        }
-        read_only.ok_or_else(|| most_urgent(errors))
-    }
-
-    /// Whether the server takes writes. Refuses one that may be stale.
-    async fn is_primary(&self, session: &mut Session) -> Result<bool, DatabaseError> {
-        let expected = (self.expected.0)();
-        checkpoint::require_checkpoint(session, expected).await?;
-        let is_read_only = session.is_read_only().await?;
-        if is_read_only && expected == 0 && self.settings.endpoints.len() > 1 {
-            return Err(DatabaseError::NextEndpoint(session.fault("it is read-only, and may be stale")));
-        }
-        Ok(!is_read_only)
-    }
-
-    pub const fn settings(&self) -> &Arc<config::Mysql> {
-        &self.settings
-    }
-
-    /// Runs `query` on the connection, once.
-    pub async fn run<T>(
-        &self,
-        query: impl AsyncFnOnce(&mut Session) -> Result<T, DatabaseError>,
-    ) -> Result<T, DatabaseError> {
-        let mut kept = self.session.lock().await;
-        // The server may have closed the connection, or stopped being the primary.
-        let usable = match kept.take() {
-            Some(mut session) => (self.is_primary(&mut session).await == Ok(true)).then_some(session),
-            None => None,
-        };
-        let mut session = match usable {
-            Some(session) => session,
-            None => self.connect().await?,
-        };
-        let answer = query(&mut session).await;
-        if !answer.as_ref().is_err_and(DatabaseError::ends_connection) {
-            *kept = Some(session);
-        }
-        answer
-    }
 }

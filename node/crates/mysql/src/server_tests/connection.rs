@@ -4,6 +4,7 @@ use std::time::{Duration, Instant};
 
 use base::config;
 use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyPair};
+use sql::connection::{SharedConnection, only};
 
 use crate::testing::{Kind, TestDatabase};
 use crate::{DatabaseError, Session, SessionPurpose, check, connect, examine};
@@ -326,4 +327,21 @@ async fn the_locks_of_a_node_that_fell_silent_end_and_an_idle_connection_without
     db.session().await.execute("INSERT INTO t VALUES (1)").await.unwrap();
     assert!(matches!(silent.execute("COMMIT").await, Err(DatabaseError::Lost(_))));
     idle.execute("DO 1").await.unwrap();
+}
+
+#[tokio::test]
+async fn a_long_query_does_not_hold_up_others_and_one_connection_is_kept() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let shared = SharedConnection::new(db.config());
+    let id = async |session: &mut Session| session.select("SELECT CONNECTION_ID()", Vec::new(), only::<u64>).await;
+    let long = shared.run(async |session| {
+        let mut ids = id(session).await?;
+        for _ in 0..3 {
+            ids.extend(shared.run(id).await?);
+        }
+        Ok(ids)
+    });
+    let ids = tokio::time::timeout(Duration::from_secs(60), long).await.unwrap().unwrap();
+    assert!(ids.is_sorted_by(|one, next| one < next), "{ids:?}");
+    assert_eq!(shared.run(id).await.unwrap(), ids[..1]);
 }
