@@ -13,6 +13,7 @@ const SHOWN: usize = 20;
 
 pub(super) fn text(report: &Report) -> String {
     let mut text = format!("Readings of {} ({})\n{}\n", report.day, report.zone_name(), report.headline(English));
+    text.extend(report.note(English).map(|note| note + "\n"));
     for Section { by, groups } in report.success() {
         let name = by.to_uppercase();
         let row = |group: &api::LedgerGroup| {
@@ -41,7 +42,7 @@ pub(super) fn json(report: &Report) -> serde_json::Value {
     let by: serde_json::Map<String, serde_json::Value> =
         report.sections.iter().map(|section| (section.by.to_owned(), messages::message(&section.groups))).collect();
     json!({ "day": report.day.to_string(), "zone": report.zone_name(), "total": messages::message(&report.total), "by": by,
-            "unread": messages::message(&report.unread) })
+            "unread": messages::message(&report.unread), "counted_at": report.counted_at.unwrap_or(0) })
 }
 
 fn more(all: usize) -> String {
@@ -81,6 +82,7 @@ mod tests {
                 Section { by: "reason", groups: vec![group("no-answer", 0, 96), group("", 9_904, 0)] },
             ],
             unread: vec![unread],
+            counted_at: None,
         }
     }
 

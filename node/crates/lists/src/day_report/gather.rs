@@ -10,7 +10,15 @@ use super::{Report, Section, not_read};
 
 impl Report {
     pub fn empty(day: Date, zone: TimeZone, cluster: String) -> Self {
-        Self { day, zone, cluster, total: api::LedgerGroup::default(), sections: Vec::new(), unread: Vec::new() }
+        Self {
+            day,
+            zone,
+            cluster,
+            total: api::LedgerGroup::default(),
+            sections: Vec::new(),
+            unread: Vec::new(),
+            counted_at: None,
+        }
     }
 
     /// From midnight to midnight; `None` before 1970, and at the end of the calendar.
@@ -32,13 +40,17 @@ impl Report {
     {
         let whole =
             api::LedgerSummaryRequest { span: self.span(), zone: self.zone_name().to_owned(), ..Default::default() };
+        let mut counted = Vec::new();
         for by in ["region", "model", "line", "reason"] {
-            let mut groups =
-                summary(api::LedgerSummaryRequest { by: vec![by.to_owned()], ..whole.clone() }).await?.groups;
+            let api::LedgerSummaryReply { mut groups, counted_at, .. } =
+                summary(api::LedgerSummaryRequest { by: vec![by.to_owned()], ..whole.clone() }).await?;
+            counted.push(counted_at);
             groups.sort_by_key(|group| (Reverse(not_read(group)), group.names.clone()));
             self.sections.push(Section { by, groups });
         }
-        self.total = summary(whole).await?.total.unwrap_or_default();
+        let api::LedgerSummaryReply { total, counted_at, .. } = summary(whole).await?;
+        self.total = total.unwrap_or_default();
+        self.counted_at = counted.into_iter().chain([counted_at]).filter(|at| *at > 0).min();
         let mut next = Some(String::new());
         while let Some(page_token) = next {
             let page = unread(api::UnreadRequest { span: self.span(), page_token, ..Default::default() }).await?;

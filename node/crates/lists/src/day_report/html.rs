@@ -35,6 +35,7 @@ pub fn page(report: &Report, language: Language) -> String {
         percent(&report.total, language),
         report.headline(language)
     );
+    page.extend(report.note(language).map(|note| format!("<p>{note}</p>\n")));
     for section in report.success() {
         page += &section_table(section, language);
     }

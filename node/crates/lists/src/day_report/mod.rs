@@ -24,6 +24,8 @@ pub struct Report {
     pub sections: Vec<Section>,
     /// Those with the most slots first.
     pub unread: Vec<api::Unread>,
+    /// Of the oldest sums that were counted in advance, Unix ms.
+    pub counted_at: Option<u64>,
 }
 
 /// Readings by one label, the worst first.
@@ -82,8 +84,22 @@ impl Report {
         if row.last_read == 0 {
             return language.pick(["never", "从未", "nie"]).to_owned();
         }
+        self.time(row.last_read, language)
+    }
+
+    /// Why the report's parts may not add up.
+    pub fn note(&self, language: Language) -> Option<String> {
+        let text = language.pick([
+            "Some sums were counted at #. They lack later readings, so the tables may differ.",
+            "部分合计统计于 #，之后的抄表尚未计入，各表数字可能不一致。",
+            "Einige Summen haben den Stand #. Spätere Ablesungen fehlen darin, daher können die Tabellen voneinander abweichen.",
+        ]);
+        Some(text.replace('#', &self.time(self.counted_at?, language)))
+    }
+
+    fn time(&self, at: u64, language: Language) -> String {
         let form = language.pick(["%F %T", "%F %T", "%d.%m.%Y %T"]);
-        local_time(&self.zone, row.last_read).map_or_else(String::new, |time| time.strftime(form).to_string())
+        local_time(&self.zone, at).map_or_else(String::new, |time| time.strftime(form).to_string())
     }
 }
 

@@ -38,6 +38,10 @@ impl Report {
                 rows: groups.iter().map(row).collect(),
             }
         });
-        std::iter::once(unread).chain(sections).collect()
+        let note = self.note(language).map(|note| {
+            let name = language.pick(["note", "说明", "Hinweis"]).to_owned();
+            FileTable { header: vec![name.clone()], name, rows: vec![vec![Cell::Text(note)]] }
+        });
+        std::iter::once(unread).chain(sections).chain(note).collect()
     }
 }

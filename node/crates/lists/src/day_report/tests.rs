@@ -1,3 +1,7 @@
+use std::future::ready;
+use std::pin::pin;
+use std::task::{Context, Poll, Waker};
+
 use jiff::civil::date;
 
 use super::*;
@@ -9,7 +13,15 @@ fn example() -> Report {
     let unread = api::Unread { meter: "flat <1>".to_owned(), reason: "line-down".to_owned(), ..Default::default() };
     let sections = ["region", "model", "line", "reason"].map(|by| Section { by, groups: vec![total.clone()] }).into();
     let zone = TimeZone::get("Europe/Berlin").expect("known");
-    Report { day: date(2026, 3, 29), zone, cluster: "<b>".to_owned(), total, sections, unread: vec![unread] }
+    Report {
+        day: date(2026, 3, 29),
+        zone,
+        cluster: "<b>".to_owned(),
+        total,
+        sections,
+        unread: vec![unread],
+        counted_at: None,
+    }
 }
 
 #[test]
@@ -40,4 +52,25 @@ fn headings_reasons_days_and_numbers_are_translated() {
     for part in ["Ablesungen vom 29.03.2026", "90,40 % von 1.000", "Je Modell", "Linie ausgefallen"] {
         assert!(page.contains(part), "{part}");
     }
+}
+
+#[test]
+fn the_oldest_sums_that_were_counted_in_advance_are_noted() {
+    let summary = |request: api::LedgerSummaryRequest| {
+        let counted_at = match request.by.concat().as_str() {
+            "model" => 60_000,
+            "line" => 120_000,
+            _ => 0,
+        };
+        ready(Ok::<_, ()>(api::LedgerSummaryReply { counted_at, ..Default::default() }))
+    };
+    let gathered = pin!(example().gather(summary, |_| ready(Ok(api::UnreadReply::default()))));
+    let shown = gathered.poll(&mut Context::from_waker(Waker::noop())).map_ok(|report| {
+        (
+            html::page(&report, German).contains("Stand 01.01.1970 01:01:00."),
+            report.sheets(English).pop().map(|it| it.name),
+        )
+    });
+    assert_eq!(shown, Poll::Ready(Ok((true, Some("note".to_owned())))));
+    assert_eq!(example().note(English), None);
 }
