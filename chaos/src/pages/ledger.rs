@@ -25,8 +25,16 @@ const SUMMARIES: [(u64, &str, &str); 14] = [
     (365, "", "station"),
 ];
 /// The same with the order.
-const UNREAD: [(u64, &str, &str); 5] =
-    [(1, "", ""), (7, "", ""), (7, "station=1", ""), (1, "", "-slots"), (7, "", "line")];
+const UNREAD: [(u64, &str, &str); 8] = [
+    (1, "", ""),
+    (7, "", ""),
+    (7, "station=1", ""),
+    (1, "", "-slots"),
+    (7, "", "-slots"),
+    (7, "", "meter"),
+    (7, "", "line"),
+    (7, "", "read"),
+];
 
 impl Pages {
     /// Places are named by numbers. `midnight` is the plant's last one, Unix ms.

@@ -35,7 +35,7 @@ impl Past {
              SET @today = DATE(@midnight + INTERVAL {ahead} HOUR)"
         ))
         .await?;
-        past.until("EXISTS (SELECT 1 FROM information_schema.tables WHERE table_name = 'recent_day')").await?;
+        past.until("EXISTS (SELECT 1 FROM information_schema.tables WHERE table_name = 'recent_miss')").await?;
         past.until(&format!("COUNT(*) = {} FROM meter, ledger_horizon", options.meters)).await?;
         Ok(past)
     }
@@ -91,7 +91,7 @@ impl Past {
         .await
     }
 
-    /// Every earlier day of the year gets yesterday's counts.
+    /// Every earlier day of the year gets yesterday's counts. Waits until the node has added them to the week.
     pub async fn lengthen(&mut self) -> Result<()> {
         let month = "day - INTERVAL DAY(day) - 1 DAY";
         self.run(&format!(
@@ -111,14 +111,19 @@ impl Past {
                 .await?;
             }
         }
-        for ago in (1..TALLIED_DAYS).map(|days| format!("INTERVAL {days} DAY")) {
+        for days in 1..TALLIED_DAYS {
+            // Each day, other meters miss a slot. The silent ones stay the same.
+            let (ago, all) = (format!("INTERVAL {days} DAY"), self.options.meters);
             self.run(&format!(
-                "INSERT INTO slot_tally SELECT meter_id, due_from, day - {ago}, node_id, reason, on_time, late, backfilled, missed, \
-                 first_slot - {ago}, last_slot - {ago} FROM slot_tally WHERE day = @today - INTERVAL 1 DAY"
+                "SET @lowest = (SELECT MIN(meter_id) FROM meter); \
+                 INSERT INTO slot_tally SELECT @lowest + (meter_id - @lowest + {days} * 100) % {all}, due_from, day - {ago}, node_id, \
+                 reason, on_time, late, backfilled, missed, first_slot - {ago}, last_slot - {ago} FROM slot_tally \
+                 WHERE day = @today - INTERVAL 1 DAY"
             ))
             .await?;
         }
-        Ok(())
+        self.run("SET @copied = UTC_TIMESTAMP(3)").await?;
+        self.until("EXISTS (SELECT 1 FROM recent_day WHERE counted_at > @copied)").await
     }
 
     async fn run(&mut self, statements: &str) -> Result<()> {

@@ -5,8 +5,8 @@
 use base::clock::cluster_now;
 use base::timetable::Zone;
 use mysql::{
-    GROUPS, Group, LedgerSummary, MeterCondition, PlantZone, SlotFilter, UNREAD_COLUMNS, UnreadPage, UnreadQuery,
-    UnreadRow,
+    GROUPS, Group, LedgerSummary, MeterCondition, PlantZone, SlotFilter, UNREAD_COLUMNS, UnreadMeters, UnreadPage,
+    UnreadQuery, UnreadRow,
 };
 use protocol::api::admin as api;
 use protocol::api::admin::ledger_server::Ledger;
@@ -66,7 +66,7 @@ impl Admin {
             sort => UnreadPage::Sorted(order(sort, UNREAD_COLUMNS)?, rows_before(&request.page_token)?),
         };
         let query = UnreadQuery { filter, with_waiting: !request.only_missed, page, limit: limit.saturating_add(1) };
-        let mut found = self.ledger.unread(&query).await.map_err(database_error)?;
+        let UnreadMeters { rows: mut found, counted_at } = self.ledger.unread(&query).await.map_err(database_error)?;
         let is_more = found.len() > limit as usize;
         found.truncate(limit as usize);
         let token = |last: &UnreadRow| match query.page {
@@ -74,7 +74,11 @@ impl Admin {
             UnreadPage::Sorted(_, before) => before.saturating_add(limit).to_string(),
         };
         let next_page_token = found.last().filter(|_| is_more).map(token).unwrap_or_default();
-        Ok(api::UnreadReply { rows: found.into_iter().map(unread_message).collect(), next_page_token })
+        Ok(api::UnreadReply {
+            rows: found.into_iter().map(unread_message).collect(),
+            next_page_token,
+            counted_at: counted_at.unwrap_or(0),
+        })
     }
 
     async fn slot_filter(&self, span: Option<api::LedgerSpan>) -> Result<SlotFilter, Status> {

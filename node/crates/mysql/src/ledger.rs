@@ -15,6 +15,7 @@ mod count_statement;
 mod counted_days;
 mod coverage;
 mod group_sums;
+mod miss_list;
 mod narrowing;
 mod open_count;
 mod open_totals;
@@ -27,6 +28,7 @@ mod summed_days;
 mod sweep;
 mod unaccounted;
 mod unread;
+mod unread_slots;
 
 use base::config;
 pub use coverage::{GatewayCoverage, SourceCoverage};
@@ -38,7 +40,7 @@ use sql::connection::{DatabaseError, NamedRow, OnDuplicate, Session, SessionPurp
 use sql::row;
 pub use summary::{LedgerSummary, SlotCounts};
 pub use sweep::SweepLimits;
-pub use unread::{UNREAD_COLUMNS, UnreadPage, UnreadQuery, UnreadRow};
+pub use unread::{UNREAD_COLUMNS, UnreadMeters, UnreadPage, UnreadQuery, UnreadRow};
 
 use super::clocks::{CLOCK_TOLERANCE_MS, Clocks};
 use super::duty_pages::{DutyPage, DutyPages, ROWS_PER_QUERY};

@@ -69,7 +69,7 @@ pub use kept::{KeptRow, kept_telegrams};
 pub use ledger::{
     DutyRow, GROUPS, GatewayCoverage, GeneratedSlots, Group, Ledger, LedgerError, LedgerQuery, LedgerSlot, LedgerState,
     LedgerSummary, RecentCount, ScheduleRow, SlotCounts, SlotFilter, SlotRow, SourceCoverage, SweepLimits,
-    UNREAD_COLUMNS, UnreadPage, UnreadQuery, UnreadRow, count_open_slots,
+    UNREAD_COLUMNS, UnreadMeters, UnreadPage, UnreadQuery, UnreadRow, count_open_slots,
 };
 pub use read::{
     ActQuery, CommandColumn, CommandCount, CommandQuery, Export, ExportQuery, ExportedRow, MarkedMeter, MarkedMeters,

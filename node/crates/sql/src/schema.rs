@@ -56,6 +56,7 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (22, "slot sums", include_str!("../../../../migrations/0022_slot_sums.sql")),
     (23, "sums by label", include_str!("../../../../migrations/0023_sums_by_label.sql")),
     (24, "recent sums", include_str!("../../../../migrations/0024_recent_sums.sql")),
+    (25, "recent misses", include_str!("../../../../migrations/0025_recent_misses.sql")),
 ];
 
 /// The feature level that each migration waits for: the lowest at which every node can work with its result.
@@ -73,6 +74,7 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     FeatureLevel::RECOVERY,
     FeatureLevel::RECOVERY,
     // A leader below this level would roll days up without noting their late readings.
+    FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,

@@ -5,7 +5,7 @@ use std::ops::Range;
 use sql::connection::{DatabaseError, Session, as_ms, cell, millis};
 
 /// An older count is not used. A count is late where counting is slow, and then counting for a query would time out.
-const COUNT_LIFE_MS: u64 = 30 * 60_000;
+pub const COUNT_LIFE_MS: u64 = 30 * 60_000;
 
 /// The database's time, and the ledger's beginning and horizon, Unix ms.
 #[derive(Debug, Clone, Copy)]

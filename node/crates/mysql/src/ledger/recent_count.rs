@@ -1,14 +1,16 @@
-//! Counts the days that `slot_sum` cannot serve into `recent_sum`, an hour and a block of meters at a time.
+//! Counts the days that `slot_sum` cannot serve into `recent_sum` and `recent_miss`, an hour and a block of meters at a time.
 //!
 //! ```text
 //!   for each block:  its duties, its rows in slot_total --> a digest for each closed hour
 //!                    hours that are open, or have another digest --> counted --> their day, added up from its hours
+//!                    each meter's missed slots of the hours --> of the days --> of the last week
 //!   at the end:      recent_day says which days are whole, and since when
 //! ```
 //!
 //! A late record changes `slot_total`, and a move changes the duties, so neither the writer nor the ledger has to know of this.
 
 mod block;
+mod lists;
 mod table;
 
 use std::collections::BTreeSet;
@@ -16,11 +18,13 @@ use std::collections::BTreeSet;
 use block::Block;
 use jiff::ToSpan as _;
 use jiff::civil::Date;
+use lists::ListPlan;
 use raft_store::state::UnixMillis;
 use sql::connection::{DatabaseError, OnDuplicate, Session, Table, day_value, if_table_exists, only};
 use sql::row;
 
 use super::clock::LedgerClock;
+use super::miss_list::MissList;
 use crate::rollup::{PlantZone, slot_total};
 
 const DAYS: Table = Table { name: "recent_day", on_duplicate: OnDuplicate::Replace { key_columns: 1 } };
@@ -34,12 +38,14 @@ pub struct RecentCount {
     began_at: u64,
     blocks_left: Vec<u64>,
     block: Option<Block>,
+    lists: ListPlan,
 }
 
 impl RecentCount {
     /// `None` until the tables are made and the ledger has begun.
     pub async fn begin(session: &mut Session, zone: &PlantZone) -> Result<Option<Self>, DatabaseError> {
         let Some(clock) = LedgerClock::read(session).await? else { return Ok(None) };
+        let Some(stored) = if_table_exists(MissList::days_and_weeks(session).await)? else { return Ok(None) };
         // Tomorrow is empty, and may begin before the next count ends.
         let mut days =
             BTreeSet::from([-1, 0, 1].map(|by| zone.day_of(UnixMillis(clock.now)).saturating_add(by.days())));
@@ -49,18 +55,17 @@ impl RecentCount {
 
         let listed = Vec::from_iter(days.iter().map(|day| format!("'{day}'"))).join(", ");
         let others = format!("DELETE FROM recent_day WHERE zone <> ? OR day NOT IN ({listed})");
-        if if_table_exists(session.execute_with(&others, vec![zone.name().into()]).await)?.is_none() {
-            return Ok(None);
-        }
+        session.execute_with(&others, vec![zone.name().into()]).await?;
         let sql = format!("SELECT meter_id DIV {} FROM duty UNION SELECT block FROM recent_hour", slot_total::BLOCK);
         let blocks_left = session.select(&sql, Vec::new(), only).await?;
-        Ok(Some(Self { zone: zone.clone(), days, began_at: clock.now, blocks_left, block: None }))
+        let lists = ListPlan::new(&days, zone, clock.now, stored);
+        Ok(Some(Self { zone: zone.clone(), days, began_at: clock.now, blocks_left, block: None, lists }))
     }
 
     /// Does a small part. `None`: the count is complete, and queries use it.
     pub async fn step(mut self, session: &mut Session) -> Result<Option<Self>, DatabaseError> {
         if let Some(block) = self.block.take() {
-            self.block = block.count_next_hour(session, &self.zone).await?;
+            self.block = block.step(session, &self.zone, &self.lists).await?;
         } else if let Some(number) = self.blocks_left.pop() {
             self.block = Some(Block::read(session, number, (&self.days, &self.zone), self.began_at).await?);
         } else {

@@ -15,6 +15,30 @@ use crate::rollup::{PlantZone, slot_tally};
 /// The slots of so many meters are counted when somebody asks, so their counts are the present ones.
 const FEW_METERS: usize = 1_000;
 
+/// What `recent_day` says.
+#[derive(Debug)]
+pub struct LastCount {
+    /// In order.
+    pub days: Vec<Date>,
+    pub zone: PlantZone,
+    pub counted_at: u64,
+}
+
+impl LastCount {
+    /// `None` unless it may still be used.
+    pub async fn read(session: &mut Session, clock: LedgerClock) -> Result<Option<Self>, DatabaseError> {
+        let sql = format!(
+            "SELECT day, zone, {} FROM recent_day WHERE counted_at = (SELECT MAX(counted_at) FROM recent_day) ORDER BY day",
+            as_ms("counted_at")
+        );
+        let read = |row: &Row| Some((day_cell(row, "day")?, cell::<String>(row, "zone")?, cell(row, "counted_at_ms")?));
+        let rows = if_table_exists(session.select(&sql, Vec::new(), read).await)?.unwrap_or_default();
+        let days = rows.iter().map(|(day, ..)| *day).collect();
+        let last = rows.first().map(|(_, zone, at)| Self { days, zone: PlantZone::new(zone), counted_at: *at });
+        Ok(last.filter(|last| clock.is_recent(last.counted_at)))
+    }
+}
+
 #[derive(Debug)]
 pub struct RecentDays {
     /// In order.
@@ -37,30 +61,16 @@ impl RecentDays {
         clock: LedgerClock,
     ) -> Result<Option<Self>, DatabaseError> {
         let Some(level) = GroupLevel::of(filter, by) else { return Ok(None) };
-        let sql = format!(
-            "SELECT day, zone, {} FROM recent_day WHERE counted_at = (SELECT MAX(counted_at) FROM recent_day) ORDER BY day",
-            as_ms("counted_at")
-        );
-        let read = |row: &Row| Some((day_cell(row, "day")?, cell::<String>(row, "zone")?, cell(row, "counted_at_ms")?));
-        let rows = if_table_exists(session.select(&sql, Vec::new(), read).await)?.unwrap_or_default();
-        let Some((own, counted_at)) = rows.first().map(|(_, zone, at)| (PlantZone::new(zone), *at)) else {
+        let Some(LastCount { days, zone: own, counted_at }) = LastCount::read(session, clock).await? else {
             return Ok(None);
         };
-        let is_usable = clock.is_recent(counted_at) && zone.is_none_or(|zone| zone.has_days_of(&own));
-        if !is_usable || selects_few(session, filter).await? {
+        if zone.is_some_and(|zone| !zone.has_days_of(&own)) || selects_few(session, filter).await? {
             return Ok(None);
         }
         let outdated = format!("SELECT 1 FROM rollup_due WHERE span = {} LIMIT {FEW_METERS}, 1", slot_tally::SPAN);
         let are_many_outdated = !session.query(&outdated, ()).await?.is_empty();
         let open_end = (!clock.has_slots(session, filter.to..u64::MAX).await?).then_some(filter.to);
-        Ok(Some(Self {
-            days: rows.into_iter().map(|(day, ..)| day).collect(),
-            counted_at,
-            zone: own,
-            level,
-            are_many_outdated,
-            open_end,
-        }))
+        Ok(Some(Self { days, counted_at, zone: own, level, are_many_outdated, open_end }))
     }
 
     /// Whether a day with outdated tallies is taken from here. A few of them are corrected instead, which gives the present counts.

@@ -1,22 +1,24 @@
 //! The meters with slots that were not read.
 //!
-//! Days that are counted come from `slot_tally`, all others from `missed`. No slot that was read is looked at, but for those behind
-//! the horizon. A page in the order of meters is filled from ever wider ranges of them, so its time does not grow with the silent ones.
+//! A page in the order of meters is filled from ever wider ranges of them, so its time does not grow with the silent ones.
+//! A sorted page needs all of them, and takes them from `recent_miss` where that has its time.
 
-use jiff::ToSpan as _;
 use mysql_async::{Row, Value};
 use sql::connection::{DatabaseError, Session, cell, millis, only};
 
-use super::counted_days::{CountedDays, DayRange};
+use super::counted_days::CountedDays;
+use super::miss_list::MissList;
 use super::narrowing::MeterIds;
 use super::query::{LedgerQuery, SlotFilter};
-use crate::{Columns, Order};
+use super::unread_slots::UnreadSlots;
+use crate::{Columns, MeterCondition, Order};
 
 /// Each range of meters is so many times as wide as the one before.
 const WIDENING: u64 = 4;
-const DUTY_COLUMNS: &str = "d.meter_id, d.line_id";
-const IS_DUE: &str = "d.due_from <= s.slot AND (d.due_until IS NULL OR s.slot < d.due_until)";
 const USUAL_ORDER: &str = "t.meter_id, t.reason";
+/// What a row's ids refer to: the table, its alias, and the id.
+const LOOKUPS: [(&str, &str, &str); 3] =
+    [("meter", "m", "meter_id"), ("line", "l", "line_id"), ("reading_latest", "n", "meter_id")];
 
 pub const UNREAD_COLUMNS: &Columns = &[
     ("meter", "NULLIF(m.name, '')"),
@@ -48,7 +50,7 @@ pub struct UnreadRow {
 pub enum UnreadPage {
     /// In the order of meters and reasons, after these.
     After(Option<(u64, String)>),
-    /// After so many rows. All unread slots have to be added up for it.
+    /// After so many rows.
     Sorted(Order, u32),
 }
 
@@ -61,16 +63,55 @@ pub struct UnreadQuery {
     pub limit: u32,
 }
 
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct UnreadMeters {
+    pub rows: Vec<UnreadRow>,
+    /// When their slots were counted, if that was in advance; Unix ms.
+    pub counted_at: Option<u64>,
+}
+
 impl LedgerQuery {
-    pub async fn unread(&self, query: &UnreadQuery) -> Result<Vec<UnreadRow>, DatabaseError> {
-        self.in_snapshot(async |session| query.rows(session).await).await
+    pub async fn unread(&self, query: &UnreadQuery) -> Result<UnreadMeters, DatabaseError> {
+        self.in_snapshot(async |session| query.answer(session).await).await
     }
 }
 
 impl UnreadQuery {
-    async fn rows(&self, session: &mut Session) -> Result<Vec<UnreadRow>, DatabaseError> {
+    async fn answer(&self, session: &mut Session) -> Result<UnreadMeters, DatabaseError> {
+        let meters = MeterIds::of(session, &self.filter).await?;
+        // A stored row may have slots of several lines.
+        let needs_slots = self.with_waiting || self.filter.only.iter().any(MeterCondition::is_about_lines);
+        if let (MeterIds::From(_), UnreadPage::Sorted(order, offset), false) = (&meters, &self.page, needs_slots)
+            && let Some((list, counted_at)) = MissList::find(session, self.filter.from..self.filter.to).await?
+        {
+            let rows = self.stored_rows(session, list, *order, *offset).await?;
+            return Ok(UnreadMeters { rows, counted_at: Some(counted_at) });
+        }
+        Ok(UnreadMeters { rows: self.present_rows(session, meters).await?, counted_at: None })
+    }
+
+    /// Sorts only the keys, with no more lookups than the order and the filter need.
+    async fn stored_rows(
+        &self,
+        session: &mut Session,
+        list: MissList,
+        order: Order,
+        offset: u32,
+    ) -> Result<Vec<UnreadRow>, DatabaseError> {
+        let (all, order, conditions) = (list.select(">= 0"), order.sql(USUAL_ORDER), self.filter.conditions());
+        let stored_order = order.replace("m.name", "t.name");
+        let page = format!(
+            "SELECT STRAIGHT_JOIN v.* FROM (SELECT t.meter_id, t.reason FROM ({all}) t {} WHERE TRUE{conditions} \
+             ORDER BY {stored_order} LIMIT {offset}, {}) k JOIN ({all}) v USING (meter_id, reason)",
+            lookups("t", &format!("{stored_order}{conditions}")),
+            self.limit
+        );
+        with_names(session, &page, &order, self.filter.values().collect()).await
+    }
+
+    async fn present_rows(&self, session: &mut Session, meters: MeterIds) -> Result<Vec<UnreadRow>, DatabaseError> {
         let days = CountedDays::of(session, (self.filter.from, self.filter.to), None).await?;
-        let mut first = match (MeterIds::of(session, &self.filter).await?, &self.page) {
+        let mut first = match (meters, &self.page) {
             (MeterIds::From(lowest), UnreadPage::After(after)) => after.as_ref().map_or(lowest, |(meter, _)| *meter),
             (MeterIds::From(lowest), _) => {
                 return self.rows_of(session, &days, &format!(">= {lowest}"), self.limit).await;
@@ -94,103 +135,50 @@ impl UnreadQuery {
         meters: &str,
         limit: u32,
     ) -> Result<Vec<UnreadRow>, DatabaseError> {
-        let (parts, mut values) = self.parts(session, days, meters)?;
-        if parts.is_empty() {
+        let mut slots = UnreadSlots::default();
+        slots.add_missed(session, days, meters)?;
+        if self.with_waiting {
+            slots.add_waiting(session, days, meters)?;
+        }
+        if slots.parts.is_empty() {
             return Ok(Vec::new());
         }
-        values.extend(self.filter.values());
+        slots.values.extend(self.filter.values());
         let (after, order, offset) = match &self.page {
             UnreadPage::After(None) => ("", USUAL_ORDER.to_owned(), 0),
             UnreadPage::After(Some((meter, reason))) => {
-                values.extend([meter.into(), reason.into()]);
+                slots.values.extend([meter.into(), reason.into()]);
                 (" AND (v.meter_id, v.reason) > (?, ?)", USUAL_ORDER.to_owned(), 0)
             }
             UnreadPage::Sorted(order, offset) => ("", order.sql(USUAL_ORDER), *offset),
         };
-        let names = |of: &str| {
-            format!("LEFT JOIN meter m ON m.meter_id = {of}.meter_id LEFT JOIN line l ON l.line_id = {of}.line_id")
-        };
-        let sql = format!(
-            "SELECT t.meter_id, COALESCE(m.name, '') AS meter, COALESCE(l.name, '') AS line, t.reason, t.slots, \
-             {} AS first_ms, {} AS last_ms, COALESCE({}, 0) AS read_ms FROM (\
-             SELECT v.meter_id, MAX(v.line_id) AS line_id, v.reason, CAST(SUM(v.slots) AS UNSIGNED) AS slots, \
-             MIN(v.first) AS first, MAX(v.last) AS last FROM ({}) v {} WHERE TRUE{}{after} GROUP BY v.meter_id, v.reason) t \
-             {} LEFT JOIN reading_latest n ON n.meter_id = t.meter_id ORDER BY {order} LIMIT {offset}, {limit}",
-            millis("t.first"),
-            millis("t.last"),
-            millis("n.slot"),
-            parts.join(" UNION ALL "),
-            names("v"),
-            self.filter.conditions(),
-            names("t"),
-        );
-        let rows = session.query(&sql, values).await?;
-        session.read_all("slot_ledger", &rows, unread_row)
-    }
-
-    /// A SELECT for each kind of unread slots, and their values. `meters` is a condition for an id.
-    fn parts(
-        &self,
-        session: &Session,
-        days: &CountedDays,
-        meters: &str,
-    ) -> Result<(Vec<String>, Vec<Value>), DatabaseError> {
-        let mut parts = Vec::from_iter(days.counted.iter().map(|range| tallied(range, &days.outdated, meters)));
-        let mut spans = Vec::new();
-        for day in &days.outdated {
-            let outdated = day.outdated_tallies();
-            let is_outdated =
-                format!("EXISTS (SELECT 1 FROM rollup_due u WHERE {outdated} AND u.meter_id = x.meter_id)");
-            parts.push(format!("{} AND {is_outdated}", missed(meters)));
-            spans.push((day.from, day.to));
-        }
-        for span in &days.uncounted {
-            for part in [missed(meters)].into_iter().chain(self.with_waiting.then(|| waiting(meters))) {
-                parts.push(part);
-                spans.push(*span);
-            }
-        }
-        let moments = spans.into_iter().flat_map(<[u64; 2]>::from).map(|moment| session.moment(moment));
-        Ok((parts, moments.collect::<Result<_, _>>()?))
+        let conditions = self.filter.conditions();
+        let sums = slots.sums(&format!("{} WHERE TRUE{conditions}{after}", lookups("v", &conditions)));
+        with_names(session, &sums, &format!("{order} LIMIT {offset}, {limit}"), slots.values).await
     }
 }
 
-fn tallied(range: &DayRange, outdated: &[DayRange], meters: &str) -> String {
-    // The key begins with the day: a range of meters is found only for days that are named one by one.
-    let each = range.days.0.series(1.day()).take_while(|day| *day <= range.days.1);
-    format!(
-        "SELECT STRAIGHT_JOIN {DUTY_COLUMNS}, t.reason, t.missed AS slots, t.first_slot AS first, t.last_slot AS last \
-         FROM slot_tally t JOIN duty d ON d.meter_id = t.meter_id AND d.due_from = t.due_from \
-         WHERE t.day IN ({}) AND t.meter_id {meters} AND t.missed > 0 AND {}",
-        Vec::from_iter(each.map(|day| format!("'{day}'"))).join(", "),
-        range.tallies(outdated)
-    )
+/// Joins the tables that `sql` mentions to `rows`.
+fn lookups(rows: &str, sql: &str) -> String {
+    let used = LOOKUPS.iter().filter(|(_, alias, _)| sql.contains(&format!("{alias}.")));
+    used.map(|(table, alias, id)| format!(" LEFT JOIN {table} {alias} ON {alias}.{id} = {rows}.{id}")).collect()
 }
 
-/// Values: from, to.
-fn missed(meters: &str) -> String {
-    format!(
-        "SELECT STRAIGHT_JOIN {DUTY_COLUMNS}, x.reason, 1 AS slots, x.slot AS first, x.slot AS last \
-         FROM missed x FORCE INDEX (PRIMARY) JOIN duty d FORCE INDEX (PRIMARY) ON d.meter_id = x.meter_id \
-         JOIN schedule_slot s ON s.schedule_id = d.schedule_id AND s.slot = x.slot AND {IS_DUE} \
-         LEFT JOIN reading r ON r.meter_id = x.meter_id AND r.slot = x.slot AND r.kind = 1 \
-         WHERE x.slot >= ? AND x.slot < ? AND x.slot <= UTC_TIMESTAMP(3) AND x.kind = 1 AND x.meter_id {meters} \
-         AND r.meter_id IS NULL"
-    )
-}
-
-/// Values: from, to. The limit keeps the slots a small table of their own.
-fn waiting(meters: &str) -> String {
-    format!(
-        "SELECT STRAIGHT_JOIN {DUTY_COLUMNS}, 'waiting' AS reason, 1 AS slots, s.slot AS first, s.slot AS last \
-         FROM duty d FORCE INDEX (PRIMARY) JOIN (SELECT * FROM schedule_slot WHERE slot >= ? AND slot < ? \
-           AND ends > (SELECT horizon FROM ledger_horizon WHERE id = 1) AND ends <= UTC_TIMESTAMP(3) LIMIT {}) s \
-           ON s.schedule_id = d.schedule_id AND {IS_DUE} \
-         LEFT JOIN reading r ON r.meter_id = d.meter_id AND r.slot = s.slot AND r.kind = 1 \
-         LEFT JOIN missed x ON x.meter_id = d.meter_id AND x.slot = s.slot AND x.kind = 1 \
-         WHERE d.meter_id {meters} AND r.meter_id IS NULL AND x.meter_id IS NULL",
-        u32::MAX
-    )
+/// `sums` has the columns of [`UnreadSlots::sums`].
+async fn with_names(
+    session: &mut Session,
+    sums: &str,
+    order: &str,
+    values: Vec<Value>,
+) -> Result<Vec<UnreadRow>, DatabaseError> {
+    let [first, last, read] = ["t.first", "t.last", "n.slot"].map(millis);
+    let columns = format!(
+        "t.meter_id, COALESCE(m.name, '') AS meter, COALESCE(l.name, '') AS line, t.reason, t.slots, \
+         {first} AS first_ms, {last} AS last_ms, COALESCE({read}, 0) AS read_ms"
+    );
+    let sql = format!("SELECT {columns} FROM ({sums}) t {} ORDER BY {order}", lookups("t", &columns));
+    let rows = session.query(&sql, values).await?;
+    session.read_all("slot_ledger", &rows, unread_row)
 }
 
 fn unread_row(row: &Row) -> Option<UnreadRow> {

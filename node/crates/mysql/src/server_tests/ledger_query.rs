@@ -372,7 +372,7 @@ async fn unread_meters_are_found_across_wide_gaps_and_sorted_by_any_column() {
     let (ledger_query, filter) =
         (LedgerQuery::new(&db.config(), &settings()), SlotFilter { from: NINE, to: NINE + HOUR, only: Vec::new() });
     let listed = async |query: UnreadQuery| {
-        let rows = ledger_query.unread(&query).await.unwrap();
+        let rows = ledger_query.unread(&query).await.unwrap().rows;
         Vec::from_iter(rows.iter().map(|row| format!("{} {}", row.meter_id, row.reason))).join(", ")
     };
     let first = |limit| unread_query(&filter, UnreadPage::After(None), limit);
@@ -399,7 +399,7 @@ async fn unread_meters_are_found_across_wide_gaps_and_sorted_by_any_column() {
         ("-reason", 0, &[1, 2, 90_000]),
     ] {
         let page = UnreadPage::Sorted(Order::named(sort, UNREAD_COLUMNS).unwrap(), before);
-        let rows = ledger_query.unread(&unread_query(&filter, page, 9)).await.unwrap();
+        let rows = ledger_query.unread(&unread_query(&filter, page, 9)).await.unwrap().rows;
         assert_eq!(Vec::from_iter(rows.iter().map(|row| row.meter_id)), expected, "{sort}");
     }
 }
@@ -419,7 +419,7 @@ async fn meters_that_were_not_read_are_listed_by_reason_page_by_page() {
         let filter = SlotFilter { from: NINE - 9 * HOUR, to: NINE + 15 * HOUR, only: Vec::new() };
         let (mut rows, mut after) = (Vec::new(), None);
         loop {
-            let page = ledger_query.unread(&unread_query(&filter, UnreadPage::After(after), 1)).await.unwrap();
+            let page = ledger_query.unread(&unread_query(&filter, UnreadPage::After(after), 1)).await.unwrap().rows;
             let Some(row) = page.into_iter().next() else { break };
             after = Some((row.meter_id, row.reason.clone()));
             rows.push((row.meter, row.line, row.reason, row.slots, row.first - NINE, row.last_read));
@@ -505,6 +505,6 @@ async fn a_month_of_a_thousand_meters_is_added_up_from_its_tallies() {
         let read: u64 = counts.iter().map(|counts| counts.on_time).sum();
         assert_eq!((due, read), (31 * 96 * 1_000, 31 * 95 * 1_000));
     }
-    let unread = ledger_query.unread(&unread_query(&october, UnreadPage::After(None), 100)).await.unwrap();
+    let unread = ledger_query.unread(&unread_query(&october, UnreadPage::After(None), 100)).await.unwrap().rows;
     assert_eq!((unread.len(), unread[0].slots), (100, 31));
 }

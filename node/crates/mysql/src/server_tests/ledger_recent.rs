@@ -6,7 +6,10 @@ use super::ledger_query::{add_meters, compare_some, group, maintenance, roll_up_
 use super::{QUARTER, miss, reading};
 use crate::rollup::slot_total;
 use crate::testing::TestDatabase;
-use crate::{DutyRow, LedgerQuery, MeterCondition, PlantZone, RecentCount, RecordWriter, Session, SlotFilter, SlotRow};
+use crate::{
+    DutyRow, LedgerQuery, MeterCondition, Order, PlantZone, RecentCount, RecordWriter, Session, SlotFilter, SlotRow,
+    UNREAD_COLUMNS, UnreadPage, UnreadQuery,
+};
 
 const HOUR: u64 = 4 * QUARTER;
 const DAY: u64 = 24 * HOUR;
@@ -73,6 +76,74 @@ async fn read_in(db: &TestDatabase, region: &str, zone: &PlantZone) -> (u64, boo
     (found.groups.iter().map(|day| day.on_time + day.late).sum(), found.counted_at.is_some())
 }
 
+fn sorted((from, to): (u64, u64), sort: &str, offset: u32) -> UnreadQuery {
+    let page = UnreadPage::Sorted(Order::named(sort, UNREAD_COLUMNS).unwrap(), offset);
+    UnreadQuery { filter: SlotFilter { from, to, only: Vec::new() }, with_waiting: false, page, limit: 3 }
+}
+
+/// The stored lists of yesterday, today and the week are those that are made from the slots. Returns how many rows were compared.
+async fn compare_lists(db: &TestDatabase, zone: &PlantZone, sorts: &[&str]) -> usize {
+    let (ledger, now, mut rows) = (LedgerQuery::new(&db.config(), &settings()), cluster_now(), 0);
+    let midnight = zone.bounds(zone.day_of(now)).0;
+    for (from, to) in [(midnight - DAY, midnight), (midnight, now.0), (midnight - 6 * DAY, now.0)] {
+        for (sort, offset) in sorts.iter().flat_map(|sort| [(sort, 0), (sort, 3)]) {
+            let stored = ledger.unread(&sorted((from, to), sort, offset)).await.unwrap();
+            let present = ledger.unread(&sorted((from - 1, to), sort, offset)).await.unwrap();
+            assert_eq!((stored.counted_at.is_some(), present.counted_at), (true, None));
+            assert_eq!(stored.rows, present.rows, "{sort} from {from}");
+            rows += stored.rows.len();
+        }
+    }
+    rows
+}
+
+#[tokio::test]
+async fn sorted_unread_meters_are_counted_in_advance_with_the_older_days_of_the_week() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let (zone, _, midnight) = zone_at(12);
+    let (mut writer, mut session) = (town(&db, midnight).await, maintenance(&db).await);
+    let older = [6 * DAY + QUARTER, 6 * DAY, 3 * DAY].map(|ago| midnight - ago);
+    for at in older {
+        let [begins, ends] = [at, at + QUARTER].map(sql_time);
+        db.sql(&format!("INSERT INTO schedule_slot VALUES (5, {begins}, {ends}, {ends}, 2, NULL)")).await;
+        writer.write_all(&[miss(1, at, "garbled"), miss(2, at, "no-answer")]).await.unwrap();
+    }
+    db.sql(&format!("UPDATE ledger_horizon SET begins = {}", sql_time(older[0]))).await;
+    writer.write_all(&[miss(3, older[2], "line-down"), miss(19_999, midnight + 3 * HOUR, "no-time")]).await.unwrap();
+    count(&mut session, &zone).await;
+    assert_eq!(
+        compare_lists(&db, &zone, &["meter", "-meter", "line", "reason", "-slots", "first", "-last", "read"]).await,
+        8 * 7
+    );
+
+    // From tallies, of which one is outdated.
+    roll_up_all(&mut session, &zone).await;
+    writer.write_all(&[reading(3, older[2], 5), reading(19_999, midnight + 3 * HOUR, 5)]).await.unwrap();
+    count(&mut session, &zone).await;
+    assert_eq!(compare_lists(&db, &zone, &["-slots"]).await, 4);
+
+    db.sql(
+        "INSERT INTO meter (meter_id, name, line_id, dialect, address, interval_s, offset_s, enabled, region) \
+         SELECT m.meter_id + n.meter_id * 1000, '', 3, '', '', 0, 0, 0, 'north' FROM meter m, meter n \
+         WHERE m.meter_id >= 100 AND n.meter_id BETWEEN 100 AND 104",
+    )
+    .await;
+    db.sql("UPDATE meter SET region = 'west' WHERE meter_id = 1").await;
+    let (ledger, week) = (LedgerQuery::new(&db.config(), &settings()), sorted((older[1], midnight + DAY), "-slots", 0));
+    let only = |field, value| SlotFilter { only: vec![MeterCondition::new(field, value)], ..week.filter.clone() };
+    for (filter, expected, is_stored) in [
+        (only("region", "north"), [(2, 10)].as_slice(), true),
+        (only("region", "west"), &[(1, 2)], false),
+        (only("line", "l3"), &[(2, 6), (1, 2)], false),
+        (SlotFilter { to: midnight + HOUR, ..week.filter.clone() }, &[(2, 7), (1, 2)], false),
+    ] {
+        let found = ledger.unread(&UnreadQuery { filter, ..week.clone() }).await.unwrap();
+        let rows = Vec::from_iter(found.rows.iter().map(|row| (row.meter_id, row.slots)));
+        assert_eq!((rows.as_slice(), found.counted_at.is_some()), (expected, is_stored));
+    }
+    assert_eq!(ledger.unread(&UnreadQuery { with_waiting: true, ..week }).await.unwrap().counted_at, None);
+}
+
 #[tokio::test]
 async fn recent_sums_are_those_of_the_view_after_late_records_moves_pruning_and_a_change_of_zone() {
     let Some(db) = TestDatabase::shared().await else { return };
@@ -82,6 +153,7 @@ async fn recent_sums_are_those_of_the_view_after_late_records_moves_pruning_and_
     let compare = async |zone: &PlantZone, ahead| {
         assert!(compare_some(&db, &spans, (zone, ahead), |question| QUESTIONS.contains(&question)).await > 50);
         assert!(read_in(&db, "north", zone).await.1);
+        assert!(compare_lists(&db, zone, &["-slots"]).await >= 2);
     };
     RecentCount::begin(&mut session, &zone).await.unwrap().unwrap().step(&mut session).await.unwrap();
     assert_eq!(read_in(&db, "north", &zone).await, (8, false), "a count that was given up is not used");
@@ -115,6 +187,7 @@ async fn recent_sums_are_those_of_the_view_after_late_records_moves_pruning_and_
     count(&mut session, &other).await;
     compare(&other, ahead).await;
     assert_eq!(db.sql("SELECT COUNT(DISTINCT begins) FROM recent_sum WHERE is_day").await, ["2"]);
+    assert_eq!(db.sql("SELECT COUNT(DISTINCT begins) FROM recent_miss WHERE span = 2").await, ["1"]);
     db.sql("UPDATE recent_day SET counted_at = counted_at - INTERVAL 30 MINUTE").await;
     assert_eq!(read_in(&db, "north", &other).await, (4, false), "an old count is not used");
 }

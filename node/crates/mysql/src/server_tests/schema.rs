@@ -51,6 +51,7 @@ async fn migrating_twice_or_from_two_nodes_at_once_makes_the_tables_once() {
             "slot sums|0",
             "sums by label|0",
             "recent sums|0",
+            "recent misses|0",
         ]
     );
     let tables = db.sql("SELECT table_name FROM information_schema.tables WHERE table_schema = DATABASE()").await;
@@ -162,6 +163,7 @@ async fn a_later_migration_adds_to_tables_that_are_in_use_and_the_release_before
             "slot sums|0",
             "sums by label|0",
             "recent sums|0",
+            "recent misses|0",
             "later|0"
         ]
     );

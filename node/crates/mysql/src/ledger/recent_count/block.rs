@@ -2,21 +2,20 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
-use std::ops::{Range, RangeInclusive};
+use std::ops::Range;
 
 use jiff::civil::Date;
 use mysql_async::Row;
-use sql::connection::{DatabaseError, Session, as_ms, cell, only};
+use sql::connection::{DatabaseError, Session, as_ms, cell, millis, only};
 
-use super::table::{self, CountedHour, SumKey};
+use super::lists::ListPlan;
+use super::table::{self, CountedHour, SumKey, pages};
 use crate::begun_slots::BegunSlots;
 use crate::ledger::clock::LedgerClock;
+use crate::ledger::miss_list::{MissedSlots, between};
 use crate::rollup::PlantZone;
 use crate::rollup::slot_sum::{present_duties, store_groups};
-use crate::rollup::slot_total::{self, BLOCK};
-
-/// Meter ids of one statement, which returns a row or more for each.
-const PAGE: u64 = 1_000;
+use crate::rollup::slot_total;
 
 #[derive(Debug)]
 pub struct Block {
@@ -32,10 +31,6 @@ struct GroupedDuty {
     until: u64,
     group: u64,
     region: u64,
-}
-
-fn pages(block: u64) -> impl Iterator<Item = RangeInclusive<u64>> {
-    (block * BLOCK..(block + 1) * BLOCK).step_by(PAGE as usize).map(|first| first..=first + PAGE - 1)
 }
 
 impl Block {
@@ -83,22 +78,31 @@ impl Block {
         Ok(Some(hasher.finish()))
     }
 
-    /// `None`: none is left.
-    pub async fn count_next_hour(
+    /// Counts an hour. If none is left, it adds up the block's lists, and returns `None`.
+    pub async fn step(
         mut self,
         session: &mut Session,
         zone: &PlantZone,
+        lists: &ListPlan,
     ) -> Result<Option<Self>, DatabaseError> {
-        let Some((hour, digest)) = self.hours_left.pop() else { return Ok(None) };
+        let Some((hour, digest)) = self.hours_left.pop() else {
+            for meters in pages(self.number) {
+                lists.add_up(session, &meters).await?;
+            }
+            return Ok(None);
+        };
         let clock = LedgerClock::read(session).await?.ok_or_else(|| session.unexpected("table", "ledger_horizon"))?;
-        let mut counted = CountedHour { block: self.number, begins: hour.start, digest, sums: BTreeMap::new() };
+        let mut counted = CountedHour { block: self.number, begins: hour.start, digest, ..Default::default() };
         // Slots with an outcome are all taken as closed, which makes fewer rows.
         let columns = format!(
             "d.meter_id, d.due_from, COALESCE(r.node_id, x.node_id, 0) AS by_node, COALESCE(x.reason, '') AS missed_for, \
-             IF(COALESCE(r.meter_id, x.meter_id) IS NULL, {}, 0) AS end_class, {}, {}",
+             IF(COALESCE(r.meter_id, x.meter_id) IS NULL, {}, 0) AS end_class, {}, {}, \
+             MAX(d.line_id) AS on_line, {} AS first_missed, {} AS last_missed",
             clock.end_class_sql("s.ends"),
             as_ms("d.due_from"),
-            slot_total::count_columns()
+            slot_total::count_columns(),
+            millis("MIN(x.slot)"),
+            millis("MAX(x.slot)")
         );
         for meters in pages(self.number) {
             let mut slots = BegunSlots::find(session, hour.start..hour.end.min(clock.now + 1), meters).await?;
@@ -113,12 +117,18 @@ impl Block {
 
     /// A duty that was written since the block was read waits for the next count.
     fn add(&self, counted: &mut CountedHour, row: &Row) -> Option<()> {
-        let Some(duty) = self.duties.get(&(cell(row, "meter_id")?, cell(row, "due_from_ms")?)) else { return Some(()) };
+        let meter = cell(row, "meter_id")?;
+        let Some(duty) = self.duties.get(&(meter, cell(row, "due_from_ms")?)) else { return Some(()) };
         let (node_id, reason): (u64, String) = (cell(row, "by_node")?, cell(row, "missed_for")?);
         let (end_class, counts) = (cell(row, "end_class")?, slot_total::counts(row)?);
         for (is_region, group_id) in [(false, duty.group), (true, duty.region)] {
             let key = SumKey { is_region, group_id, node_id, reason: reason.clone(), end_class };
             slot_total::add(counted.sums.entry(key).or_default(), counts);
+        }
+        if let [.., count @ 1..=u64::MAX] = counts {
+            let (first, last) = (cell(row, "first_missed")?, cell(row, "last_missed")?);
+            let slots = MissedSlots { name: String::new(), line: cell(row, "on_line")?, count, first, last };
+            counted.misses.entry((meter, reason)).and_modify(|sum| sum.add(&slots)).or_insert(slots);
         }
         Some(())
     }
@@ -128,7 +138,7 @@ impl Block {
 async fn grouped_duties(session: &mut Session, block: u64) -> Result<BTreeMap<(u64, u64), GroupedDuty>, DatabaseError> {
     let mut all = BTreeMap::new();
     for meters in pages(block) {
-        let duties = present_duties(session, &format!("BETWEEN {} AND {}", meters.start(), meters.end())).await?;
+        let duties = present_duties(session, &between(&meters)).await?;
         let mut ids = BTreeMap::new();
         for duty in &duties {
             let (group, region) = *ids.entry(&duty.group).or_insert_with_key(|it| (it.id(), it.of_region().id()));

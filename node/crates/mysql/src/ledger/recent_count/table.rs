@@ -1,18 +1,23 @@
-//! Writes `recent_sum` and `recent_hour`. Moments are Unix ms.
+//! Writes an hour to `recent_sum`, `recent_miss` and `recent_hour`. Moments are Unix ms.
 
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 
 use mysql_async::Row;
 use raft_store::state::UnixMillis;
 use sql::connection::{DatabaseError, OnDuplicate, Session, Table, as_ms, cell};
 use sql::row;
 
+use crate::ledger::miss_list::{MissList, Misses};
+use crate::rollup::slot_total::BLOCK;
 use crate::rollup::{PlantZone, slot_sum};
 
 const SUMS: Table = Table { name: "recent_sum", on_duplicate: OnDuplicate::Keep };
 const HOURS: Table = Table { name: "recent_hour", on_duplicate: OnDuplicate::Keep };
 /// With every column before `block`, the primary key finds the rows.
 const OF_BLOCK: &str = "is_region IN (0, 1) AND block = ?";
+/// Meter ids of one statement, which returns a row or more for each.
+const PAGE: u64 = 1_000;
 
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SumKey {
@@ -23,13 +28,18 @@ pub struct SumKey {
     pub end_class: u8,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct CountedHour {
     pub block: u64,
     pub begins: u64,
     pub digest: Option<u64>,
     /// Due, on time, late, backfilled, missed.
     pub sums: BTreeMap<SumKey, [u64; 5]>,
+    pub misses: Misses,
+}
+
+pub fn pages(block: u64) -> impl Iterator<Item = RangeInclusive<u64>> {
+    (block * BLOCK..(block + 1) * BLOCK).step_by(PAGE as usize).map(|first| first..=first + PAGE - 1)
 }
 
 /// Of the hours that are stored, by their beginnings.
@@ -42,7 +52,11 @@ pub async fn digests(session: &mut Session, block: u64) -> Result<BTreeMap<u64, 
 /// Deletes an hour, and the day that begins with it.
 pub async fn forget(session: &mut Session, block: u64, begins: u64) -> Result<(), DatabaseError> {
     session.begin().await?;
-    let deleted = delete(session, block, begins).await;
+    let deleted = async {
+        delete(session, block, begins).await?;
+        MissList::of_hour(begins).forget(session, &(block * BLOCK..=(block + 1) * BLOCK - 1)).await
+    };
+    let deleted = deleted.await;
     session.end_transaction(deleted).await
 }
 
@@ -69,6 +83,9 @@ impl CountedHour {
         let stored = async {
             delete(session, *block, self.begins).await?;
             SUMS.insert(session, rows).await?;
+            for meters in pages(*block) {
+                MissList::of_hour(self.begins).store(session, &meters, &self.misses).await?;
+            }
             HOURS.insert(session, vec![row! { block, begins, digest: *digest }]).await?;
             self.add_up_day(session, zone).await
         };
