@@ -115,8 +115,11 @@ test("the read rate has the ledger's figures for that meter, on the page and in 
   await fitsPhone(page);
 });
 
-test("the daily report and the list of meters are saved", async () => {
-  const page = await visitor.logIn("/missing");
+test("the missed readings, the daily report and the list of meters are saved", async () => {
+  const page = await visitor.logIn("/missing?span=week");
+  expect(await downloaded(page, "Export", "main")).toContain("line-001-m001,line-001,wrong-meter");
+  await shows(page, "Saved: missed-readings.csv");
+  await fitsPhone(page);
   await press(page, "Daily report");
   expect(await downloaded(page, "Download HTML", "main")).toContain("<h1>Readings of 20");
   await shows(page, "Saved: readings-");

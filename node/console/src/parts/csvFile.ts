@@ -1,5 +1,5 @@
 // Tables as CSV files, which every spreadsheet opens: saveCsv("silent.csv", [["meter", "line"], ["S1-101", "S1"]])
-type Rows = readonly (readonly (string | number)[])[];
+export type Rows = readonly (readonly (string | number)[])[];
 
 const FORMULA = /^[\t\r]|^'*\s*[=+\-@＝＋－＠]/;
 const NUMBER = /^-$|^[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d+)?$/;

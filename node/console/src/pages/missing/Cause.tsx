@@ -2,7 +2,8 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { useAnswer } from "../../api/answer";
-import { Commands, type Silence } from "../../api/generated/admin_pb";
+import { api } from "../../api/client";
+import { Commands, type Silence, type SilentMeter } from "../../api/generated/admin_pb";
 import { at } from "../../browser/places";
 import { causeStep, causeTitle } from "../../codes/causes";
 import { capital } from "../../codes/problems";
@@ -10,12 +11,11 @@ import { plantZone } from "../../format/clock";
 import { civilText } from "../../format/zoned";
 import { Act } from "../../parts/Act";
 import { Answered } from "../../parts/Answered";
-import { saveCsv } from "../../parts/csvFile";
 import { askedSort } from "../../parts/SortHeading";
 import { Again } from "./Again";
 import { silentMeters } from "./calls";
 import { EXAMPLE_METERS } from "./example";
-import { Export } from "./Export";
+import { Export, type ExportedList } from "./Export";
 import { canRead, explanation, isOfRadio } from "./kinds";
 import { SilentTable, placeOf } from "./SilentTable";
 import { w } from "./words";
@@ -23,8 +23,6 @@ import { w } from "./words";
 const EVERY_MS = 10_000;
 const FIRST = 100;
 const MORE = 400;
-/** In an exported list. */
-const EXPORTED_MAX = 50_000;
 
 export function Cause({ cause }: { cause: Silence }) {
   const [most, setMost] = useState(FIRST);
@@ -41,7 +39,7 @@ export function Cause({ cause }: { cause: Silence }) {
           <p class="todo">→ {causeStep(cause, capital(cause.remedy))}</p>
         </div>
         <div class="row">
-          <Export save={() => exportList(cause)} />
+          <Export list={exportedList(cause)} />
           {isOfRadio(cause) && (
             <a class="btn main" href={at.radio({ tab: cause.parameters.reason === "gateway-silent" ? "gateways" : undefined })}>
               {w.toRadio}
@@ -76,13 +74,18 @@ const toCommands = (text: string): ComponentChildren => (
 );
 
 /** For whoever goes there. */
-async function exportList(cause: Silence): Promise<void> {
-  const { meters } = await silentMeters(cause, EXPORTED_MAX);
-  const header = ["meter", "line", "place", "household", "reason", `silent since [${plantZone.value}]`];
-  const rows = meters.map((meter) => {
+function exportedList({ code, subject }: Silence): ExportedList {
+  const cells = (meter: SilentMeter) => {
     const { unit = "", household = "" } = meter.labels;
     const since = civilText(meter.since, plantZone.value);
     return [meter.meter, meter.line, placeOf(meter.labels), household || unit, meter.reason, since];
-  });
-  saveCsv("silent-meters.csv", [header, ...rows]);
+  };
+  return {
+    name: "silent-meters",
+    header: ["meter", "line", "place", "household", "reason", `silent since [${plantZone.value}]`],
+    page: async (request, options) => {
+      const { meters, nextPageToken } = await api.meters.listSilent({ code, subject, ...request }, options);
+      return { rows: meters.map(cells), nextPageToken };
+    },
+  };
 }

@@ -1,26 +1,34 @@
-// A button that asks for a whole list and saves it.
-import { useState } from "preact/hooks";
-import { noted } from "../../api/session";
+// A button that saves a whole list as CSV, however many pages it has.
+import { ListPartSchema } from "../../api/generated/admin_pb";
+import { message } from "../../api/numbers";
+import { csvBytes, csvText, type Rows } from "../../parts/csvFile";
+import { useDownload } from "../../parts/useDownload";
 import { w } from "./words";
 
-export function Export({ save }: { save: () => Promise<void> }) {
-  const [isBusy, setBusy] = useState(false);
-  const [trouble, setTrouble] = useState("");
-  const begin = () => {
-    setBusy(true);
-    setTrouble("");
-    save()
-      .catch((error: unknown) => setTrouble(noted(error).text))
-      .finally(() => setBusy(false));
-  };
+export interface ExportedList {
+  name: string;
+  header: string[];
+  page: (request: { limit: number; pageToken: string }, options: { signal: AbortSignal }) => Promise<{ rows: Rows; nextPageToken: string }>;
+}
+
+const PAGE = 1_000;
+
+export async function* fileParts({ header, page }: ExportedList, options: { signal: AbortSignal }) {
+  yield message(ListPartSchema, { data: csvBytes([header]) });
+  let pageToken = "";
+  do {
+    const { rows, nextPageToken } = await page({ limit: PAGE, pageToken }, options);
+    yield message(ListPartSchema, { data: new TextEncoder().encode(csvText(rows)) });
+    pageToken = nextPageToken;
+  } while (pageToken);
+}
+
+export function Export({ list }: { list: ExportedList }) {
+  const { download, line } = useDownload();
   return (
     <>
-      {trouble && (
-        <span class="small bad" role="alert">
-          {trouble}
-        </span>
-      )}
-      <button class="btn" disabled={isBusy} onClick={begin}>
+      {line}
+      <button class="btn" onClick={() => download(list.name, "csv", (options) => fileParts(list, options))}>
         {w.export}
       </button>
     </>

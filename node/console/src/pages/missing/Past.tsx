@@ -14,12 +14,11 @@ import { dayBegins, dayNumber } from "../../format/zoned";
 import { Answered } from "../../parts/Answered";
 import { Blank } from "../../parts/Blank";
 import { CountedAt } from "../../parts/CountedAt";
-import { saveCsv } from "../../parts/csvFile";
 import { Head } from "../../parts/Head";
 import { Mark } from "../../parts/Mark";
 import { askedSort, SortHeading } from "../../parts/SortHeading";
 import { EXAMPLE_UNREAD } from "./example";
-import { Export } from "./Export";
+import { Export, type ExportedList } from "./Export";
 import { ReportLinks } from "./ReportLinks";
 import { type Span, Spans } from "./Spans";
 import { w } from "./words";
@@ -27,41 +26,40 @@ import { w } from "./words";
 const EVERY_MS = 60_000;
 const PAGE = 200;
 const PAGE_MAX = 1_000;
-/** In an exported list. */
-const EXPORTED_MAX = 50_000;
 
 /** Midnight in the plant's zone: of today, or six days before. */
 const begins = (span: Span): number => dayBegins(dayNumber(now(), plantZone.value) - (span === "week" ? 6 : 0), plantZone.value);
 
-async function unread(from: number, most: number, sort = "", options?: { signal: AbortSignal }): Promise<Unread[]> {
+async function unread(from: number, most: number, sort: string, options: { signal: AbortSignal }): Promise<{ rows: Unread[]; countedAt: number }> {
   const rows: Unread[] = [];
-  let pageToken = "";
+  let [pageToken, countedAt] = ["", 0];
   do {
     const limit = Math.min(PAGE_MAX, most - rows.length);
     const page = await api.ledger.unread({ span: { from }, onlyMissed: true, sort, limit, pageToken }, options);
     rows.push(...page.rows);
     pageToken = page.nextPageToken;
+    countedAt ||= page.countedAt;
   } while (pageToken && rows.length < most);
-  return rows;
+  return { rows, countedAt };
 }
 
 export function Past({ span }: { span: Span }) {
   const [most, setMost] = useState(PAGE);
   const [from, sort] = [begins(span), askedSort()];
   const sums = useAnswer((options) => api.ledger.summary({ span: { from }, by: ["reason"] }, options), [from], EVERY_MS);
-  const rows = useAnswer((options) => unread(from, most, sort, options), [from, most, sort], EVERY_MS);
+  const list = useAnswer((options) => unread(from, most, sort, options), [from, most, sort], EVERY_MS);
   return (
     <>
       <Head title={w.title} answer={sums.value && answer(sums.value)}>
         <Spans chosen={span} />
-        <Export save={() => exportList(from)} />
+        <Export list={exportedList(from)} />
         <ReportLinks />
       </Head>
       <div class="live missing">
         <Reasons sums={sums.value} />
-        <CountedAt at={sums.value?.countedAt} />
-        <Answered of={rows} example={EXAMPLE_UNREAD}>
-          {(rows) => <UnreadTable rows={rows} isCut={rows.length >= most} onMore={() => setMost(most + PAGE_MAX)} />}
+        <CountedAt at={Math.min(sums.value?.countedAt || now(), list.value?.countedAt || now())} />
+        <Answered of={list} example={{ rows: EXAMPLE_UNREAD, countedAt: 0 }}>
+          {({ rows }) => <UnreadTable rows={rows} isCut={rows.length >= most} onMore={() => setMost(most + PAGE_MAX)} />}
         </Answered>
       </div>
     </>
@@ -138,14 +136,16 @@ function Row({ row }: { row: Unread }) {
   );
 }
 
-async function exportList(from: number): Promise<void> {
-  const rows = await unread(from, EXPORTED_MAX);
+function exportedList(from: number): ExportedList {
   const zone = plantZone.value;
   const time = (ms: number) => civilText(ms, zone);
-  const header = ["meter", "line", "reason", "missed", `first [${zone}]`, `last [${zone}]`, `last read [${zone}]`];
-  const cells = rows.map((row) => {
-    const name = row.meter || `#${row.meterId}`;
-    return [name, row.line, row.reason, row.slots, time(row.first), time(row.last), time(row.lastRead)];
-  });
-  saveCsv("missed-readings.csv", [header, ...cells]);
+  const cells = (row: Unread) => [row.meter || `#${row.meterId}`, row.line, row.reason, row.slots, time(row.first), time(row.last), time(row.lastRead)];
+  return {
+    name: "missed-readings",
+    header: ["meter", "line", "reason", "missed", `first [${zone}]`, `last [${zone}]`, `last read [${zone}]`],
+    page: async (request, options) => {
+      const { rows, nextPageToken } = await api.ledger.unread({ span: { from }, onlyMissed: true, ...request }, options);
+      return { rows: rows.map(cells), nextPageToken };
+    },
+  };
 }
