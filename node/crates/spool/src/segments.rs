@@ -12,7 +12,7 @@
 
 use std::collections::VecDeque;
 use std::fs::{self, File};
-use std::io::{self, Write as _};
+use std::io::{self, BufWriter, Write as _};
 use std::path::{Path, PathBuf};
 
 use bytes::{Buf as _, Bytes};
@@ -22,6 +22,7 @@ use super::file_format::{ReplayWindow, record_bytes};
 const FOLDER: &str = "spool.replay";
 const UNFINISHED: &str = "unfinished.tmp";
 const NAME_END: &str = ".v1";
+const BUFFER_BYTES: usize = 256 << 10;
 
 /// What the name of a file says of it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -97,39 +98,44 @@ impl Segments {
     }
 
     /// Stores the values from sequence `first` on durably, and returns their size. `None`: they have to stay where they are.
-    pub(super) fn seal(&mut self, first: u64, values: &[Vec<u8>], now: u64) -> Option<ReplayWindow> {
-        let bytes = values.iter().map(|value| record_bytes(value)).sum();
-        let size = ReplayWindow { records: values.len() as u64, bytes };
-        let segment = Segment { spool: self.spool, first, size, sealed_at: now };
-        let written = self.write(&segment, values);
+    pub(super) fn seal(
+        &mut self,
+        first: u64,
+        values: impl Iterator<Item = io::Result<Vec<u8>>>,
+        now: u64,
+    ) -> Option<ReplayWindow> {
+        let empty = Segment { spool: self.spool, first, size: ReplayWindow::default(), sealed_at: now };
+        let written = self.write(empty, values);
         let was_failing = std::mem::replace(&mut self.is_failing, written.is_err());
-        if let Err(error) = written {
+        if let Err(error) = &written {
             // A file that cannot be removed is overwritten by the next attempt.
             let _ = fs::remove_file(self.folder.join(UNFINISHED));
             if !was_failing {
                 tracing::warn!(%error, folder = %self.folder.display(), "the replay window stays in the spool's file");
             }
-            return None;
         }
+        let segment = written.ok()?;
         self.obsolete.retain(|obsolete| *obsolete != segment);
         self.segments.push_back(segment);
-        self.size = self.size.plus(size);
-        Some(size)
+        self.size = self.size.plus(segment.size);
+        Some(segment.size)
     }
 
-    fn write(&self, segment: &Segment, values: &[Vec<u8>]) -> io::Result<()> {
-        let mut bytes = Vec::new();
-        for value in values {
-            bytes.extend(u32::try_from(value.len()).map_err(io::Error::other)?.to_le_bytes());
-            bytes.extend_from_slice(value);
-        }
+    /// Returns `segment` with its size.
+    fn write(&self, mut segment: Segment, values: impl Iterator<Item = io::Result<Vec<u8>>>) -> io::Result<Segment> {
         fs::create_dir_all(&self.folder)?;
         let unfinished = self.folder.join(UNFINISHED);
-        let mut file = File::create(&unfinished)?;
-        file.write_all(&bytes)?;
-        file.sync_all()?;
+        let mut file = BufWriter::with_capacity(BUFFER_BYTES, File::create(&unfinished)?);
+        for value in values {
+            let value = value?;
+            file.write_all(&u32::try_from(value.len()).map_err(io::Error::other)?.to_le_bytes())?;
+            file.write_all(&value)?;
+            segment.size = segment.size.plus(ReplayWindow { records: 1, bytes: record_bytes(&value) });
+        }
+        file.into_inner()?.sync_all()?;
         fs::rename(unfinished, self.folder.join(segment.name()))?;
-        [self.folder.clone(), self.folder.join("..")].iter().try_for_each(|folder| File::open(folder)?.sync_all())
+        [self.folder.clone(), self.folder.join("..")].iter().try_for_each(|folder| File::open(folder)?.sync_all())?;
+        Ok(segment)
     }
 
     /// Takes the newest one back: its first sequence, and its values. Where it cannot be read, the window ends there.

@@ -2,6 +2,8 @@
 //!
 //! `kept` counts those in the file. They lie right before the first record that waits, and the segments right before them.
 
+use std::io;
+
 use redb::{Error, ReadableTable};
 
 use super::file_format::{Records, ReplayWindow, accepted_at, record_bytes};
@@ -56,9 +58,15 @@ impl Window<'_, '_> {
         let first = self.records.first()?.map(|(first, _)| first.value());
         let Some(first) = first.filter(|_| self.kept.records >= least.max(1)) else { return Ok(()) };
         let last = first + self.kept.records.min(RECORDS_PER_STEP) - 1;
-        let values = self.records.range(first..=last)?.map(|row| Ok(row?.1.value().to_vec()));
-        let values: Vec<_> = values.collect::<Result<_, Error>>()?;
-        let Some(sealed) = self.segments.seal(first, &values, now) else { return Ok(()) };
+        // A segment that cannot be written does no harm, but a record that cannot be read ends the transaction.
+        let mut read = Ok(());
+        let values = self.records.range(first..=last)?.map(|row| {
+            row.map(|(_, value)| value.value().to_vec()).map_err(|error| {
+                read = Err(error.into());
+                io::Error::other("a record cannot be read")
+            })
+        });
+        let Some(sealed) = self.segments.seal(first, values, now) else { return read };
         *self.kept = self.kept.minus(sealed);
         self.delete_upto(last)
     }
