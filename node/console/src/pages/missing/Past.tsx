@@ -52,11 +52,15 @@ export function Past({ span }: { span: Span }) {
     <>
       <Head title={w.title} answer={sums.value && answer(sums.value)}>
         <Spans chosen={span} />
-        <Export list={exportedList(from)} />
         <ReportLinks />
       </Head>
       <div class="live missing">
-        <Reasons sums={sums.value} />
+        <div class="between top-aligned">
+          <Reasons sums={sums.value} />
+          <div class="row">
+            <Export list={exportedList(from)} />
+          </div>
+        </div>
         <CountedAt at={Math.min(sums.value?.countedAt || now(), list.value?.countedAt || now())} />
         <Answered of={list} example={{ rows: EXAMPLE_UNREAD, countedAt: 0 }}>
           {({ rows }) => <UnreadTable rows={rows} isCut={rows.length >= most} onMore={() => setMost(most + PAGE_MAX)} />}
