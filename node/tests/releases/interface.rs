@@ -32,8 +32,7 @@ fn every_field_that_an_answer_has_gained_is_appended_in_csv() {
         let messages = files.filter(|file| file.package() == "hearth.admin.v1").flat_map(|file| file.message_type);
         // The command line prints none of these.
         let printed = messages.filter(|it| {
-            !it.name().ends_with("Request")
-                && !["ScanReport", "ListPart", "ExportPart", "UnreadReply"].contains(&it.name())
+            !it.name().ends_with("Request") && !["ScanReport", "ListPart", "ExportPart"].contains(&it.name())
         });
         printed
             .map(|it| (it.name().to_owned(), it.field.iter().map(|field| field.name().to_owned()).collect()))

@@ -25,7 +25,7 @@ pub const FIRST_COLUMNS: &[&str] = &[
 ];
 /// Fields that a message has gained since its columns were released, each with an older field that tells that message from others.
 /// Their columns come last, in this order. Only append.
-pub const ADDED_FIELDS: [(&str, &str); 51] = [
+pub const ADDED_FIELDS: [(&str, &str); 52] = [
     ("baud", "stop_bits"),
     ("read_at", "booked_at"),
     ("begin_at", "expected_by"),
@@ -77,6 +77,7 @@ pub const ADDED_FIELDS: [(&str, &str); 51] = [
     ("unaccounted", "read"),
     ("unaccounted", "closed"),
     ("unaccounted", "success_percent"),
+    ("rows", "counted_at"),
 ];
 /// Objects that are written as one cell, name=value;name=value.
 const LABELS: [&str; 4] = ["labels", "requires", "parameters", "place"];
