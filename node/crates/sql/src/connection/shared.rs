@@ -24,7 +24,7 @@ pub struct SharedConnection {
 }
 
 /// Where a query's session is from.
-enum Lease<'a> {
+enum Checkout<'a> {
     Shared(MutexGuard<'a, Option<Session>>),
     /// It is closed after the query.
     Spare {
@@ -93,9 +93,9 @@ impl SharedConnection {
         &self,
         query: impl AsyncFnOnce(&mut Session) -> Result<T, DatabaseError>,
     ) -> Result<T, DatabaseError> {
-        let (mut session, lease) = Box::pin(self.lease()).await?;
+        let (mut session, checkout) = Box::pin(self.check_out()).await?;
         let answer = query(&mut session).await;
-        if let Lease::Shared(mut kept) = lease
+        if let Checkout::Shared(mut kept) = checkout
             && !answer.as_ref().is_err_and(DatabaseError::ends_connection)
         {
             *kept = Some(session);
@@ -103,7 +103,7 @@ impl SharedConnection {
         answer
     }
 
-    async fn lease(&self) -> Result<(Session, Lease<'_>), DatabaseError> {
+    async fn check_out(&self) -> Result<(Session, Checkout<'_>), DatabaseError> {
         let spare = async {
             tokio::time::sleep(WAIT_MAX).await;
             self.spares.acquire().await
@@ -113,7 +113,7 @@ impl SharedConnection {
             biased;
             kept = self.session.lock() => kept,
             Ok(permit) = spare => match self.connect().await {
-                Ok(session) => return Ok((session, Lease::Spare { _permit: permit })),
+                Ok(session) => return Ok((session, Checkout::Spare { _permit: permit })),
                 // The server may take no more connections.
                 Err(_) => self.session.lock().await,
             },
@@ -127,6 +127,6 @@ impl SharedConnection {
             Some(session) => session,
             None => self.connect().await?,
         };
-        Ok((session, Lease::Shared(kept)))
+        Ok((session, Checkout::Shared(kept)))
     }
 }
