@@ -16,10 +16,16 @@ fn at(term: u64, index: u64) -> raft_store::types::LogId {
     log_id(LogPosition { term, index })
 }
 
-/// The only log file of a small store.
-fn log_file(folder: &Path) -> PathBuf {
+fn log_files(folder: &Path) -> Vec<PathBuf> {
     let files = std::fs::read_dir(folder.join("log")).unwrap().map(|entry| entry.unwrap().path());
     let mut files: Vec<_> = files.filter(|path| path.extension().is_some_and(|e| e == "wal")).collect();
+    files.sort();
+    files
+}
+
+/// The only log file of a small store.
+fn log_file(folder: &Path) -> PathBuf {
+    let mut files = log_files(folder);
     assert_eq!(files.len(), 1);
     files.remove(0)
 }
@@ -195,16 +201,31 @@ async fn damage_in_an_older_file_is_refused_by_its_name() {
     let mut log = LogStore::open(folder.path(), &limits).unwrap();
     append(&mut log, (0..100).map(|index| entry(1, index))).await;
     drop(log);
-    let mut files: Vec<_> =
-        std::fs::read_dir(folder.path().join("log")).unwrap().map(|entry| entry.unwrap().path()).collect();
-    files.retain(|path| path.extension().is_some_and(|extension| extension == "wal"));
-    files.sort();
+    let files = log_files(folder.path());
     let bytes = std::fs::read(&files[1]).unwrap();
     std::fs::write(&files[1], &bytes[..bytes.len() - 3]).unwrap();
     let Err(error) = LogStore::open(folder.path(), &limits) else { panic!("opened") };
     assert!(error.to_string().contains(&files[1].display().to_string()), "{error}");
     std::fs::write(&files[1], &bytes).unwrap();
     LogStore::open(folder.path(), &limits).unwrap();
+}
+
+#[tokio::test]
+async fn a_torn_tail_is_cut_although_the_next_files_were_created() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut log = LogStore::open(folder.path(), &Limits { file_bytes: 1024, ..Limits::default() }).unwrap();
+    append(&mut log, (0..100).map(|index| entry(1, index))).await;
+    drop(log);
+    let files = log_files(folder.path());
+    let (bytes, mut kept) = (std::fs::read(&files[1]).unwrap(), Vec::new());
+    for torn in [0, 3] {
+        std::fs::write(&files[1], &bytes[..bytes.len() - torn]).unwrap();
+        files[2..].iter().for_each(|file| std::fs::write(file, []).unwrap());
+        kept.push(read_all(&mut open(folder.path())).await);
+    }
+    assert!(files.len() > 3);
+    assert_eq!(kept[1], kept[0][..kept[0].len() - 1]);
+    append(&mut open(folder.path()), [entry(2, kept[1].len() as u64)]).await;
 }
 
 /// Its last process may have been killed between a write and the sync.

@@ -57,7 +57,7 @@ pub(super) fn inspect(folder: &Path) -> Result<(), InspectError> {
     Ok(())
 }
 
-/// The names sort as the files follow each other.
+/// Up to the last one that was written to. The names sort as the files follow each other.
 fn log_files(folder: &Path) -> io::Result<Vec<PathBuf>> {
     let mut files = Vec::new();
     for entry in folder.read_dir()? {
@@ -67,6 +67,12 @@ fn log_files(folder: &Path) -> io::Result<Vec<PathBuf>> {
         }
     }
     files.sort();
+    // A file is created while the one before it is still written, and stays empty until that one is on the disk.
+    while let Some(last) = files.last()
+        && last.metadata()?.len() == 0
+    {
+        files.pop();
+    }
     Ok(files)
 }
 
