@@ -41,7 +41,7 @@ const LOG_FOLDER: &str = "log";
 /// How much the log may take of what.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Limits {
-    /// A log file is closed at this length, bytes. Purging frees whole files.
+    /// A log file is closed at this length, bytes. Purging frees whole files. The entries of the open one all stay in memory.
     pub file_bytes: usize,
     /// Entries kept in memory for readers, bytes.
     pub cache_bytes: usize,
@@ -58,7 +58,7 @@ pub struct Limits {
 impl Default for Limits {
     fn default() -> Self {
         Self {
-            file_bytes: 64 << 20,
+            file_bytes: 4 << 20,
             cache_bytes: 4 << 20,
             cache_entries: 100_000,
             queue_bytes: 64 << 20,

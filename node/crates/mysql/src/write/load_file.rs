@@ -13,8 +13,8 @@ use sql::connection::{Cell, DatabaseError, Insert, InsertMethod, LoadResult, Ser
 
 use super::rows::RecordRow;
 
-/// Bytes of one packet of a file, at most; larger ones are no faster.
-const PACKET_BYTES: usize = 256 << 10;
+/// Bytes of one packet of a file, at most. The driver keeps buffers of that size.
+const PACKET_BYTES: usize = 64 << 10;
 /// Bytes reserved for a file after its first row, at most.
 const RESERVED_BYTES: usize = 8 << 20;
 /// Error numbers of a server that takes no file from its client.

@@ -9,8 +9,8 @@ use super::error::DatabaseError;
 use super::insert_method::{ServerKind, Statement};
 use super::session::Session;
 
-/// Bytes of one statement, at most; larger ones are no faster.
-const CHUNK_BYTES: usize = 4 << 20;
+/// Bytes of one statement, at most. The driver keeps up to 128 buffers, each as large as the largest packet that it has held.
+const CHUNK_BYTES: usize = 256 << 10;
 /// Keys of one DELETE. With many thousands MariaDB gives up planning a range for each, and scans.
 const KEYS_AT_ONCE: usize = 500;
 
