@@ -8,7 +8,7 @@ use super::meters::DAY_MS;
 use crate::programs::Console;
 
 /// Days up to now, the selector, and the groups.
-const SUMMARIES: [(u64, &str, &str); 14] = [
+const SUMMARIES: [(u64, &str, &str); 25] = [
     (7, "", "day"),
     (7, "", "reason"),
     (7, "region=1", "day"),
@@ -23,9 +23,20 @@ const SUMMARIES: [(u64, &str, &str); 14] = [
     (31, "station=1*", "community,building"),
     (365, "", "region,day"),
     (365, "", "station"),
+    (7, "unit=1", "day"),
+    (7, "floor=3", "reason"),
+    (7, "name=meter-1*", "node"),
+    (31, "unit=1", "model"),
+    (31, "region=1", "hour"),
+    (365, "unit=1", "region,day"),
+    (365, "unit=1", "station"),
+    (365, "household=7", "day"),
+    (365, "region=1,station=1", "hour"),
+    (365, "region=1,station=1", "meter"),
+    (365, "household=7,building=1", "meter"),
 ];
 /// The same with the order.
-const UNREAD: [(u64, &str, &str); 8] = [
+const UNREAD: [(u64, &str, &str); 10] = [
     (1, "", ""),
     (7, "", ""),
     (7, "station=1", ""),
@@ -34,6 +45,8 @@ const UNREAD: [(u64, &str, &str); 8] = [
     (7, "", "meter"),
     (7, "", "line"),
     (7, "", "read"),
+    (7, "unit=1", "-slots"),
+    (7, "household=7", "-slots"),
 ];
 
 impl Pages {

@@ -83,7 +83,10 @@ pub async fn run(hearth: &Path, options: &Options, dir: &Path) -> Result<Report>
     for _ in 0..PAGE_ROUNDS {
         all.open_once(&mut pages).await;
     }
-    check_year(node, options, midnight).await?;
+    // From sums, and from packs.
+    for selector in ["", "unit=*"] {
+        check_year(node, options, midnight, selector).await?;
+    }
     let too_slow = options.page_ms_max.into_iter().flat_map(|most| pages.slower_than(most)).cloned().collect();
     cluster.kill_all().await?;
     database.stop().await?;
@@ -112,6 +115,9 @@ async fn register(cluster: &Cluster, meters: u32, zone: &str) -> Result<()> {
         address: (n % METERS_IN_A_BUILDING + 1).to_string(),
         interval_s: 900,
         disabled: true,
+        labels: [("unit", n / 20 % 2), ("floor", n / 2 % 10), ("household", n % METERS_IN_A_BUILDING)]
+            .map(|(label, number)| (label.to_owned(), number.to_string()))
+            .into(),
         ..Default::default()
     };
     cluster.import_lines((0..meters.div_ceil(METERS_IN_A_BUILDING)).map(line).collect()).await?;
@@ -119,9 +125,12 @@ async fn register(cluster: &Cluster, meters: u32, zone: &str) -> Result<()> {
 }
 
 /// A fast answer counts only if it has every slot.
-async fn check_year(node: &Node, options: &Options, midnight: i64) -> Result<()> {
+async fn check_year(node: &Node, options: &Options, midnight: i64, selector: &str) -> Result<()> {
     let [from, to] = [-YEAR_DAYS * DAY_S, DAY_S / 2].map(|seconds| (midnight + seconds).cast_unsigned() * 1_000);
-    let (span, by) = (Some(api::LedgerSpan { from, to, ..Default::default() }), vec!["station".to_owned()]);
+    let (span, by) = (
+        Some(api::LedgerSpan { from, to, selector: selector.to_owned(), ..Default::default() }),
+        vec!["station".to_owned()],
+    );
     let reply = node.ledger().summary(api::LedgerSummaryRequest { span, by, ..Default::default() }).await?.into_inner();
     let (total, slots) = (reply.total.unwrap_or_default(), u64::from(options.slots));
     let due = u64::from(options.meters) * (YEAR_DAYS.cast_unsigned() * slots + slots.div_ceil(2));

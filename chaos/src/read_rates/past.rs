@@ -35,7 +35,7 @@ impl Past {
              SET @today = DATE(@midnight + INTERVAL {ahead} HOUR)"
         ))
         .await?;
-        past.until("EXISTS (SELECT 1 FROM information_schema.tables WHERE table_name = 'recent_miss')").await?;
+        past.until("EXISTS (SELECT 1 FROM information_schema.tables WHERE table_name = 'slot_pack')").await?;
         past.until(&format!("COUNT(*) = {} FROM meter, ledger_horizon", options.meters)).await?;
         Ok(past)
     }
@@ -110,6 +110,14 @@ impl Past {
                 ))
                 .await?;
             }
+        }
+        self.run("CREATE TEMPORARY TABLE packs SELECT * FROM slot_pack WHERE ends > @begins AND ends <= @midnight")
+            .await?;
+        for days in (1..YEAR_DAYS).rev() {
+            self.run(&format!(
+                "REPLACE INTO slot_pack SELECT ends - INTERVAL {days} DAY, minutes, block, 1, counts FROM packs"
+            ))
+            .await?;
         }
         for days in 1..TALLIED_DAYS {
             // Each day, other meters miss a slot. The silent ones stay the same.

@@ -68,7 +68,7 @@ pub use flagged::forget_old_flags;
 pub use kept::{KeptRow, kept_telegrams};
 pub use ledger::{
     DutyRow, GROUPS, GatewayCoverage, GeneratedSlots, Group, Ledger, LedgerError, LedgerQuery, LedgerSlot, LedgerState,
-    LedgerSummary, RecentCount, ScheduleRow, SlotCounts, SlotFilter, SlotRow, SourceCoverage, SweepLimits,
+    LedgerSummary, PackRepair, RecentCount, ScheduleRow, SlotCounts, SlotFilter, SlotRow, SourceCoverage, SweepLimits,
     UNREAD_COLUMNS, UnreadMeters, UnreadPage, UnreadQuery, UnreadRow, count_open_slots,
 };
 pub use read::{

@@ -11,10 +11,12 @@
 //! Rows are read without a lock. A request in `rollup_due` is removed in the transaction that writes its result, and
 //! only if it did not come again meanwhile: a crash, a late reading or a second leader costs work, never a value.
 
+pub mod block;
 mod day;
 mod month;
 mod plant_zone;
 mod requests;
+pub mod slot_pack;
 pub mod slot_sum;
 pub mod slot_tally;
 pub mod slot_total;

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use base::clock::Moment;
-use mysql::{DatabaseError, PlantZone, RecentCount, Session};
+use mysql::{DatabaseError, PackRepair, PlantZone, RecentCount, Session};
 
 /// From so many meters on, the open slots of the whole plant are counted.
 const METERS_FOR_TOTALS: usize = 100_000;
@@ -22,6 +22,8 @@ pub(super) struct AdvanceCounts {
     /// The time that the steps of the last count by groups have taken.
     groups_took: Duration,
     under_way: Option<RecentCount>,
+    /// It works in the pauses.
+    repair: Option<PackRepair>,
 }
 
 fn is_over(pause: Duration, since: Option<Moment>) -> bool {
@@ -42,17 +44,27 @@ impl AdvanceCounts {
             counted?;
         }
         let (began, pause) = (Moment::now(), (self.groups_took * PAUSE_FACTOR).clamp(PAUSE_MIN, PAUSE_MAX));
+        let was_under_way = self.under_way.is_some();
         let left = match self.under_way.take() {
             Some(count) => count.step(session).await,
             None if meters >= METERS_FOR_GROUPS && is_over(pause, self.groups_counted_at) => {
                 self.groups_took = Duration::ZERO;
                 RecentCount::begin(session, zone).await
             }
-            None => return Ok(false),
+            None => return self.repair(session).await,
         };
         self.groups_took += Moment::now().since(began);
         self.groups_counted_at = Some(Moment::now());
         self.under_way = left?;
-        Ok(self.under_way.is_some())
+        let is_complete = was_under_way && self.under_way.is_none();
+        self.repair = if is_complete { Some(PackRepair::begin(session, zone).await?) } else { None };
+        Ok(self.under_way.is_some() || is_complete)
+    }
+
+    async fn repair(&mut self, session: &mut Session) -> Result<bool, DatabaseError> {
+        if let Some(repair) = self.repair.take() {
+            self.repair = repair.step(session).await?;
+        }
+        Ok(self.repair.is_some())
     }
 }

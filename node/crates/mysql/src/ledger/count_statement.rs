@@ -13,9 +13,9 @@ use sql::connection::{DatabaseError, Session, moment};
 
 use super::clock::LedgerClock;
 use super::counted_days::{CountedDays, DayRange};
-use super::narrowing::MeterIds;
 use super::query::{Group, SlotFilter, is_by};
 use crate::rollup::PlantZone;
+use crate::rollup::block::is_in_block;
 use crate::rollup::slot_tally::{BACKFILLED, LATE, ON_TIME};
 
 /// Where the end of a slot may lie: 0 before the horizon, 1 between that and now, 2 after now.
@@ -245,10 +245,15 @@ impl CountStatement {
         Self { first_table, condition: format!("{} AND {}", self.condition, day.outdated_tallies()), ..self }
     }
 
-    pub fn narrow(&mut self, meters: &MeterIds) {
-        if let MeterIds::Listed(meters) = meters {
-            self.condition = format!("{} AND d.meter_id {meters}", self.condition);
-        }
+    /// `meters` is a condition for an id.
+    pub fn of_meters(self, meters: Option<&str>) -> Self {
+        let Some(meters) = meters else { return self };
+        Self { condition: format!("{} AND d.meter_id {meters}", self.condition), ..self }
+    }
+
+    pub fn of_blocks(self, blocks: &[u64]) -> Self {
+        let blocks = Vec::from_iter(blocks.iter().map(|block| format!("d.meter_id {}", is_in_block(*block))));
+        Self { condition: format!("{} AND ({})", self.condition, blocks.join(" OR ")), ..self }
     }
 
     /// As [`by_name`], with its values.
@@ -277,12 +282,10 @@ impl CountStatement {
         )
     }
 
-    /// The duties with the tables that `filter` is about. Meters come first then: an index finds those of a place, where
-    /// otherwise all duties would be read.
+    /// The duties with the tables that `filter` is about.
     fn first_tables(&self, filter: &SlotFilter) -> String {
         if self.first_table == DUTIES && filter.names_meters() {
-            return "meter m JOIN duty d ON d.meter_id = m.meter_id LEFT JOIN line l ON l.line_id = d.line_id"
-                .to_owned();
+            return filter.duties("d");
         }
         format!("{}{}", self.first_table, name_joins([filter.conditions().as_str()], "d"))
     }

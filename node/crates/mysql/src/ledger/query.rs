@@ -4,9 +4,11 @@
 use base::config;
 use mysql_async::{Row, Value};
 use protocol::meter::Quality;
+use raft_store::state::UnixMillis;
 use sql::connection::{DatabaseError, ExpectedCheckpoint, Session, SharedConnection, as_ms, cell};
 
 use crate::begun_slots::BegunSlots;
+use crate::rollup::PlantZone;
 use crate::selection::{self, MeterCondition};
 
 /// Something that due slots can be grouped by.
@@ -33,6 +35,20 @@ pub const GROUPS: [Group; 12] = [
     Group { name: "day", sql: "DATE_FORMAT(FROM_DAYS(v.day), '%Y-%m-%d')" },
 ];
 
+impl Group {
+    /// What [`Self::sql`] gives for a slot that `begins` then, Unix ms. `None`: it depends on the meter.
+    pub(super) fn name_of_slot(&self, (begins, zone): (u64, &PlantZone), node: u64, reason: &str) -> Option<String> {
+        Some(match self.name {
+            "hour" => zone.civil(UnixMillis(begins)).strftime("%Y-%m-%d %H:00").to_string(),
+            "day" => zone.day_of(UnixMillis(begins)).to_string(),
+            "node" if node == 0 => String::new(),
+            "node" => node.to_string(),
+            "reason" => reason.to_owned(),
+            _ => return None,
+        })
+    }
+}
+
 /// Whether any of these groups is among `by`.
 pub fn is_by(by: &[Group], names: &[&str]) -> bool {
     by.iter().any(|group| names.contains(&group.name))
@@ -58,6 +74,18 @@ impl SlotFilter {
     /// Whether a condition is about the table of meters.
     pub fn names_meters(&self) -> bool {
         self.only.iter().any(|condition| !condition.is_about_lines())
+    }
+
+    pub(super) fn names_lines(&self) -> bool {
+        self.only.iter().any(MeterCondition::is_about_lines)
+    }
+
+    /// The table of duties under an `alias`, with `m` and `l`. Selected meters come first, so that other duties are not read.
+    pub(super) fn duties(&self, alias: &str) -> String {
+        let duty = format!("duty {alias} FORCE INDEX (PRIMARY)");
+        let tables =
+            if self.names_meters() { format!("meter m JOIN {duty}") } else { format!("{duty} LEFT JOIN meter m") };
+        format!("{tables} ON m.meter_id = {alias}.meter_id LEFT JOIN line l ON l.line_id = {alias}.line_id")
     }
 
     pub fn values(&self) -> impl Iterator<Item = Value> {

@@ -1,4 +1,4 @@
-//! Counts the days that `slot_sum` cannot serve into `recent_sum` and `recent_miss`, an hour and a block of meters at a time.
+//! Counts the days that `slot_sum` cannot serve into `recent_sum`, `recent_miss` and `slot_pack`, an hour and a block of meters at a time.
 //!
 //! ```text
 //!   for each block:  its duties, its rows in slot_total --> a digest for each closed hour
@@ -25,6 +25,7 @@ use sql::row;
 
 use super::clock::LedgerClock;
 use super::miss_list::MissList;
+use crate::rollup::block::BLOCK;
 use crate::rollup::{PlantZone, slot_total};
 
 const DAYS: Table = Table { name: "recent_day", on_duplicate: OnDuplicate::Replace { key_columns: 1 } };
@@ -56,7 +57,7 @@ impl RecentCount {
         let listed = Vec::from_iter(days.iter().map(|day| format!("'{day}'"))).join(", ");
         let others = format!("DELETE FROM recent_day WHERE zone <> ? OR day NOT IN ({listed})");
         session.execute_with(&others, vec![zone.name().into()]).await?;
-        let sql = format!("SELECT meter_id DIV {} FROM duty UNION SELECT block FROM recent_hour", slot_total::BLOCK);
+        let sql = format!("SELECT meter_id DIV {BLOCK} FROM duty UNION SELECT block FROM recent_hour");
         let blocks_left = session.select(&sql, Vec::new(), only).await?;
         let lists = ListPlan::new(&days, zone, clock.now, stored);
         Ok(Some(Self { zone: zone.clone(), days, began_at: clock.now, blocks_left, block: None, lists }))

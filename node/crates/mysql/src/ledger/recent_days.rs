@@ -9,6 +9,7 @@ use sql::connection::{DatabaseError, Session, as_ms, cell, day_cell, if_table_ex
 
 use super::clock::LedgerClock;
 use super::group_sums::{GroupLevel, GroupSums};
+use super::narrowing::MeterIds;
 use super::query::{Group, SlotFilter, is_by};
 use crate::rollup::{PlantZone, slot_tally};
 
@@ -45,7 +46,6 @@ pub struct RecentDays {
     days: Vec<Date>,
     pub counted_at: u64,
     zone: PlantZone,
-    level: GroupLevel,
     are_many_outdated: bool,
     /// The end of the question, if no slot has begun since: it then cuts no hour.
     open_end: Option<u64>,
@@ -55,22 +55,20 @@ impl RecentDays {
     /// `None` unless there is a recent count that serves this question. Where `zone` is given, the days must be its own.
     pub async fn of(
         session: &mut Session,
-        filter: &SlotFilter,
-        by: &[Group],
+        (filter, meters): (&SlotFilter, Option<&MeterIds>),
         zone: Option<&PlantZone>,
         clock: LedgerClock,
     ) -> Result<Option<Self>, DatabaseError> {
-        let Some(level) = GroupLevel::of(filter, by) else { return Ok(None) };
         let Some(LastCount { days, zone: own, counted_at }) = LastCount::read(session, clock).await? else {
             return Ok(None);
         };
-        if zone.is_some_and(|zone| !zone.has_days_of(&own)) || selects_few(session, filter).await? {
+        if zone.is_some_and(|zone| !zone.has_days_of(&own)) || selects_few(session, filter, meters).await? {
             return Ok(None);
         }
         let outdated = format!("SELECT 1 FROM rollup_due WHERE span = {} LIMIT {FEW_METERS}, 1", slot_tally::SPAN);
         let are_many_outdated = !session.query(&outdated, ()).await?.is_empty();
         let open_end = (!clock.has_slots(session, filter.to..u64::MAX).await?).then_some(filter.to);
-        Ok(Some(Self { days, counted_at, zone: own, level, are_many_outdated, open_end }))
+        Ok(Some(Self { days, counted_at, zone: own, are_many_outdated, open_end }))
     }
 
     /// Whether a day with outdated tallies is taken from here. A few of them are corrected instead, which gives the present counts.
@@ -86,6 +84,7 @@ impl RecentDays {
         by: &[Group],
         limit: u32,
     ) -> Vec<(String, Vec<Value>)> {
+        let Some(level) = GroupLevel::of(filter, by) else { return Vec::new() };
         let mut parts = Vec::new();
         for (mut from, to) in std::mem::take(spans) {
             for (time, is_day) in self.within(from..to, by) {
@@ -101,7 +100,7 @@ impl RecentDays {
                 "({}) k JOIN recent_sum t ON t.begins = k.begins AND t.is_day = k.is_day AND t.is_region = {} \
                  LEFT JOIN slot_group m ON m.group_id = t.group_id LEFT JOIN line l ON l.line_id = m.line_id WHERE TRUE{}",
                 parts.join(" UNION ALL "),
-                u8::from(self.level == GroupLevel::Regions),
+                u8::from(level == GroupLevel::Regions),
                 filter.conditions()
             );
             (GroupSums { rows, due: "t.due", end_class: "t.end_class" }.sql(by, limit), filter.values().collect())
@@ -112,13 +111,16 @@ impl RecentDays {
 
     /// In order, each with whether it is a day.
     fn within(&self, span: Range<u64>, by: &[Group]) -> Vec<(Range<u64>, bool)> {
-        let fits =
-            |time: &Range<u64>| span.contains(&time.start) && (time.end <= span.end || self.open_end == Some(span.end));
-        let of_day = |day: &Date| match self.zone.bounds(*day) {
-            (begin, end) if fits(&(begin..end)) && !is_by(by, &["hour"]) => vec![(begin..end, true)],
-            _ => self.zone.hours(*day).into_iter().filter(fits).map(|hour| (hour, false)).collect(),
-        };
-        self.days.iter().flat_map(of_day).collect()
+        self.days.iter().flat_map(|day| day_or_hours(*day, &self.zone, by, |time| self.fits(time, &span))).collect()
+    }
+
+    pub fn has(&self, day: Date, zone: &PlantZone) -> bool {
+        self.zone.has_days_of(zone) && self.days.contains(&day)
+    }
+
+    /// Whether all slots that have begun in an hour or a day lie within `span`.
+    pub fn fits(&self, time: &Range<u64>, span: &Range<u64>) -> bool {
+        span.contains(&time.start) && (time.end <= span.end || self.open_end == Some(span.end))
     }
 
     /// A row of the table `k`.
@@ -129,9 +131,27 @@ impl RecentDays {
     }
 }
 
-async fn selects_few(session: &mut Session, filter: &SlotFilter) -> Result<bool, DatabaseError> {
+/// The whole day if that serves, or else its hours that fit. Each comes with whether it is the day.
+pub fn day_or_hours(
+    day: Date,
+    zone: &PlantZone,
+    by: &[Group],
+    fits: impl Fn(&Range<u64>) -> bool,
+) -> Vec<(Range<u64>, bool)> {
+    match zone.bounds(day) {
+        (begin, end) if fits(&(begin..end)) && !is_by(by, &["hour"]) => vec![(begin..end, true)],
+        _ => zone.hours(day).into_iter().filter(fits).map(|hour| (hour, false)).collect(),
+    }
+}
+
+async fn selects_few(
+    session: &mut Session,
+    filter: &SlotFilter,
+    meters: Option<&MeterIds>,
+) -> Result<bool, DatabaseError> {
+    let listed = meters.and_then(MeterIds::listed).map_or("TRUE".to_owned(), |ids| format!("m.meter_id {ids}"));
     let sql = format!(
-        "SELECT 1 FROM meter m LEFT JOIN line l ON l.line_id = m.line_id WHERE TRUE{} LIMIT {FEW_METERS}, 1",
+        "SELECT 1 FROM meter m LEFT JOIN line l ON l.line_id = m.line_id WHERE {listed}{} LIMIT {FEW_METERS}, 1",
         filter.conditions()
     );
     Ok(session.query(&sql, Vec::from_iter(filter.values())).await?.is_empty())

@@ -175,7 +175,9 @@ impl Ledger {
         let pruned: Result<u64, LedgerError> = pruned.await;
         let begins = self.session.end_transaction(pruned).await?;
         // Nothing reads these rows any more, so they need no lock.
-        for (table, column) in [("slot_tally", "day"), ("slot_sum", "day"), ("slot_total", "begins")] {
+        for (table, column) in
+            [("slot_tally", "day"), ("slot_sum", "day"), ("slot_total", "begins"), ("slot_pack", "ends")]
+        {
             let sql = format!("DELETE FROM {table} WHERE {column} < DATE(?) LIMIT {limit}");
             if_table_exists(self.session.execute_with(&sql, vec![self.session.moment(begins)?]).await)?;
         }

@@ -11,7 +11,8 @@ use super::miss_list::MissList;
 use super::narrowing::MeterIds;
 use super::query::{LedgerQuery, SlotFilter};
 use super::unread_slots::UnreadSlots;
-use crate::{Columns, MeterCondition, Order};
+use crate::rollup::slot_sum::among;
+use crate::{Columns, Order};
 
 /// Each range of meters is so many times as wide as the one before.
 const WIDENING: u64 = 4;
@@ -80,7 +81,7 @@ impl UnreadQuery {
     async fn answer(&self, session: &mut Session) -> Result<UnreadMeters, DatabaseError> {
         let meters = MeterIds::of(session, &self.filter).await?;
         // A stored row may have slots of several lines.
-        let needs_slots = self.with_waiting || self.filter.only.iter().any(MeterCondition::is_about_lines);
+        let needs_slots = self.with_waiting || self.filter.names_lines();
         if let (MeterIds::From(_), UnreadPage::Sorted(order, offset), false) = (&meters, &self.page, needs_slots)
             && let Some((list, counted_at)) = MissList::find(session, self.filter.from..self.filter.to).await?
         {
@@ -116,7 +117,7 @@ impl UnreadQuery {
             (MeterIds::From(lowest), _) => {
                 return self.rows_of(session, &days, &format!(">= {lowest}"), self.limit).await;
             }
-            (MeterIds::Listed(meters), _) => return self.rows_of(session, &days, &meters, self.limit).await,
+            (MeterIds::Listed(meters), _) => return self.rows_of(session, &days, &among(&meters), self.limit).await,
         };
         let last_meter = session.select("SELECT COALESCE(MAX(meter_id), 0) FROM duty", Vec::new(), only).await?;
         let (mut rows, mut width) = (Vec::new(), u64::from(self.limit));

@@ -27,7 +27,7 @@ use sql::connection::{DatabaseError, NamedRow, Session, Table, day_value, millis
 use sql::schema::{Progress, progress, set_progress};
 
 use super::plant_zone::PlantZone;
-use super::requests::{Requests, RollupSpan, lock_unchanged, next_requests, remove_requests, request};
+use super::requests::{Requests, RollupSpan, lock_unchanged, next_requests, remove_requests, request, request_recount};
 use crate::read::places::list;
 
 /// The key of `keeper_progress`. The migration that makes the tables writes its row last.
@@ -175,6 +175,9 @@ async fn regroup(
         if duties.changed_within(&(begin..end)).is_empty() {
             continue;
         }
+        let mut rescheduled = duties.rescheduled_within(&(begin..end));
+        rescheduled.retain(|meter| has(summed, day, *meter));
+        request_recount(session, (day, zone), &rescheduled).await?;
         let tallied = DaySlots::tallied(session, zone, day, &meters).await?;
         let slots = tallied.and_due(session, &[&duties.summed, &duties.present]).await?;
         for (duties, sign) in [(&duties.summed, -1), (&duties.present, 1)] {
@@ -196,7 +199,8 @@ fn has(summed: &Progress, day: Date, meter: u64) -> bool {
     (day, meter) <= (summed.day, summed.after_meter)
 }
 
-fn among<'a>(meters: impl IntoIterator<Item = &'a u64>) -> String {
+/// A condition for an id.
+pub fn among<'a>(meters: impl IntoIterator<Item = &'a u64>) -> String {
     format!("IN ({})", list(meters))
 }
 

@@ -18,21 +18,20 @@ use sql::connection::{
 };
 use sql::row;
 
-use super::PlantZone;
+use super::block::BLOCK;
 use super::requests::random_number;
 use super::slot_tally::{BACKFILLED, LATE, ON_TIME, is_closed};
+use super::{PlantZone, slot_pack};
 use crate::begun_slots::BegunSlots;
 
 pub const QUARTER_MS: u64 = 15 * 60_000;
-/// Meter ids in a block. A late record has one block counted again.
-pub const BLOCK: u64 = 10_000;
 /// Other maintenance waits for a step.
 const BLOCKS_PER_STEP: usize = 10;
 
 const TOTALS: Table = Table { name: "slot_total", on_duplicate: OnDuplicate::Keep };
 
 /// Slots that have the same reason.
-#[derive(Debug, Clone, Default, Hash)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
 pub struct SlotTotal {
     /// When they begin, or their quarter does, Unix ms.
     pub slot: u64,
@@ -184,9 +183,13 @@ pub async fn outdate(
     session.execute_for_each(sql, keys).await
 }
 
-/// Deletes the quarters that are not over at `horizon`.
+/// Deletes the quarters that are not over at `horizon`, and the packs that rest on them.
 pub async fn forget_after(session: &mut Session, horizon: u64) -> Result<(), DatabaseError> {
     let first = vec![session.moment(quarter_of(horizon))?];
+    for sql in ["DELETE FROM recent_day", "UPDATE recent_hour SET digest = NULL"] {
+        if_table_exists(session.execute(sql).await)?;
+    }
+    if_table_exists(session.execute_with("DELETE FROM slot_pack WHERE ends > ?", first.clone()).await)?;
     if_table_exists(session.execute_with("DELETE FROM slot_total WHERE begins >= ?", first).await).map(drop)
 }
 
@@ -222,7 +225,8 @@ async fn count_block(session: &mut Session, block: OutdatedBlock) -> Result<(), 
             return Ok(());
         }
         session.execute_with("DELETE FROM slot_total WHERE begins = ? AND block = ?", key.clone()).await?;
-        TOTALS.insert(session, rows).await
+        TOTALS.insert(session, rows).await?;
+        slot_pack::outdate(session, block.block, &(block.quarter..block.quarter + QUARTER_MS)).await
     };
     let stored = stored.await;
     session.end_transaction(stored).await

@@ -11,9 +11,12 @@ use crate::{
     UNREAD_COLUMNS, UnreadPage, UnreadQuery,
 };
 
-const HOUR: u64 = 4 * QUARTER;
-const DAY: u64 = 24 * HOUR;
-const QUESTIONS: [(&str, &str, &str); 6] = [
+pub const HOUR: u64 = 4 * QUARTER;
+pub const DAY: u64 = 24 * HOUR;
+const QUESTIONS: [(&str, &str, &str); 9] = [
+    ("meter", "hour", ""),
+    ("meter", "line", ""),
+    ("meter", "meter", "region"),
     ("region", "hour", ""),
     ("model", "node", ""),
     ("line", "day", ""),
@@ -23,7 +26,7 @@ const QUESTIONS: [(&str, &str, &str); 6] = [
 ];
 
 /// A zone whose clocks show this hour, how many hours that is ahead of UTC, and its last midnight.
-fn zone_at(hour: i64) -> (PlantZone, i64, u64) {
+pub fn zone_at(hour: i64) -> (PlantZone, i64, u64) {
     let now = cluster_now().0;
     let ahead = hour - (now % DAY / HOUR).cast_signed();
     (PlantZone::new(&format!("Etc/GMT{:+}", -ahead)), ahead, now - now % HOUR - hour.cast_unsigned() * HOUR)
@@ -36,10 +39,7 @@ async fn town(db: &TestDatabase, midnight: u64) -> RecordWriter {
     let duties = [duty(1, 0, None), duty(2, 0, Some(change)), other, duty(3, 0, None), duty(19_999, 0, None)];
     let (mut writer, mut ledger) = plant(db, &settings(), &duties, 0).await;
     add_meters(db).await;
-    let more =
-        Vec::from_iter((100..1_100).map(|n| format!("({n}, 'm{n}', 3, 'mbus', '', 0, 0, 0, 'north')"))).join(",");
-    let columns = "meter_id, name, line_id, dialect, address, interval_s, offset_s, enabled, region";
-    db.sql(&format!("INSERT INTO meter ({columns}) VALUES {more}")).await;
+    add_northern_meters(db).await;
     let over = [begins, begins + QUARTER, midnight - QUARTER, midnight, change, midnight + HOUR, midnight + 3 * HOUR];
     let open = SlotRow { end: midnight + DAY, ..slot(midnight + 5 * HOUR) };
     let slots = Vec::from_iter(over.map(slot).into_iter().chain([open]));
@@ -56,7 +56,15 @@ async fn town(db: &TestDatabase, midnight: u64) -> RecordWriter {
     writer
 }
 
-async fn total(session: &mut Session) {
+/// They have no duties.
+pub async fn add_northern_meters(db: &TestDatabase) {
+    let more =
+        Vec::from_iter((100..1_100).map(|n| format!("({n}, 'm{n}', 3, 'mbus', '', 0, 0, 0, 'north')"))).join(",");
+    let columns = "meter_id, name, line_id, dialect, address, interval_s, offset_s, enabled, region";
+    db.sql(&format!("INSERT INTO meter ({columns}) VALUES {more}")).await;
+}
+
+pub async fn total(session: &mut Session) {
     while slot_total::total(session, &PlantZone::utc()).await.unwrap() {}
 }
 
@@ -71,9 +79,13 @@ async fn count(session: &mut Session, zone: &PlantZone) -> usize {
 
 /// The slots of a region that were read, and whether they were counted in advance.
 async fn read_in(db: &TestDatabase, region: &str, zone: &PlantZone) -> (u64, bool) {
+    read_by(db, (region, "day"), zone).await
+}
+
+async fn read_by(db: &TestDatabase, (region, by): (&str, &str), zone: &PlantZone) -> (u64, bool) {
     let filter = SlotFilter { from: 0, to: cluster_now().0, only: vec![MeterCondition::new("region", region)] };
-    let found = LedgerQuery::new(&db.config(), &settings()).summary(&filter, &[group("day")], zone, 9).await.unwrap();
-    (found.groups.iter().map(|day| day.on_time + day.late).sum(), found.counted_at.is_some())
+    let found = LedgerQuery::new(&db.config(), &settings()).summary(&filter, &[group(by)], zone, 9).await.unwrap();
+    (found.groups.iter().map(|it| it.on_time + it.late).sum(), found.counted_at.is_some())
 }
 
 fn sorted((from, to): (u64, u64), sort: &str, offset: u32) -> UnreadQuery {
@@ -168,6 +180,7 @@ async fn recent_sums_are_those_of_the_view_after_late_records_moves_pruning_and_
     {
         writer.write_all(&slots.map(|at| reading(2, at, 5))).await.unwrap();
         assert_eq!(read_in(&db, "north", &zone).await, (before, true));
+        assert_eq!(read_by(&db, ("north", "meter"), &zone).await, (before, true));
         if before == 8 {
             total(&mut session).await;
         }

@@ -8,6 +8,7 @@ mod dump;
 mod export;
 mod galera;
 mod ledger;
+mod ledger_packs;
 mod ledger_pages;
 mod ledger_query;
 mod ledger_recent;

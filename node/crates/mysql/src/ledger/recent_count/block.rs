@@ -5,15 +5,14 @@ use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::ops::Range;
 
 use jiff::civil::Date;
-use mysql_async::Row;
-use sql::connection::{DatabaseError, Session, as_ms, cell, millis, only};
+use sql::connection::{DatabaseError, Session, as_ms, only};
 
 use super::lists::ListPlan;
-use super::table::{self, CountedHour, SumKey, pages};
-use crate::begun_slots::BegunSlots;
-use crate::ledger::clock::LedgerClock;
-use crate::ledger::miss_list::{MissedSlots, between};
+use super::table::{self, CountedHour, SumKey};
+use crate::ledger::hour_slots::{DutySlots, HourSlots, pages};
+use crate::ledger::miss_list::between;
 use crate::rollup::PlantZone;
+use crate::rollup::slot_pack::Outcome;
 use crate::rollup::slot_sum::{present_duties, store_groups};
 use crate::rollup::slot_total;
 
@@ -91,46 +90,28 @@ impl Block {
             }
             return Ok(None);
         };
-        let clock = LedgerClock::read(session).await?.ok_or_else(|| session.unexpected("table", "ledger_horizon"))?;
-        let mut counted = CountedHour { block: self.number, begins: hour.start, digest, ..Default::default() };
-        // Slots with an outcome are all taken as closed, which makes fewer rows.
-        let columns = format!(
-            "d.meter_id, d.due_from, COALESCE(r.node_id, x.node_id, 0) AS by_node, COALESCE(x.reason, '') AS missed_for, \
-             IF(COALESCE(r.meter_id, x.meter_id) IS NULL, {}, 0) AS end_class, {}, {}, \
-             MAX(d.line_id) AS on_line, {} AS first_missed, {} AS last_missed",
-            clock.end_class_sql("s.ends"),
-            as_ms("d.due_from"),
-            slot_total::count_columns(),
-            millis("MIN(x.slot)"),
-            millis("MAX(x.slot)")
-        );
-        for meters in pages(self.number) {
-            let mut slots = BegunSlots::find(session, hour.start..hour.end.min(clock.now + 1), meters).await?;
-            while let Some(rows) = slots.next(session, &columns, "GROUP BY 1, 2, 3, 4, 5 ORDER BY NULL").await? {
-                let added = rows.iter().try_for_each(|row| self.add(&mut counted, row));
-                added.ok_or_else(|| session.unexpected("table", "slot_ledger"))?;
-            }
-        }
-        counted.store(session, zone).await?;
+        let slots = HourSlots::count(session, self.number, hour).await?;
+        let mut counted = CountedHour { block: self.number, begins: slots.hour.start, digest, ..Default::default() };
+        slots.duties.iter().for_each(|duty| self.add(&mut counted, duty));
+        counted.store(session, zone, &slots).await?;
         Ok(Some(self))
     }
 
     /// A duty that was written since the block was read waits for the next count.
-    fn add(&self, counted: &mut CountedHour, row: &Row) -> Option<()> {
-        let meter = cell(row, "meter_id")?;
-        let Some(duty) = self.duties.get(&(meter, cell(row, "due_from_ms")?)) else { return Some(()) };
-        let (node_id, reason): (u64, String) = (cell(row, "by_node")?, cell(row, "missed_for")?);
-        let (end_class, counts) = (cell(row, "end_class")?, slot_total::counts(row)?);
+    fn add(&self, counted: &mut CountedHour, DutySlots { meter, outcome, counts, missed }: &DutySlots) {
+        let &Outcome { due_at, node_id, ref reason, end_class } = outcome;
+        let Some(duty) = self.duties.get(&(*meter, due_at)) else { return };
         for (is_region, group_id) in [(false, duty.group), (true, duty.region)] {
             let key = SumKey { is_region, group_id, node_id, reason: reason.clone(), end_class };
-            slot_total::add(counted.sums.entry(key).or_default(), counts);
+            slot_total::add(counted.sums.entry(key).or_default(), *counts);
         }
-        if let [.., count @ 1..=u64::MAX] = counts {
-            let (first, last) = (cell(row, "first_missed")?, cell(row, "last_missed")?);
-            let slots = MissedSlots { name: String::new(), line: cell(row, "on_line")?, count, first, last };
-            counted.misses.entry((meter, reason)).and_modify(|sum| sum.add(&slots)).or_insert(slots);
+        if let Some(slots) = missed {
+            counted
+                .misses
+                .entry((*meter, reason.clone()))
+                .and_modify(|sum| sum.add(slots))
+                .or_insert_with(|| slots.clone());
         }
-        Some(())
     }
 }
 

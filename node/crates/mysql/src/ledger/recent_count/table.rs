@@ -1,23 +1,21 @@
-//! Writes an hour to `recent_sum`, `recent_miss` and `recent_hour`. Moments are Unix ms.
+//! Writes an hour to `recent_sum`, `recent_miss`, `slot_pack` and `recent_hour`. Moments are Unix ms.
 
 use std::collections::BTreeMap;
-use std::ops::RangeInclusive;
 
 use mysql_async::Row;
 use raft_store::state::UnixMillis;
 use sql::connection::{DatabaseError, OnDuplicate, Session, Table, as_ms, cell};
 use sql::row;
 
+use crate::ledger::hour_slots::{HourSlots, pages};
 use crate::ledger::miss_list::{MissList, Misses};
-use crate::rollup::slot_total::BLOCK;
+use crate::rollup::block::BLOCK;
 use crate::rollup::{PlantZone, slot_sum};
 
 const SUMS: Table = Table { name: "recent_sum", on_duplicate: OnDuplicate::Keep };
 const HOURS: Table = Table { name: "recent_hour", on_duplicate: OnDuplicate::Keep };
 /// With every column before `block`, the primary key finds the rows.
 const OF_BLOCK: &str = "is_region IN (0, 1) AND block = ?";
-/// Meter ids of one statement, which returns a row or more for each.
-const PAGE: u64 = 1_000;
 
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SumKey {
@@ -25,7 +23,7 @@ pub struct SumKey {
     pub group_id: u64,
     pub node_id: u64,
     pub reason: String,
-    pub end_class: u8,
+    pub end_class: u32,
 }
 
 #[derive(Debug, Default)]
@@ -36,10 +34,6 @@ pub struct CountedHour {
     /// Due, on time, late, backfilled, missed.
     pub sums: BTreeMap<SumKey, [u64; 5]>,
     pub misses: Misses,
-}
-
-pub fn pages(block: u64) -> impl Iterator<Item = RangeInclusive<u64>> {
-    (block * BLOCK..(block + 1) * BLOCK).step_by(PAGE as usize).map(|first| first..=first + PAGE - 1)
 }
 
 /// Of the hours that are stored, by their beginnings.
@@ -71,7 +65,7 @@ async fn delete(session: &mut Session, block: u64, begins: u64) -> Result<(), Da
 
 impl CountedHour {
     /// Replaces the hour, and its day.
-    pub async fn store(self, session: &mut Session, zone: &PlantZone) -> Result<(), DatabaseError> {
+    pub async fn store(self, session: &mut Session, zone: &PlantZone, slots: &HourSlots) -> Result<(), DatabaseError> {
         let (Self { block, digest, .. }, begins) = (&self, &session.moment(self.begins)?);
         let rows = Vec::from_iter(self.sums.iter().map(|(key, [due, on_time, late, backfilled, missed])| {
             let SumKey { is_region, group_id, node_id, reason, end_class } = key;
@@ -87,6 +81,7 @@ impl CountedHour {
                 MissList::of_hour(self.begins).store(session, &meters, &self.misses).await?;
             }
             HOURS.insert(session, vec![row! { block, begins, digest: *digest }]).await?;
+            slots.store_packs(session, zone).await?;
             self.add_up_day(session, zone).await
         };
         let stored = stored.await;

@@ -112,9 +112,18 @@ impl Duties {
 
     /// The meters whose slots within `time` are other ones now, or belong to another group.
     pub fn changed_within(&self, time: &Range<u64>) -> BTreeSet<u64> {
+        self.differing(time, |group| group)
+    }
+
+    /// The meters whose slots within `time` are other ones now.
+    pub fn rescheduled_within(&self, time: &Range<u64>) -> BTreeSet<u64> {
+        self.differing(time, |group| &group.schedule)
+    }
+
+    fn differing<T: Ord>(&self, time: &Range<u64>, key: fn(&SlotGroup) -> &T) -> BTreeSet<u64> {
         let [present, summed] = [&self.present, &self.summed].map(|duties| {
             BTreeSet::from_iter(
-                duties.iter().filter_map(|it| Some((it.meter, it.from, it.within(time)?.end, &it.group))),
+                duties.iter().filter_map(|it| Some((it.meter, it.from, it.within(time)?.end, key(&it.group)))),
             )
         });
         present.symmetric_difference(&summed).map(|(meter, ..)| *meter).collect()

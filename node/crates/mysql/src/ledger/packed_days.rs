@@ -1,0 +1,151 @@
+//! The part of a summary that comes from `slot_pack`. Moments are Unix ms.
+//!
+//! ```text
+//!   for each block:  its selected meters and their groups --+--> sums
+//!                    its packs of the days and hours -------+--> gaps, where one is missing or outdated
+//! ```
+
+mod block_sums;
+mod ranks;
+mod selection;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+use block_sums::BlockSums;
+use jiff::ToSpan as _;
+use raft_store::state::UnixMillis;
+use selection::Selection;
+use sql::connection::{DatabaseError, Session, millis, only};
+
+use super::clock::LedgerClock;
+use super::narrowing::MeterIds;
+use super::outcome_sums::OutcomeSums;
+use super::query::{Group, SlotFilter, is_by};
+use super::recent_days::{RecentDays, day_or_hours};
+use crate::rollup::{PlantZone, slot_pack, slot_total};
+
+const PACKS_AT_ONCE: usize = 100;
+
+/// Spans of time that have to be counted in another way, each with the blocks that lack it.
+pub type Gaps = BTreeMap<(u64, u64), Vec<u64>>;
+
+#[derive(Debug)]
+pub struct PackedDays<'a> {
+    by: &'a [Group],
+    zone: &'a PlantZone,
+    /// Days and hours, in order.
+    times: Vec<Range<u64>>,
+    /// The beginnings of those that the last recent count has covered. They are used as it left them.
+    recent: BTreeSet<u64>,
+}
+
+impl<'a> PackedDays<'a> {
+    /// Takes whole days and hours out of `spans`, which are in order.
+    pub fn take(
+        spans: &mut Vec<(u64, u64)>,
+        (by, zone): (&'a [Group], &'a PlantZone),
+        recent: Option<&RecentDays>,
+        clock: LedgerClock,
+    ) -> Self {
+        let mut all = Self { by, zone, times: Vec::new(), recent: BTreeSet::new() };
+        for (mut from, to) in std::mem::take(spans) {
+            let [first, last] = [from.max(clock.begins), to.min(clock.now)].map(|at| zone.day_of(UnixMillis(at)));
+            for day in first.series(1.day()).take_while(|day| *day <= last) {
+                let recent = recent.filter(|recent| recent.has(day, zone));
+                let fits = |time: &Range<u64>| match recent {
+                    Some(recent) => recent.fits(time, &(from..to)),
+                    None => from.max(clock.begins) <= time.start && time.end <= to.min(clock.horizon),
+                };
+                for (time, _) in day_or_hours(day, zone, by, fits) {
+                    spans.push((from, time.start));
+                    from = time.end;
+                    all.recent.extend(recent.map(|_| time.start));
+                    all.times.push(time);
+                }
+            }
+            spans.push((from, to));
+        }
+        spans.retain(|(from, to)| from < to);
+        all
+    }
+
+    pub fn is_counted_in_advance(&self) -> bool {
+        !self.recent.is_empty()
+    }
+
+    /// Stops once there are too many groups.
+    pub async fn add(
+        &self,
+        session: &mut Session,
+        (filter, meters): (&SlotFilter, &MeterIds),
+        sums: &mut OutcomeSums<'_>,
+    ) -> Result<Gaps, DatabaseError> {
+        let (mut gaps, mut next) = (Gaps::new(), 0);
+        if self.times.is_empty() {
+            return Ok(gaps);
+        }
+        let outdated = slot_total::outdated_blocks(session).await?;
+        while !sums.is_over_limit()
+            && let Some((block, ids)) = meters.block_from(session, next).await?
+        {
+            next = block + 1;
+            let selection = Selection::read(session, &ids, filter, self.by).await?;
+            if selection.names.is_empty() {
+                continue;
+            }
+            let quarters = outdated.iter().filter(|it| it.block == block).map(|it| it.quarter).collect();
+            let missing = self.add_block(session, (block, &quarters), selection, sums).await?;
+            for gap in gaps_of(session, &ids, missing).await? {
+                gaps.entry(gap).or_default().push(block);
+            }
+        }
+        Ok(gaps)
+    }
+
+    /// `outdated` are the quarters with a late record. Returns the times that have no valid pack.
+    async fn add_block(
+        &self,
+        session: &mut Session,
+        (block, outdated): (u64, &BTreeSet<u64>),
+        selection: Selection,
+        all: &mut OutcomeSums<'_>,
+    ) -> Result<Vec<Range<u64>>, DatabaseError> {
+        let (mut sums, mut missing) = (BlockSums::new(self.by, selection), Vec::new());
+        for times in self.times.chunks(PACKS_AT_ONCE) {
+            let packs = slot_pack::read(session, block, times, "").await?;
+            for time in times {
+                let (is_recent, is_outdated) =
+                    (self.recent.contains(&time.start), outdated.range(time.clone()).next().is_some());
+                match packs.get(&time.end) {
+                    Some(stored) if is_recent || (stored.is_final && !is_outdated) => sums.add(&stored.pack, time),
+                    // It had not begun at that count.
+                    None if is_recent => {}
+                    _ => missing.push(time.clone()),
+                }
+                if is_by(self.by, &["hour", "day"]) || self.times.last() == Some(time) {
+                    sums.flush(all, time.start, self.zone);
+                    if all.is_over_limit() {
+                        return Ok(Vec::new());
+                    }
+                }
+            }
+        }
+        Ok(missing)
+    }
+}
+
+/// Joins adjacent times. Those before the first duty of these `meters` need no pack.
+async fn gaps_of(
+    session: &mut Session,
+    meters: &str,
+    mut missing: Vec<Range<u64>>,
+) -> Result<Vec<(u64, u64)>, DatabaseError> {
+    if !missing.is_empty() {
+        let sql = format!("SELECT {} FROM duty WHERE meter_id {meters}", millis("MIN(due_from)"));
+        let first = session.select(&sql, Vec::new(), only::<Option<u64>>).await?.pop().flatten();
+        missing.retain(|time| first.is_some_and(|first| first < time.end));
+    }
+    let runs = missing.chunk_by(|one, next| one.end == next.start);
+    Ok(runs.filter_map(|run| Some((run.first()?.start, run.last()?.end))).collect())
+}

@@ -1,0 +1,103 @@
+use base::clock::cluster_now;
+use protocol::api::peer::SpoolRecord;
+
+use super::ledger::{duty, plant, settings, slot};
+use super::ledger_query::{add_meters, compare_some, group, maintenance, roll_up_all, sql_time};
+use super::ledger_recent::{DAY, HOUR, add_northern_meters, total, zone_at};
+use super::{QUARTER, miss, reading};
+use crate::testing::TestDatabase;
+use crate::{DutyRow, Ledger, LedgerQuery, MeterCondition, PackRepair, PlantZone, RecordWriter, Session, SlotFilter};
+
+const QUESTIONS: [(&str, &str, &str); 8] = [
+    ("meter", "day", ""),
+    ("line", "meter", ""),
+    ("meter", "reason", ""),
+    ("hour", "model", ""),
+    ("node", "hour", ""),
+    ("hour", "reason", ""),
+    ("meter", "meter", "region"),
+    ("hour", "hour", "place"),
+];
+
+/// Two days from `begins` on are closed. Meter 2 changes its line within an hour, and the second block begins on the second day.
+async fn town(db: &TestDatabase, begins: u64) -> (RecordWriter, Ledger) {
+    let change = begins + 5 * QUARTER;
+    let other = DutyRow { line: 4, model: "other".to_owned(), ..duty(2, change, None) };
+    let ended = duty(3, 0, Some(begins + DAY));
+    let duties = [duty(1, 0, None), duty(2, 0, Some(change)), other, ended, duty(29_999, begins + DAY + 1, None)];
+    let (mut writer, mut ledger) = plant(db, &settings(), &duties, 0).await;
+    add_meters(db).await;
+    add_northern_meters(db).await;
+    db.sql("ALTER TABLE reading REMOVE PARTITIONING; ALTER TABLE missed REMOVE PARTITIONING").await;
+    let slots = [0, 4, 5, 95, 96, 150].map(|quarters| slot(begins + quarters * QUARTER));
+    ledger.write_slots(7, 5, (begins, begins + 2 * DAY), &slots).await.unwrap();
+    let records =
+        |at| [reading(1, at, 5), miss(2, at, "no-answer"), SpoolRecord { at: at + HOUR, ..reading(3, at, 5) }];
+    writer.write_all(&Vec::from_iter(slots.iter().flat_map(|slot| records(slot.begin)))).await.unwrap();
+    let [first, horizon] = [begins, begins + 2 * DAY].map(sql_time);
+    db.sql(&format!(
+        "UPDATE ledger_horizon SET begins = {first}, horizon = {horizon}; INSERT INTO slot_total VALUES ({first}, 0, '', 1, 0, 0, 0, 0, 0)"
+    ))
+    .await;
+    total(&mut maintenance(db).await).await;
+    (writer, ledger)
+}
+
+/// Returns how many hours and days it has packed.
+async fn repair(session: &mut Session, zone: &PlantZone) -> usize {
+    let (mut left, mut steps) = (PackRepair::begin(session, zone).await.unwrap(), 0);
+    while let Some(rest) = left.step(session).await.unwrap() {
+        (left, steps) = (rest, steps + 1);
+    }
+    steps
+}
+
+/// Compares with the view. Returns how many slots of meter 1 come from packs, by day and by hour.
+async fn compare(db: &TestDatabase, begins: u64, (zone, ahead): (&PlantZone, i64)) -> [u64; 2] {
+    let spans = [(0, cluster_now().0), (begins + 5 * QUARTER, begins + DAY + 1)];
+    assert!(compare_some(db, &spans, (zone, ahead), |question| QUESTIONS.contains(&question)).await > 30);
+    let filter = SlotFilter { from: 0, to: cluster_now().0, only: vec![MeterCondition::new("name", "m1*")] };
+    let (ledger, mut packed) = (LedgerQuery::new(&db.config(), &settings()), [0; 2]);
+    db.sql("UPDATE duty SET meter_id = 9 WHERE meter_id = 1").await;
+    for (slots, by) in packed.iter_mut().zip(["day", "hour"]) {
+        let found = ledger.summary(&filter, &[group(by)], zone, 9).await.unwrap();
+        assert_eq!(found.counted_at, None);
+        *slots = found.groups.iter().map(|group| group.due).sum();
+    }
+    db.sql("UPDATE duty SET meter_id = 1 WHERE meter_id = 9").await;
+    packed
+}
+
+#[tokio::test]
+async fn packs_give_the_counts_of_the_view_after_late_records_changed_duties_another_zone_and_pruning() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let ((zone, ahead, midnight), (other, other_ahead, _)) = (zone_at(12), zone_at(14));
+    let (begins, plant) = (midnight - 4 * DAY, (&zone, ahead));
+    let ((mut writer, mut ledger), mut session) = (town(&db, begins).await, maintenance(&db).await);
+    PackRepair::begin(&mut session, &zone).await.unwrap().step(&mut session).await.unwrap();
+    assert_eq!(compare(&db, begins, plant).await, [0, 0], "a part of a day does not stand for all of it");
+    assert_eq!(repair(&mut session, &zone).await, 3 * 25 - 1);
+    assert_eq!(compare(&db, begins, plant).await, [6, 6]);
+    let all = SlotFilter { from: 0, to: midnight, only: Vec::new() };
+    let cut = LedgerQuery::new(&db.config(), &settings()).summary(&all, &["meter", "hour"].map(group), &zone, 2).await;
+    assert_eq!(cut.unwrap().groups.len(), 2, "too many groups fill the limit");
+
+    writer.write_all(&[reading(2, begins + 95 * QUARTER, 5)]).await.unwrap();
+    assert_eq!(compare(&db, begins, plant).await, [2, 5]);
+    roll_up_all(&mut session, &zone).await;
+    assert_eq!(compare(&db, begins, plant).await, [2, 5]);
+    assert_eq!(repair(&mut session, &zone).await, 2);
+
+    ledger.write_duties(7, 7, &[], &[DutyRow { model: "new".to_owned(), ..duty(1, 0, None) }]).await.unwrap();
+    db.sql("UPDATE meter SET region = 'north' WHERE meter_id = 3").await;
+    assert_eq!(compare(&db, begins, plant).await, [6, 6], "models and places are looked up");
+    ledger.write_duties(7, 7, &[], &[duty(3, 0, None)]).await.unwrap();
+    roll_up_all(&mut session, &zone).await;
+    assert_eq!(compare(&db, begins, plant).await, [4, 4], "more slots were due on the second day");
+    assert_eq!(repair(&mut session, &zone).await, 25);
+
+    assert_eq!(repair(&mut session, &other).await, 4, "the hours of another zone serve");
+    assert_eq!(compare(&db, begins, (&other, other_ahead)).await, [6, 6]);
+    ledger.prune(7, begins + 5 * QUARTER).await.unwrap();
+    assert_eq!(compare(&db, begins, plant).await, [3, 3]);
+}
