@@ -397,7 +397,7 @@ bench-heat: needs-mariadb release ## 100,000 meters: the heat analysis, planted 
 	$(TARGET)/release/chaos heat --seconds-max 120 --page-ms-max 1000 --found-percent-min 95 $(ARGS)
 
 .PHONY: bench-read-rates
-bench-read-rates: needs-mariadb release ## 100,000 meters with a year's ledger: read rates and unread meters (about 20 minutes; ARGS="--meters 1000000 --slots 4")
+bench-read-rates: needs-mariadb release ## 100,000 meters with a year's ledger: read rates and unread meters (about 45 minutes; ARGS="--meters 1000000 --slots 4")
 	$(TARGET)/release/chaos read-rates $(or $(ARGS),--page-ms-max 1000)
 
 .PHONY: bench-search
