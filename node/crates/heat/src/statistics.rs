@@ -1,14 +1,14 @@
 //! Statistics that a few wild values do not move.
 
-use crate::input::WINDOW_DAYS;
-
+/// Most samples are the days of four weeks.
+const USUAL_VALUES: usize = 32;
 /// The median absolute deviation of a normal distribution, in standard deviations.
 const MAD: f64 = 0.6745;
 /// A value so many standard deviations off counts half. Of normal values, such a mean is 95 % as efficient as the plain one.
 const CAUCHY: f64 = 2.385;
 
 pub(crate) fn quantile(values: impl IntoIterator<Item = f64>, share: f64) -> Option<f64> {
-    let mut keys = Vec::with_capacity(WINDOW_DAYS);
+    let mut keys = Vec::with_capacity(USUAL_VALUES);
     keys.extend(values.into_iter().map(|value| ordered(value.to_bits() as i64)));
     keys.sort_unstable();
     let place = keys.len().checked_sub(1)? as f64 * share;

@@ -7,8 +7,7 @@
 use std::ops::{Range, RangeInclusive};
 
 use super::blockage_features::describe;
-use super::cold::COLD;
-use super::devices::Room;
+use super::devices::{COLD, Room};
 use super::step::{Step, average, change, least, most};
 use super::window::{RECENT_DAYS, Window};
 use crate::classifier::Suspicion;

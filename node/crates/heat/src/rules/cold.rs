@@ -2,7 +2,7 @@
 
 use super::blockage;
 use super::check::{Check, Verdict};
-use super::devices::{PlaceDevices, Room, holder};
+use super::devices::{COLD, PlaceDevices, Room, holder};
 use super::past::OwnPast;
 use super::verdict::conclude;
 use super::window::Window;
@@ -12,8 +12,7 @@ use crate::physics::KELVIN;
 use crate::statistics::median;
 use crate::throughput::Throughput;
 
-/// K below the target: a home is cold, and warm again. A blocked one is not warm until it has its target.
-pub(super) const COLD: f64 = 2.5;
+/// K below the target: a cold home is warm again. A blocked one is not warm until it has its target.
 const WARM: f64 = 1.0;
 /// mK below the usual supply, and the share of the usual volume.
 pub(super) const COOL_WATER: f64 = 5.0 * KELVIN;

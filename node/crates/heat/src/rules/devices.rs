@@ -55,6 +55,9 @@ pub(super) fn buildings<'a>(windows: &'a [Window<'a>]) -> Vec<Building<'a>> {
     all.into_iter().map(building).collect()
 }
 
+/// K below the target: a home is cold.
+pub(super) const COLD: f64 = 2.5;
+
 /// m°C.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Room {
