@@ -14,9 +14,10 @@ use protocol::meter::{CommandId, LineId, MeterId};
 
 use super::CodecError;
 use super::layout::{HasLayout, List, layout_enum, layout_struct, unique};
+use super::v1_duties::SharedDuties;
 use super::v1_entry::{Action, Address, Calendar, LineSpec, MeterSchedule, Outcome, Policy, Request};
 use crate::state::by_meter::ByMeter;
-use crate::state::plant::{self, duty};
+use crate::state::plant;
 use crate::state::{self, assignment, command, membership, presence, registry};
 
 #[derive(Debug, Clone, PartialEq, Encode, Decode)]
@@ -267,81 +268,7 @@ impl HasLayout for command::Commands {
     }
 }
 
-layout_struct!(Plant = plant::Plant { calendar: Calendar, policies: List<(String, Policy)>, duties: Duties });
-
-/// The schedules of ended duties stand in a list of their own, each once.
-#[derive(Debug, Clone, PartialEq, Encode, Decode)]
-pub(super) struct Duties {
-    current: List<(u64, CurrentDuty)>,
-    schedules: List<ZonedSchedule>,
-    ended: List<(u64, EndedDuty)>,
-    next_ended: u64,
-}
-
-layout_struct!(CurrentDuty = duty::CurrentDuty { since: u64, due: bool });
-
-layout_struct!(ZonedSchedule = duty::ZonedSchedule { schedule: String, calendar: Option<Calendar> });
-
-#[derive(Debug, Clone, PartialEq, Encode, Decode)]
-pub(super) struct EndedDuty {
-    meter: u64,
-    line: u64,
-    since: u64,
-    until: u64,
-    /// Its place in the list of schedules.
-    schedule: u64,
-}
-
-impl HasLayout for duty::Duties {
-    type Layout = Duties;
-
-    fn to_layout(&self) -> Duties {
-        let mut schedules: Vec<Arc<duty::ZonedSchedule>> = Vec::new();
-        let mut ended = Vec::with_capacity(self.ended.len());
-        for (number, duty) in &self.ended {
-            let duty::EndedDuty { meter, line, since, until, schedule } = duty;
-            // Neighbours mostly share one: the last schedules are looked at first.
-            let known = schedules.iter().rposition(|known| Arc::ptr_eq(known, schedule) || known == schedule);
-            let schedule = known.unwrap_or_else(|| {
-                schedules.push(Arc::clone(schedule));
-                schedules.len() - 1
-            }) as u64;
-            let duty = EndedDuty { meter: meter.0, line: line.0, since: since.0, until: until.0, schedule };
-            ended.push((*number, duty));
-        }
-        let schedules = List(schedules.iter().map(|schedule| schedule.to_layout()).collect());
-        Duties { current: self.current.to_layout(), schedules, ended: List(ended), next_ended: self.next_ended }
-    }
-
-    fn from_layout(layout: Duties) -> Result<Self, CodecError> {
-        let schedules: Vec<duty::ZonedSchedule> = HasLayout::from_layout(layout.schedules)?;
-        let schedules: Vec<_> = schedules.into_iter().map(Arc::new).collect();
-        let ended =
-            layout.ended.0.into_iter().map(|(number, duty)| Ok((number, ended_duty(number, &duty, &schedules)?)));
-        Ok(Self {
-            current: HasLayout::from_layout(layout.current)?,
-            ended: unique("ended duty", ended.collect::<Result<_, CodecError>>()?, u64::to_string)?,
-            next_ended: layout.next_ended,
-        })
-    }
-}
-
-fn ended_duty(
-    number: u64,
-    duty: &EndedDuty,
-    schedules: &[Arc<duty::ZonedSchedule>],
-) -> Result<duty::EndedDuty, CodecError> {
-    let EndedDuty { meter, line, since, until, schedule: place } = *duty;
-    let schedule = usize::try_from(place).ok().and_then(|place| schedules.get(place));
-    let schedule = schedule.ok_or_else(|| CodecError::impossible("schedule", format!("{place} of duty {number}")))?;
-    Ok(duty::EndedDuty {
-        meter: HasLayout::from_layout(meter)?,
-        line: HasLayout::from_layout(line)?,
-        since: HasLayout::from_layout(since)?,
-        until: HasLayout::from_layout(until)?,
-        schedule: Arc::clone(schedule),
-    })
-}
+layout_struct!(Plant = plant::Plant { calendar: Calendar, policies: List<(String, Policy)>, duties: SharedDuties });
 
 layout_struct!(Presence = presence::Presence { units: List<(u64, ConnectedUnit)> });
 
@@ -373,18 +300,4 @@ fn index<K: Ord + Clone + std::fmt::Debug, V: Clone>(
         }
     }
     Ok(index)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_ended_duty_of_a_schedule_that_is_not_there_is_refused() {
-        let ended = EndedDuty { meter: 1, line: 1, since: 1, until: 2, schedule: 0 };
-        let duties =
-            Duties { current: List(vec![]), schedules: List(vec![]), ended: List(vec![(0, ended)]), next_ended: 1 };
-        let error = <duty::Duties as HasLayout>::from_layout(duties).expect_err("refused").to_string();
-        assert!(error.contains("0 of duty 0"), "{error}");
-    }
 }

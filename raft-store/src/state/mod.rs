@@ -46,6 +46,7 @@ pub mod mail;
 pub mod membership;
 mod meter_index;
 mod meter_labels;
+pub mod numbered_queue;
 pub mod plant;
 pub mod presence;
 pub mod radio;
@@ -56,6 +57,7 @@ pub mod servers;
 mod sources;
 pub mod valve_rules;
 
+use std::borrow::Borrow;
 use std::fmt;
 
 use access::{Access, JoinToken};
@@ -308,7 +310,7 @@ impl State {
         done.reply()
     }
 
-    fn import_meters(&mut self, at: UnixMillis, rows: &[MeterSpec]) -> Reply {
+    fn import_meters(&mut self, at: UnixMillis, rows: &[impl Borrow<MeterSpec>]) -> Reply {
         let before = self.clone();
         let done = match self.registry.import_meters(rows) {
             Ok(done) => done,
@@ -332,8 +334,7 @@ impl State {
         if let Some(row) = rows.iter().find(is_stale) {
             return Reply::Refused(Refused::Stale(format!("what the import knows of meter {}", row.after.name)));
         }
-        let rows: Vec<MeterSpec> = rows.iter().map(|row| row.after.clone()).collect();
-        self.import_meters(at, &rows)
+        self.import_meters(at, &Vec::from_iter(rows.iter().map(|row| &row.after)))
     }
 
     fn remove_line(&mut self, name: &str) -> Result<Reply, Refused> {

@@ -2,6 +2,7 @@
 //!
 //! Names are unique, an address stands once on its line, and an import is all or nothing: its faults name row and column.
 
+use std::borrow::Borrow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
 use std::sync::Arc;
@@ -366,11 +367,15 @@ impl Registry {
         true
     }
 
-    pub(super) fn import_meters(&mut self, rows: &[MeterSpec]) -> Result<Imported<MeterId>, Vec<RowFault>> {
+    pub(super) fn import_meters(
+        &mut self,
+        rows: &[impl Borrow<MeterSpec>],
+    ) -> Result<Imported<MeterId>, Vec<RowFault>> {
+        let rows: Vec<&MeterSpec> = rows.iter().map(Borrow::borrow).collect();
         let mut faults = refuse_repeated(rows.iter().map(|row| row.name.as_str()));
         let mut next = self.clone();
         let mut done = Imported::new();
-        next.vacate(rows);
+        next.vacate(&rows);
         for (row, spec) in rows.iter().enumerate() {
             if let Err((column, message)) = next.import_meter(spec, &mut done) {
                 faults.push(RowFault::new(row, column, message));
@@ -385,7 +390,7 @@ impl Registry {
     }
 
     /// Frees the addresses of all meters that `rows` name, so that rows may exchange addresses.
-    fn vacate(&mut self, rows: &[MeterSpec]) {
+    fn vacate(&mut self, rows: &[&MeterSpec]) {
         for spec in rows {
             if let Some(meter) = self.index.named(&spec.name).cloned() {
                 self.index.free_address(&meter);

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use base::clock::cluster_now;
 use base::config;
 use cluster::capacity::{LineLoads, Load};
-use imports::{Listed, Plan, row_warning};
+use imports::{Listed, Plan, PlanOutline, row_warning};
 use protocol::api::admin::{ImportOptions, ImportReply, RowError, RowWarning};
 use protocol::coded;
 use protocol::codes::Message;
@@ -46,7 +46,7 @@ impl Admin {
                 Err(errors) => return Ok(ImportReply { errors, ..ImportReply::default() }),
             };
             if options.dry_run {
-                return run_blocking(move || Ok(dry_run_reply(&state, &plan))).await;
+                return run_blocking(move || Ok(dry_run_reply(&state, plan))).await;
             }
             if !options.plan.is_empty() {
                 check_plan(&options.plan, &plan.described().plan)?;
@@ -54,10 +54,11 @@ impl Admin {
             if plan.is_empty() {
                 return Ok(plan.counts());
             }
-            match self.propose(plan.entry(cluster_now())).await {
+            let (entry, outline) = plan.into_entry(cluster_now());
+            match self.propose(entry).await {
                 // Somebody changed the same lines or meters meanwhile.
                 Err(status) if status.code() == Code::Aborted => {}
-                reply => return self.import_reply(&plan, reply?),
+                reply => return self.import_reply(outline, reply?),
             }
         }
         Err(coded!(error::ImportContended { kind: R::KIND }).aborted())
@@ -85,12 +86,12 @@ impl Admin {
         run_blocking(move || Ok(Plan::new(&state, &rows, &options, &catalogue))).await
     }
 
-    fn import_reply<R: Listed>(&self, plan: &Plan<R>, reply: Reply) -> Result<ImportReply, Status> {
+    fn import_reply(&self, plan: PlanOutline, reply: Reply) -> Result<ImportReply, Status> {
         match reply {
             Reply::Imported { .. } => {
                 let loads = self.line_loads();
                 let warnings = overload_warnings(&loads, plan.lines(), self.config.admin.overloaded_shown);
-                Ok(ImportReply { warnings, ..plan.counts() })
+                Ok(ImportReply { warnings, ..plan.counts })
             }
             Reply::Rows(faults) => Ok(ImportReply { errors: plan.errors(faults), ..ImportReply::default() }),
             other => Err(unexpected_reply(&other)),
@@ -117,9 +118,9 @@ fn check_plan(wanted: &str, found: &str) -> Result<(), Status> {
     Err(coded!(error::ImportPlanChanged { plan: wanted }).failed_precondition())
 }
 
-fn dry_run_reply<R: Listed>(state: &State, plan: &Plan<R>) -> ImportReply {
-    let errors = plan.faults(state);
-    if errors.is_empty() { plan.described() } else { ImportReply { errors, ..ImportReply::default() } }
+fn dry_run_reply<R: Listed>(state: &State, plan: Plan<R>) -> ImportReply {
+    let (described, errors) = (plan.described(), plan.faults(state));
+    if errors.is_empty() { described } else { ImportReply { errors, ..ImportReply::default() } }
 }
 
 /// A warning for each overloaded line that the rows are about, with its first row: the worst first, at most `shown` by name.
@@ -184,7 +185,7 @@ mod tests {
         let before = state.clone();
         let rows = vec![row("m2", &[("building", "3")]), row("m1", &[])];
         let plan = import(&state, &rows, &columns(&["name", "building"])).expect("sound");
-        let reply = dry_run_reply(&state, &plan);
+        let reply = dry_run_reply(&state, plan);
         assert_eq!((reply.created, reply.updated, reply.unchanged), (0, 1, 1));
         let change = reply.changes.first().expect("one");
         assert_eq!((change.row, change.name.as_str(), change.created), (1, "m2", false));
@@ -213,7 +214,7 @@ mod tests {
             MeterSpec { line: "l1".to_owned(), dialect: "mbus".to_owned(), address: "1".to_owned(), ..row("m1", &[]) };
         let taken = MeterSpec { name: "new".to_owned(), address: "2".to_owned(), ..known.clone() };
         let plan = import(&state, &[known, taken], &columns(&["name", "line", "dialect", "address"])).expect("sound");
-        let reply = dry_run_reply(&state, &plan);
+        let reply = dry_run_reply(&state, plan);
         assert_eq!(reply.errors.iter().map(|error| error.row).collect::<Vec<_>>(), [2], "address 2 is that of m2");
     }
 

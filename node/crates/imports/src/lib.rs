@@ -10,4 +10,4 @@ mod plan;
 pub use faults::row_warning;
 pub use lines::{checked_line, line_message};
 pub use meters::{SOURCES, meter_message, schedule_source};
-pub use plan::{Listed, Plan, changes_text};
+pub use plan::{Listed, Plan, PlanOutline, changes_text};

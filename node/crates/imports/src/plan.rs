@@ -84,19 +84,10 @@ impl<R: Listed> Plan<R> {
         self.changes.is_empty()
     }
 
-    pub fn entry(&self, at: UnixMillis) -> Entry {
-        R::entry(at, self.changes.iter().map(|change| (change.before.clone(), change.after.clone())).collect())
-    }
-
-    /// The lines that the changes are about, each with its row.
-    pub fn lines(&self) -> impl Iterator<Item = (u32, &str)> {
-        self.changes.iter().map(|change| (change.row, R::line(&change.after)))
-    }
-
-    /// The number that a row of the entry has in the request.
-    pub fn row_of_request(&self, row: u32) -> u32 {
-        let at = usize::try_from(row).unwrap_or_default().checked_sub(1);
-        at.and_then(|at| self.changes.get(at)).map_or(row, |change| change.row)
+    pub fn into_entry(self, at: UnixMillis) -> (Entry, PlanOutline) {
+        let lines = self.changes.iter().map(|change| (change.row, R::line(&change.after).to_owned())).collect();
+        let outline = PlanOutline { counts: self.counts(), lines };
+        (R::entry(at, self.changes.into_iter().map(|change| (change.before, change.after)).collect()), outline)
     }
 
     pub fn counts(&self) -> ImportReply {
@@ -114,11 +105,32 @@ impl<R: Listed> Plan<R> {
     }
 
     /// What the log would answer, found out on a copy of the state: faults that only all lines and meters together show.
-    pub fn faults(&self, state: &State) -> Vec<RowError> {
-        match apply(&mut state.clone(), LogPosition::default(), &self.entry(UnixMillis(u64::MAX))) {
-            Reply::Rows(faults) => self.errors(faults),
+    pub fn faults(self, state: &State) -> Vec<RowError> {
+        let (entry, outline) = self.into_entry(UnixMillis(u64::MAX));
+        match apply(&mut state.clone(), LogPosition::default(), &entry) {
+            Reply::Rows(faults) => outline.errors(faults),
             _ => Vec::new(),
         }
+    }
+}
+
+/// What the answer to an import needs of its plan, in a fraction of the memory.
+#[derive(Debug)]
+pub struct PlanOutline {
+    pub counts: ImportReply,
+    lines: Vec<(u32, String)>,
+}
+
+impl PlanOutline {
+    /// The lines that the changes are about, each with its row.
+    pub fn lines(&self) -> impl Iterator<Item = (u32, &str)> {
+        self.lines.iter().map(|(row, line)| (*row, line.as_str()))
+    }
+
+    /// The number that a row of the entry has in the request.
+    fn row_of_request(&self, row: u32) -> u32 {
+        let at = usize::try_from(row).unwrap_or_default().checked_sub(1);
+        at.and_then(|at| self.lines.get(at)).map_or(row, |(row, _)| *row)
     }
 
     /// Faults of rows of the entry as faults of rows of the request.

@@ -268,7 +268,9 @@ impl LineSupervisor {
         task: impl FnOnce(watch::Receiver<LineUpdate>) -> F,
     ) {
         let ((updates, receiver), cancel) = (watch::channel(update), CancellationToken::new());
-        let id = self.tasks.spawn(cancel.clone().run_until_cancelled_owned(task(receiver)).map(Option::flatten)).id();
+        // Without the box, its wrapper would keep room for two copies of it.
+        let task = Box::pin(task(receiver));
+        let id = self.tasks.spawn(cancel.clone().run_until_cancelled_owned(task).map(Option::flatten)).id();
         self.lines_by_task.insert(id, line);
         self.running.insert(line, RunningLine { epoch, spec, updates, cancel });
     }

@@ -7,16 +7,15 @@
 //!
 //! Ended duties are kept until the ledger in the database has them.
 
-use std::ops::Bound;
 use std::sync::Arc;
 
-use imbl::OrdMap;
 use protocol::meter::{LineId, MeterId};
 
 use super::calendar::Calendar;
 use super::schedule::Schedule;
 use crate::state::UnixMillis;
 use crate::state::by_meter::ByMeter;
+use crate::state::numbered_queue::NumberedQueue;
 use crate::state::registry::{Meter, Registry};
 
 /// Ended duties kept, at most: beyond that the oldest are forgotten.
@@ -28,7 +27,7 @@ pub struct Duties {
     /// The present duty of each meter.
     pub current: ByMeter<CurrentDuty>,
     /// How meters were due before, in the order in which that ended.
-    pub ended: OrdMap<u64, EndedDuty>,
+    pub ended: NumberedQueue<EndedDuty>,
     /// The number of the next one that ends; they grow and are never used again.
     pub next_ended: u64,
 }
@@ -99,15 +98,14 @@ impl Duties {
 
     fn keep(&mut self, mut ended: EndedDuty) {
         // Most changes end many duties of one schedule: it is kept once.
-        if let Some((_, last)) = self.ended.get_max().filter(|(_, last)| last.schedule == ended.schedule) {
+        if let Some((_, last)) = self.ended.last().filter(|(_, last)| last.schedule == ended.schedule) {
             ended.schedule = Arc::clone(&last.schedule);
         }
-        self.ended.insert(self.next_ended, ended);
+        self.ended.push(self.next_ended, ended);
         self.next_ended += 1;
-        if self.ended.len() > ENDED_KEPT
-            && let Some(&(oldest, _)) = self.ended.get_min()
-        {
-            self.ended.remove(&oldest);
+        if self.ended.len() > ENDED_KEPT {
+            let oldest = self.ended.keys().next().copied();
+            self.ended.remove_upto(oldest.unwrap_or_default());
         }
     }
 
@@ -131,9 +129,7 @@ impl Duties {
     /// Forgets ended duties up to and including `upto`, which the ledger has. How many these were.
     pub(in crate::state) fn forget_ended(&mut self, upto: u64) -> u32 {
         let before = self.ended.len();
-        // `OrdMap::split` builds both halves anew, which holds up the log for seconds after a policy for a million meters.
-        let later = self.ended.range((Bound::Excluded(upto), Bound::Unbounded));
-        self.ended = later.map(|(number, duty)| (*number, duty.clone())).collect();
+        self.ended.remove_upto(upto);
         u32::try_from(before - self.ended.len()).unwrap_or(u32::MAX)
     }
 
@@ -146,8 +142,8 @@ impl Duties {
         if let Some((number, ended)) = self.ended.iter().find(|(_, ended)| ended.since >= ended.until) {
             return Err(format!("ended duty {number} of meter {} lasted no time", ended.meter));
         }
-        match self.ended.keys().next_back() {
-            Some(last) if *last >= self.next_ended => Err(format!("ended duty {last} is not before the next")),
+        match self.ended.last() {
+            Some((last, _)) if *last >= self.next_ended => Err(format!("ended duty {last} is not before the next")),
             _ => Ok(()),
         }
     }
