@@ -13,6 +13,17 @@ async fn total(town: &Town) -> String {
         for selector in ["pilot=yes", "pilot=yes,region=R", "pilot=yes,station=N", "pilot=*", "pilot=no"] {
             replies.push(api::GetHeatReply { analysis: None, ..heat(&town.heat(), selector).await });
         }
+        let page = api::GetHeatRequest {
+            selector: "pilot=yes,region=R".to_owned(),
+            days: 10,
+            offset: 1,
+            limit: 1,
+            ..Default::default()
+        };
+        replies.push(api::GetHeatReply {
+            analysis: None,
+            ..town.heat().get_heat(page).await.expect("a page").into_inner()
+        });
         town.server.sql("UPDATE heat_label_sum SET sum_id = ~sum_id").expect("they are hidden, or back");
     }
     assert_eq!(replies[0], replies[1]);

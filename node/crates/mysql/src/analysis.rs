@@ -18,6 +18,7 @@ mod progress;
 mod queue;
 pub mod requests;
 mod samples;
+mod sites;
 mod unit_days;
 mod visits;
 
@@ -28,4 +29,5 @@ pub use names::PlaceName;
 pub use places::{Member, Members, Places};
 pub use progress::AnalysedDays;
 pub use requests::{Request, Requests, Step};
+pub use sites::SelectedSite;
 pub use visits::VisitResult;

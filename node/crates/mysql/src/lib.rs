@@ -52,7 +52,7 @@ mod write;
 
 pub use analysis::{
     AnalysedDays, FINDING_COLUMNS, FindingFilter, HeatDay, LabelDay, LabelSum, Member, Members, PlaceDay, PlaceName,
-    Places, Request, Requests, Step, StoredFinding, VisitResult,
+    Places, Request, Requests, SelectedSite, Step, StoredFinding, VisitResult,
 };
 pub use bills::{
     ACCOUNT_COLUMNS, ADVANCE_COLUMNS, Attempt, Author, BALANCE_COLUMNS, BillingStore, COST_COLUMNS, Change, Columns,

@@ -7,12 +7,13 @@ mod work_list;
 use consumption::analysis::figures::{Report, period};
 use consumption::analysis::selection::Selection;
 use jiff::civil::Date;
-use mysql::{DatabaseError, MeterCondition};
+use mysql::{BillingStore, DatabaseError, MeterCondition};
 use protocol::api::admin as api;
 use protocol::api::admin::heat_server::Heat;
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::state::plant::Selector;
+use tokio::sync::SemaphorePermit;
 use tonic::Status;
 
 use super::client_stream::ClientStream;
@@ -59,6 +60,7 @@ impl Admin {
         let period = period(&request, analysed_to).map_err(Message::invalid_argument)?;
         let limit = if request.limit == 0 { PLACES_MAX } else { request.limit.min(PLACES_MAX) };
         let wanted = request.offset as usize..request.offset as usize + limit as usize;
+        let search = self.add_connections(store, meter.is_none() && Selection::is_search(&selected)).await;
         let (selection, conditions) = match meter {
             Some(meter) => (Selection::of_meter(store, meter).await, vec![MeterCondition::of_meter(meter)]),
             None => (
@@ -73,16 +75,19 @@ impl Admin {
             }
         }
         let (page, children) = if meter.is_some() { (Vec::new(), 0) } else { selection.children(wanted) };
-        let permits = selection.is_large(&page).then(|| self.billing_permits.try_acquire_many(EXTRA_CONNECTIONS));
-        if let Some(Ok(permits)) = &permits {
-            self.reader.add_sessions(store, permits.num_permits()).await;
-        }
+        let _permits = self.add_connections(store, search.is_none() && selection.is_large(&page)).await;
         let mut report = Report::new(store, &self.zone(), unit, period, asked).await.map_err(failed)?;
         report.read_sums(store, &selection, &page).await.map_err(failed)?.map_err(Message::invalid_argument)?;
         report.read_details(store, &selection, &page, (conditions, meter)).await.map_err(failed)?;
         let reply = report.reply(&selection, &page, page.len() == children && meter.is_none());
         let (from, to, places_total) = (period.from.to_string(), period.to.to_string(), children as u32);
         Ok(api::GetHeatReply { from, to, places_total, analysis: Some(analysis), ..reply })
+    }
+
+    async fn add_connections(&self, store: &mut BillingStore, is_wanted: bool) -> Option<SemaphorePermit<'_>> {
+        let permits = is_wanted.then(|| self.billing_permits.try_acquire_many(EXTRA_CONNECTIONS))?.ok()?;
+        self.reader.add_sessions(store, permits.num_permits()).await;
+        Some(permits)
     }
 
     async fn get_analysis(&self, _: api::GetAnalysisRequest) -> Result<api::Analysis, Status> {

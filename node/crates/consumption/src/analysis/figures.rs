@@ -13,10 +13,10 @@ use protocol::codes::Message;
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::PLACES;
 
+use super::names;
 use super::selection::Selection;
 use super::tree::{Sources, add_to};
 use super::wording::{amount, degrees};
-use super::{label_sums, names};
 
 const DAYS_USUAL: u32 = 30;
 const DAYS_MAX: u32 = 400;
@@ -129,7 +129,7 @@ impl Report {
         selection: &Selection,
         page: &[Place],
     ) -> Result<Result<(), Message>, DatabaseError> {
-        let needed = label_sums::abridged(store, selection.parts_for(page), selection.depth).await?;
+        let needed = selection.parts_for(page);
         let (parts, days) = (needed.len() + selection.whole.as_ref().map_or(0, Sources::len), self.seconds.len());
         if parts * days > ROWS_MAX {
             return Ok(Err(coded!(error::HeatSelectionTooLarge { parts, days })));
@@ -148,7 +148,12 @@ impl Report {
         };
         needed.add_up(store, both, depth, take).await?;
         if let Some(whole) = &selection.whole {
-            whole.add_up(store, self.both, depth, |_, days| add_to(&mut self.total, &days)).await?;
+            let take = |place: Place, days: Vec<Sums>| {
+                if place.depth() == depth {
+                    add_to(&mut self.total, &days);
+                }
+            };
+            whole.add_up(store, both, depth, take).await?;
         }
         if !selection.units.is_empty() {
             self.total = store.sum_of_units(&selection.units, self.both).await?;
@@ -174,7 +179,7 @@ impl Report {
             }
         }
         let mut named = BTreeMap::<Place, BTreeSet<u64>>::new();
-        for member in &selection.parts.members {
+        for member in selection.parts.members.iter().chain(&selection.main_meters) {
             let is_asked = meter.is_some() || member.place.depth() == selection.depth;
             if is_asked || member.place.depth() <= lowest && self.listed.contains_key(&member.place) {
                 let meters = named.entry(if is_asked { Place::default() } else { member.place.clone() }).or_default();

@@ -9,14 +9,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use billing::{BUILDING, Days, Place, content_id};
 use heat::Sums;
-use mysql::{BillingStore, DatabaseError, LabelSum, Member, Members, PlaceDay, Places, Requests};
+use mysql::{BillingStore, DatabaseError, LabelSum, Member, Members, PlaceDay, Places, Requests, SelectedSite};
 
 use super::tree::{Sources, add_to};
 use super::{Analysis, ROWS_AT_ONCE, slices};
 
 /// Values of [`Place::depth`].
-const REGION: usize = 1;
-const STATION: usize = 2;
+pub const REGION: usize = 1;
+pub const STATION: usize = 2;
 /// A place has at most so many sums: those that stand for the most rows.
 const SUMS_MAX: usize = 64;
 /// Places whose sums are made together.
@@ -25,12 +25,21 @@ const PAGE_PLACES: usize = 50;
 /// What could be added up, by the ids of a place and of a label.
 type Candidates = BTreeMap<u64, BTreeMap<u64, Sources>>;
 
-/// Stored.
-fn id_of(sources: &Sources) -> u64 {
-    let buildings = sources.stored.iter().map(|place| format!("place {}", place.0.join("\0")));
-    let meters = sources.members.iter().map(|it| format!("meter {} {}", it.meter, it.place.0.join("\0")));
-    let sums = sources.label_sums.iter().map(|(id, _)| format!("sum {id}"));
+/// Stored. Of the ids of whole buildings, of other meters with their places, and of sums.
+fn digest(
+    buildings: impl Iterator<Item = u64>,
+    members: impl Iterator<Item = (u64, u64)>,
+    sums: &[(u64, Place)],
+) -> u64 {
+    let buildings = buildings.map(|place| format!("place {place}"));
+    let meters = members.map(|(meter, place)| format!("meter {meter} {place}"));
+    let sums = sums.iter().map(|(id, _)| format!("sum {id}"));
     content_id(BTreeSet::from_iter(buildings.chain(meters).chain(sums)).iter().map(String::as_str))
+}
+
+fn id_of(sources: &Sources) -> u64 {
+    let members = sources.members.iter().map(|it| (it.meter, it.place.id()));
+    digest(sources.stored.iter().map(Place::id), members, &sources.label_sums)
 }
 
 fn append(all: &mut Sources, more: Sources) {
@@ -43,35 +52,48 @@ fn ids(places: &[Place]) -> Vec<u64> {
     places.iter().map(Place::id).collect()
 }
 
-/// Fewer sources that give the same for the places of `depth`, and for those directly within.
-pub async fn abridged(store: &mut BillingStore, sources: Sources, depth: usize) -> Result<Sources, DatabaseError> {
-    if !sources.is_partial || depth >= STATION {
-        return Ok(sources);
-    }
-    let (mut stations, mut regions) = (BTreeMap::<Place, Sources>::new(), BTreeMap::<Place, Sources>::new());
-    sources.stored.into_iter().for_each(|place| stations.entry(place.top(STATION)).or_default().stored.push(place));
-    sources.members.into_iter().for_each(|it| stations.entry(it.place.top(STATION)).or_default().members.push(it));
-    let mut all = replaced(store, stations).await?;
-    if depth < REGION {
-        for (id, station) in std::mem::take(&mut all.label_sums) {
-            regions.entry(station.top(REGION)).or_default().label_sums.push((id, station));
+/// Takes the sites of each station out of `sites` if their sum is stored. Returns those sums, and the main meters of their stations.
+pub async fn take_stations(
+    store: &mut BillingStore,
+    sites: &mut Vec<SelectedSite>,
+) -> Result<(Vec<(u64, Place)>, Vec<Member>), DatabaseError> {
+    let mut stations = BTreeMap::<Place, Vec<SelectedSite>>::new();
+    sites.drain(..).for_each(|site| stations.entry(site.place.top(STATION)).or_default().push(site));
+    let stored = stored_sums(store, stations.keys().map(Place::id).collect()).await?;
+    let (mut sums, mut main_meters) = (Vec::new(), Vec::new());
+    for (station, own) in stations {
+        let members = || own.iter().filter(|site| !site.is_whole).flat_map(|site| site.members.iter().copied());
+        let id = digest(own.iter().filter(|site| site.is_whole).map(|site| site.id), members(), &[]);
+        if !stored.contains(&id) {
+            sites.extend(own);
+            continue;
         }
-        append(&mut all, replaced(store, regions).await?);
+        let station_id = station.id();
+        let at_station = members().filter(|(_, place)| *place == station_id);
+        main_meters.extend(at_station.map(|(meter, _)| Member { meter, place: station.clone() }));
+        sums.push((id, station));
+    }
+    Ok((sums, main_meters))
+}
+
+/// The same sources, with the sum of a region in place of those of its stations if it is stored.
+pub async fn by_region(store: &mut BillingStore, mut all: Sources) -> Result<Sources, DatabaseError> {
+    let mut regions = BTreeMap::<Place, Sources>::new();
+    for (id, station) in all.label_sums.drain(..) {
+        regions.entry(station.top(REGION)).or_default().label_sums.push((id, station));
+    }
+    let stored = stored_sums(store, regions.keys().map(Place::id).collect()).await?;
+    for (region, stations) in regions {
+        match stored.get(&id_of(&stations)) {
+            Some(id) => all.label_sums.push((*id, region)),
+            None => append(&mut all, stations),
+        }
     }
     Ok(all)
 }
 
-/// All these sources, but in place of those of a place their sum, if it is stored.
-async fn replaced(store: &mut BillingStore, by_place: BTreeMap<Place, Sources>) -> Result<Sources, DatabaseError> {
-    let stored = store.label_sums(&Vec::from_iter(by_place.keys().map(Place::id))).await?;
-    let (stored, mut all) = (BTreeSet::from_iter(stored.iter().map(|it| it.sum)), Sources::partial(Vec::new()));
-    for (place, sources) in by_place {
-        match stored.get(&id_of(&sources)) {
-            Some(id) => all.label_sums.push((*id, place)),
-            None => append(&mut all, sources),
-        }
-    }
-    Ok(all)
+async fn stored_sums(store: &mut BillingStore, places: Vec<u64>) -> Result<BTreeSet<u64>, DatabaseError> {
+    Ok(store.label_sums(&places).await?.iter().map(|it| it.sum).collect())
 }
 
 /// As a selector by each label finds them: a building whose meters all have it counts as a whole.

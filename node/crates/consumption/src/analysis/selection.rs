@@ -12,10 +12,11 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use billing::{BUILDING, Place};
-use mysql::{BillingStore, DatabaseError, Members, MeterCondition, PlaceName, Places};
+use mysql::{BillingStore, DatabaseError, Member, Members, MeterCondition, PlaceName, Places};
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::PLACES;
 
+use super::label_sums::{self, REGION, STATION};
 use super::names;
 use super::tree::{HOME, Sources, UNIT};
 
@@ -31,6 +32,8 @@ pub struct Selection {
     /// The total also has the sums of these units and names.
     pub units: Vec<Place>,
     pub names: Vec<PlaceName>,
+    /// Of the stations for which `parts` has only the sum of a label.
+    pub main_meters: Vec<Member>,
     /// How many children come before and after those of `parts`, which has at least those of the page.
     left_out: (usize, usize),
 }
@@ -66,13 +69,27 @@ impl Selection {
         let of_places = selected.terms().filter(|(name, _)| PLACES.contains(name));
         let of_places: Selector = of_places.map(|(name, wanted)| (name.to_owned(), wanted.to_owned())).collect();
         let mut selection = if of_places == *selected {
-            Self::of_places(store, depth, (depth_of(selected), &conditions), page).await?
+            Self::of_places(store, depth, (depth_of(selected), &conditions), page.clone()).await?
         } else {
-            Self::of_meters(store, depth, &conditions).await?
+            Self::of_meters(store, depth, (depth_of(selected), &conditions)).await?
         };
         selection.parts.members.retain(|member| member.place.is_selected_by(&of_places));
         selection.parts.stored.retain(|place| place.is_selected_by(&of_places));
+        selection.parts.label_sums.retain(|(_, station)| station.is_selected_by(&of_places));
+        selection.main_meters.retain(|member| member.place.is_selected_by(&of_places));
+        match (depth, selection.parts.label_sums.len()) {
+            (0, 1..) => selection.parts = label_sums::by_region(store, selection.parts).await?,
+            (REGION, stations) if stations > page.len() => {
+                selection.whole = Some(label_sums::by_region(store, selection.parts.clone()).await?);
+            }
+            _ => {}
+        }
         Ok(selection)
+    }
+
+    /// Whether [`Self::of`] may have to read every meter.
+    pub fn is_search(selected: &Selector) -> bool {
+        depth_of(selected) < STATION && selected.names().any(|name| !PLACES.contains(&name))
     }
 
     async fn of_places(
@@ -130,26 +147,36 @@ impl Selection {
         let parts = Sources::partial(store.members(Members::OfUnits(&listed)).await?);
         let names = names::stored_among(store, &places).await?;
         places.retain(|unit| !has_one_of(&names, unit));
-        Ok(Self { depth: UNIT, parts, whole: Some(Sources::default()), units: places, names, left_out })
+        Ok(Self {
+            depth: UNIT,
+            parts,
+            whole: Some(Sources::default()),
+            units: places,
+            names,
+            left_out,
+            ..Self::default()
+        })
     }
 
     async fn of_meters(
         store: &mut BillingStore,
         depth: usize,
-        conditions: &[MeterCondition],
+        (lowest, conditions): (usize, &[MeterCondition]),
     ) -> Result<Self, DatabaseError> {
         let mut sites = store.sites_with(conditions).await?;
-        let whole = sites.iter().filter(|(_, (selected, all))| selected.len() == *all && depth < BUILDING);
-        let mut stored = store.heat_places(Places::WithIds(&Vec::from_iter(whole.map(|(site, _)| *site)))).await?;
-        stored.retain(Place::has_building);
-        let buildings = BTreeSet::from_iter(ids(&stored));
-        sites.retain(|site, _| !buildings.contains(site));
-        let meters = Vec::from_iter(sites.into_values().flat_map(|(selected, _)| selected));
+        let (label_sums, main_meters) = match depth < STATION && lowest <= STATION {
+            true => label_sums::take_stations(store, &mut sites).await?,
+            false => Default::default(),
+        };
+        let (whole, others): (Vec<_>, Vec<_>) = sites.into_iter().partition(|site| site.is_whole && depth < BUILDING);
+        let selected = BTreeSet::from_iter(others.into_iter().flat_map(|site| site.members));
+        let meters = Vec::from_iter(selected.iter().map(|(meter, _)| *meter));
         let mut members = store.members(Members::OfMeters(&meters)).await?;
-        // A meter that has moved may have been in one of those buildings.
-        members.retain(|member| !buildings.contains(&member.place.top(BUILDING).id()));
-        let is_partial = depth < BUILDING || depth == HOME;
-        Ok(Self { depth, parts: Sources { stored, members, is_partial, ..Sources::default() }, ..Self::default() })
+        // A meter that has moved may also be in one of the sums.
+        members.retain(|member| selected.contains(&(member.meter, member.place.id())));
+        let (stored, is_partial) =
+            (whole.into_iter().map(|site| site.place).collect(), depth < BUILDING || depth == HOME);
+        Ok(Self { depth, parts: Sources { stored, label_sums, members, is_partial }, main_meters, ..Self::default() })
     }
 
     /// The asked place, unless there are several or none.
@@ -187,8 +214,8 @@ impl Selection {
         Sources {
             stored: self.parts.stored.iter().filter(|place| is_needed(place)).cloned().collect(),
             members: self.parts.members.iter().filter(|member| is_needed(&member.place)).cloned().collect(),
+            label_sums: self.parts.label_sums.iter().filter(|(_, place)| is_needed(place)).cloned().collect(),
             is_partial: self.parts.is_partial,
-            ..Sources::default()
         }
     }
 }

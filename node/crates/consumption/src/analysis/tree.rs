@@ -69,7 +69,8 @@ impl Sources {
     }
 
     pub fn places(&self) -> impl Iterator<Item = &Place> {
-        self.stored.iter().chain(self.members.iter().map(|member| &member.place))
+        let summed = self.label_sums.iter().map(|(_, place)| place);
+        self.stored.iter().chain(summed).chain(self.members.iter().map(|member| &member.place))
     }
 
     /// Gives `take` the days of every source, and of the places above it up to those of `depth`. Only a few buildings are in

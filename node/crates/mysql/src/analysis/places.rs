@@ -101,30 +101,6 @@ impl BillingStore {
         self.select(&sql, Vec::new(), |row| Some(Member { meter: cell(row, "meter_id")?, place: place(row)? })).await
     }
 
-    /// The sites with a meter for which all conditions hold, each with those meters and the number of all its meters.
-    pub async fn sites_with(
-        &mut self,
-        conditions: &[MeterCondition],
-    ) -> Result<BTreeMap<u64, (Vec<u64>, usize)>, DatabaseError> {
-        let (selected, values) = MeterCondition::together(conditions);
-        let sql = format!(
-            "SELECT h.site_id, h.meter_id FROM meter m LEFT JOIN line l ON l.line_id = m.line_id \
-             STRAIGHT_JOIN heat_meter h ON h.meter_id = m.meter_id WHERE {selected}"
-        );
-        let mut sites = BTreeMap::<u64, (Vec<u64>, usize)>::new();
-        for (site, meter) in self.select(&sql, values, |row| cell(row, "site_id").zip(cell(row, "meter_id"))).await? {
-            sites.entry(site).or_default().0.push(meter);
-        }
-        let sql = format!(
-            "SELECT site_id, COUNT(*) AS count FROM heat_meter WHERE site_id IN ({}) GROUP BY site_id",
-            list(sites.keys())
-        );
-        for (site, count) in self.select(&sql, Vec::new(), |row| cell(row, "site_id").zip(cell(row, "count"))).await? {
-            sites.entry(site).or_default().1 = count;
-        }
-        Ok(sites)
-    }
-
     /// The heat meters that are in `community` now, and removed ones; each with its present place.
     pub async fn meters_of_community(&mut self, community: &Place) -> Result<Vec<Member>, DatabaseError> {
         let sql = format!(
