@@ -8,7 +8,7 @@ use super::meters::DAY_MS;
 use crate::programs::Console;
 
 /// Days up to now, the selector, and the groups.
-const SUMMARIES: [(u64, &str, &str); 25] = [
+const SUMMARIES: [(u64, &str, &str); 28] = [
     (7, "", "day"),
     (7, "", "reason"),
     (7, "region=1", "day"),
@@ -28,6 +28,9 @@ const SUMMARIES: [(u64, &str, &str); 25] = [
     (7, "name=meter-1*", "node"),
     (31, "unit=1", "model"),
     (31, "region=1", "hour"),
+    (31, "", "region,hour"),
+    (365, "unit=1", "model"),
+    (365, "floor=3", "day"),
     (365, "unit=1", "region,day"),
     (365, "unit=1", "station"),
     (365, "household=7", "day"),
@@ -36,7 +39,7 @@ const SUMMARIES: [(u64, &str, &str); 25] = [
     (365, "household=7,building=1", "meter"),
 ];
 /// The same with the order.
-const UNREAD: [(u64, &str, &str); 10] = [
+const UNREAD: [(u64, &str, &str); 11] = [
     (1, "", ""),
     (7, "", ""),
     (7, "station=1", ""),
@@ -45,6 +48,7 @@ const UNREAD: [(u64, &str, &str); 10] = [
     (7, "", "meter"),
     (7, "", "line"),
     (7, "", "read"),
+    (7, "", "-read"),
     (7, "unit=1", "-slots"),
     (7, "household=7", "-slots"),
 ];

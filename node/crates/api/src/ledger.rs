@@ -41,16 +41,10 @@ impl Admin {
         let (filter, by) = (self.slot_filter(request.span).await?, groups(&request.by)?);
         let order = ledger_groups::order(&request.sort, &by)?;
         let plant = self.plant_zone(&request.zone)?;
-        let too_many = || coded!(error::GroupsTooMany { most: GROUPS_MAX }).invalid_argument();
-        if by.iter().any(|group| group.name == "meter")
-            && self.ledger.has_more_meters(&filter, GROUPS_MAX).await.map_err(database_error)?
-        {
-            return Err(too_many());
-        }
-        let LedgerSummary { groups: counts, counted_at } =
+        let LedgerSummary { groups: counts, counted_at, has_too_many_meters } =
             self.ledger.summary(&filter, &by, &plant, GROUPS_MAX + 1).await.map_err(database_error)?;
-        if counts.len() > GROUPS_MAX as usize {
-            return Err(too_many());
+        if has_too_many_meters || counts.len() > GROUPS_MAX as usize {
+            return Err(coded!(error::GroupsTooMany { most: GROUPS_MAX }).invalid_argument());
         }
         let (begins, horizon) = self.ledger.horizon().await.map_err(database_error)?;
         let (total, group_count) = (Some(ledger_groups::total(&counts)), counts.len() as u32);

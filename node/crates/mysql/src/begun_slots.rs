@@ -42,18 +42,22 @@ impl BegunSlots {
     ) -> Result<Option<Vec<Row>>, DatabaseError> {
         let Some(pages) = &mut self.pages else { return Ok(None) };
         let Some(DutyPage { table, condition }) = pages.next(session).await? else { return Ok(None) };
-        // The limit keeps the slots a small table of their own. The bounds of `r` and `x` leave out the partitions of other days.
-        let sql = format!(
-            "SELECT STRAIGHT_JOIN {columns} FROM {table} JOIN (SELECT * {SLOTS} LIMIT {}) s ON s.schedule_id = d.schedule_id \
-               AND d.due_from <= s.slot AND (d.due_until IS NULL OR s.slot < d.due_until) \
-             LEFT JOIN reading r FORCE INDEX (PRIMARY) ON r.meter_id = d.meter_id AND r.slot = s.slot AND r.kind = 1 \
-               AND r.slot >= ? AND r.slot < ? \
-             LEFT JOIN missed x FORCE INDEX (PRIMARY) ON r.meter_id IS NULL AND x.meter_id = d.meter_id AND x.slot = s.slot \
-               AND x.kind = 1 AND x.slot >= ? AND x.slot < ? \
-             WHERE {condition} {tail}",
-            u32::MAX
-        );
+        let sql = format!("SELECT STRAIGHT_JOIN {columns} FROM {table} {} WHERE {condition} {tail}", slot_joins());
         let values: Vec<Value> = self.span.iter().cycle().take(6).cloned().collect();
         session.query(&sql, values).await.map(Some)
     }
+}
+
+/// Joins `s`, `r` and `x` to the duties `d`. Values: the span, three times.
+pub fn slot_joins() -> String {
+    // The limit keeps the slots a small table of their own. The bounds of `r` and `x` leave out the partitions of other days.
+    format!(
+        "JOIN (SELECT * {SLOTS} LIMIT {}) s ON s.schedule_id = d.schedule_id \
+           AND d.due_from <= s.slot AND (d.due_until IS NULL OR s.slot < d.due_until) \
+         LEFT JOIN reading r FORCE INDEX (PRIMARY) ON r.meter_id = d.meter_id AND r.slot = s.slot AND r.kind = 1 \
+           AND r.slot >= ? AND r.slot < ? \
+         LEFT JOIN missed x FORCE INDEX (PRIMARY) ON r.meter_id IS NULL AND x.meter_id = d.meter_id AND x.slot = s.slot \
+           AND x.kind = 1 AND x.slot >= ? AND x.slot < ?",
+        u32::MAX
+    )
 }

@@ -14,8 +14,10 @@ mod clock;
 mod count_statement;
 mod counted_days;
 mod coverage;
+mod duty_row;
 mod group_sums;
 mod hour_slots;
+mod last_read_order;
 mod miss_list;
 mod narrowing;
 mod open_count;
@@ -23,6 +25,7 @@ mod open_totals;
 mod outcome_sums;
 mod pack_repair;
 mod packed_days;
+mod past_duties;
 mod plant_totals;
 mod query;
 mod recent_count;
@@ -36,6 +39,7 @@ mod unread_slots;
 
 use base::config;
 pub use coverage::{GatewayCoverage, SourceCoverage};
+pub use duty_row::DutyRow;
 use mysql_async::{Row, Value};
 pub use open_count::count_open_slots;
 pub use outcome_sums::SlotCounts;
@@ -85,19 +89,6 @@ pub struct ScheduleRow {
     pub expression: String,
     /// Zone and seasons it goes by; empty where it goes by none.
     pub calendar: String,
-}
-
-/// A row of `duty`. Moments are Unix ms.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct DutyRow {
-    pub meter: u64,
-    /// Slots that begin from this moment on are due.
-    pub from: u64,
-    /// Slots that begin from this moment on are not; `None` while the duty goes on.
-    pub until: Option<u64>,
-    pub schedule: u64,
-    pub line: u64,
-    pub model: String,
 }
 
 /// A row of `schedule_slot`. Moments are Unix ms.
@@ -242,6 +233,7 @@ impl Ledger {
         self.lock(known).await?;
         SCHEDULES.insert(&mut self.session, schedules).await?;
         let rows = duties.iter().map(|duty| self.duty_values(duty)).collect::<Result<_, _>>()?;
+        past_duties::outdate_totals(&mut self.session, duties).await?;
         DUTIES.insert(&mut self.session, rows).await?;
         slot_sum::request_changed(&mut self.session, &Vec::from_iter(duties.iter().map(|duty| duty.meter))).await?;
         let sql = "UPDATE ledger_horizon SET applied = ? WHERE id = 1";

@@ -16,6 +16,7 @@ mod day;
 mod month;
 mod plant_zone;
 mod requests;
+pub mod slot_outcome;
 pub mod slot_pack;
 pub mod slot_sum;
 pub mod slot_tally;

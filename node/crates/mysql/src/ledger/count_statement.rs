@@ -6,6 +6,7 @@
 //!   tallies          of days that are counted in slot_tally: on time, late, backfilled, missed
 //!   readings         of all other days: on time, late, backfilled
 //!   missed slots     of all other days: missed
+//!   each slot        of a short time, in place of all these
 //! ```
 
 use mysql_async::Value;
@@ -13,19 +14,23 @@ use sql::connection::{DatabaseError, Session, moment};
 
 use super::clock::LedgerClock;
 use super::counted_days::{CountedDays, DayRange};
+use super::narrowing::MeterIds;
 use super::query::{Group, SlotFilter, is_by};
+use crate::begun_slots::slot_joins;
 use crate::rollup::PlantZone;
 use crate::rollup::block::is_in_block;
-use crate::rollup::slot_tally::{BACKFILLED, LATE, ON_TIME};
+use crate::rollup::slot_outcome::{BACKFILLED, LATE, ON_TIME};
 
 /// Where the end of a slot may lie: 0 before the horizon, 1 between that and now, 2 after now.
 pub const END_CLASSES: usize = 3;
 const END_CLASS: &str = "CASE WHEN s.ends > ? THEN 2 WHEN s.ends > ? THEN 1 ELSE 0 END";
 
 const DUTIES: &str = "duty d";
+/// Looking up the slots of so short a time is faster than reading the whole day of each meter.
+const SHORT_MS: u64 = 2 * 3_600_000;
 
 /// A statement that counts slots, in pieces.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct CountStatement {
     /// The table with the duties `d`, which the others are joined to.
     first_table: &'static str,
@@ -41,6 +46,8 @@ pub struct CountStatement {
     condition: String,
     /// In the order of their places in the pieces.
     values: Vec<Value>,
+    /// Whether it runs for a block of meters at a time, and so stays within its time limit in any plant.
+    is_paged: bool,
 }
 
 /// The moments that all statements compare with.
@@ -63,6 +70,9 @@ pub async fn statements_for(
     span: (u64, u64),
     zone: Option<&PlantZone>,
 ) -> Result<Vec<CountStatement>, DatabaseError> {
+    if span.1.min(moments.clock.now).saturating_sub(span.0) <= SHORT_MS {
+        return Ok(vec![each_slot(&moments.within(span))]);
+    }
     let days = match is_by(by, &["hour"]) {
         true => CountedDays::none(span),
         false => CountedDays::of(session, span, zone).await?,
@@ -163,6 +173,7 @@ fn whole_duties(moments: &CountMoments, by: &[Group]) -> CountStatement {
         ),
         condition: COVERS.to_owned(),
         values: values([now, horizon, from, to, now, from, to]),
+        is_paged: false,
     }
 }
 
@@ -204,6 +215,7 @@ fn tallies(range: &DayRange, outdated: &[DayRange], filter: &SlotFilter) -> Coun
         joins,
         condition: range.tallies(outdated),
         values: Vec::new(),
+        is_paged: false,
     }
 }
 
@@ -238,6 +250,20 @@ fn missed_slots(moments: &CountMoments) -> CountStatement {
     }
 }
 
+fn each_slot(moments: &CountMoments) -> CountStatement {
+    let CountMoments { now, horizon, from, to, .. } = moments;
+    CountStatement {
+        node: "COALESCE(r.node_id, x.node_id, 0)",
+        reason: "x.reason",
+        counts: ["COUNT(*)", ON_TIME, LATE, BACKFILLED, "COUNT(x.meter_id)"],
+        joins: slot_joins(),
+        condition: "s.slot <= ?".to_owned(),
+        values: values([now, horizon, from, to, from, to, from, to, now]),
+        is_paged: true,
+        ..of_slots(moments)
+    }
+}
+
 impl CountStatement {
     /// Only of meters whose tally of `day` is outdated.
     fn of_outdated_meters(self, day: &DayRange) -> Self {
@@ -245,10 +271,12 @@ impl CountStatement {
         Self { first_table, condition: format!("{} AND {}", self.condition, day.outdated_tallies()), ..self }
     }
 
-    /// `meters` is a condition for an id.
-    pub fn of_meters(self, meters: Option<&str>) -> Self {
-        let Some(meters) = meters else { return self };
-        Self { condition: format!("{} AND d.meter_id {meters}", self.condition), ..self }
+    pub async fn of_meters(self, session: &mut Session, meters: &MeterIds) -> Result<Vec<Self>, DatabaseError> {
+        if !self.is_paged && matches!(meters, MeterIds::Many(_)) {
+            return Ok(vec![self]);
+        }
+        let part = |ids| Self { condition: format!("{} AND d.meter_id {ids}", self.condition), ..self.clone() };
+        Ok(meters.pages(session).await?.into_iter().map(part).collect())
     }
 
     pub fn of_blocks(self, blocks: &[u64]) -> Self {
@@ -269,7 +297,7 @@ impl CountStatement {
         ids.dedup();
         let columns: String = ids.iter().map(|(sql, name)| format!("{sql} AS {name}, ")).collect();
         let conditions = filter.conditions();
-        let [due, on_time, late, backfilled, missed] = self.counts;
+        let [due, on_time, late, backfilled, missed] = self.counts.map(|count| format!("COALESCE({count}, 0)"));
         format!(
             "SELECT STRAIGHT_JOIN {columns}{} AS end_class, {due} AS due, {on_time} AS on_time, {late} AS late, \
              {backfilled} AS backfilled, {missed} AS missed FROM {} {} WHERE {}{} GROUP BY {}",

@@ -85,7 +85,7 @@ impl HourSlots {
             let meter = (duty.meter % BLOCK) as usize;
             builder.add(duty.outcome.clone(), once(meter..meter + 1), duty.counts.map(u64::cast_signed));
         }
-        let stored = StoredPack { pack: builder.finish(hour), is_final: self.totals.is_some() };
+        let stored = StoredPack::new(&builder.finish(hour), self.totals.is_some());
         slot_pack::write(session, block, hour, &stored).await?;
         // Another leader may have counted a late record meanwhile.
         if stored.is_final && closed_totals(session, block, hour).await? != self.totals {

@@ -132,7 +132,8 @@ impl MissList {
         format!("SELECT {COLUMNS}, name {}", self.rows(meters))
     }
 
-    fn rows(self, meters: &str) -> String {
+    /// The clauses FROM and WHERE.
+    pub fn rows(self, meters: &str) -> String {
         let begins = PlantZone::utc().civil(UnixMillis(self.begins)).strftime("%F %T");
         format!("FROM recent_miss WHERE span = {} AND begins = '{begins}' AND meter_id {meters}", self.span)
     }

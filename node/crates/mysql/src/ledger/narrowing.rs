@@ -3,32 +3,32 @@
 use sql::connection::{DatabaseError, Session, only};
 
 use super::count_statement::is_due;
-use super::query::{LedgerQuery, SlotFilter};
+use super::query::SlotFilter;
 use crate::rollup::block::{BLOCK, is_in_block};
 use crate::rollup::slot_sum::among;
-use crate::selection::MeterCondition;
 
-const LISTED_MAX: usize = 5_000;
+pub const LISTED_MAX: usize = 5_000;
 /// Reading a pack takes about as long as looking up so many rows.
 const ROWS_PER_PACK: usize = 10;
+/// Looking up a row takes about as long as reading so many in their order.
+const ROWS_PER_LOOKUP: u64 = 5;
 
 /// It may have more meters than the filter selects, which still has to be applied.
 #[derive(Debug)]
 pub enum MeterIds {
     /// In order.
     Listed(Vec<u64>),
-    /// Many, and none below this one.
-    From(u64),
+    /// These are the first of them, in order. Without a filter, none is known.
+    Many(Vec<u64>),
 }
 
 impl MeterIds {
     pub async fn of(session: &mut Session, filter: &SlotFilter) -> Result<Self, DatabaseError> {
         if filter.only.is_empty() {
-            return Ok(Self::From(0));
+            return Ok(Self::Many(Vec::new()));
         }
         let by_lines = !filter.names_meters();
-        let conditions = Vec::from_iter(filter.only.iter().filter(|it| it.is_about_lines() == by_lines).cloned());
-        let (condition, values) = MeterCondition::together(&conditions);
+        let (condition, values) = if by_lines { filter.of_lines() } else { filter.of_meters() };
         // A slot belongs to the line on which it was due.
         let rows = match by_lines {
             true => format!("duty WHERE line_id IN (SELECT l.line_id FROM line l WHERE {condition})"),
@@ -36,10 +36,13 @@ impl MeterIds {
         };
         let sql = format!("SELECT DISTINCT meter_id FROM {rows} ORDER BY meter_id LIMIT {}", LISTED_MAX + 1);
         let ids: Vec<u64> = session.select(&sql, values, only).await?;
-        Ok(match ids.first() {
-            Some(first) if ids.len() > LISTED_MAX => Self::From(*first),
-            _ => Self::Listed(ids),
-        })
+        Ok(if ids.len() > LISTED_MAX { Self::Many(ids) } else { Self::Listed(ids) })
+    }
+
+    /// None is below this one.
+    pub fn lowest(&self) -> u64 {
+        let (Self::Listed(ids) | Self::Many(ids)) = self;
+        ids.first().copied().unwrap_or(0)
     }
 
     /// A condition that follows a column, such as `IN (1,2)`.
@@ -55,14 +58,40 @@ impl MeterIds {
 
     /// The first block from this one on that has some of them, with a condition for their ids.
     pub async fn block_from(&self, session: &mut Session, block: u64) -> Result<Option<(u64, String)>, DatabaseError> {
-        Ok(match self {
-            Self::Listed(ids) => by_block(ids).find(|(own, _)| *own >= block).map(|(block, ids)| (block, among(ids))),
-            Self::From(lowest) => {
-                let sql = "SELECT meter_id FROM duty WHERE meter_id >= ? ORDER BY meter_id LIMIT 1";
-                let next = session.select(sql, vec![(block * BLOCK).max(*lowest).into()], only::<u64>).await?.pop();
-                next.map(|meter| (meter / BLOCK, is_in_block(meter / BLOCK)))
-            }
-        })
+        let (Self::Listed(ids) | Self::Many(ids)) = self;
+        let known_until = match self {
+            Self::Listed(_) => None,
+            Self::Many(first) => Some(first.last().map_or(0, |last| last / BLOCK)),
+        };
+        let known = by_block(ids).find(|(own, _)| (block..known_until.unwrap_or(u64::MAX)).contains(own));
+        let (None, Some(unknown)) = (known, known_until) else {
+            return Ok(known.map(|(block, ids)| (block, around(ids))));
+        };
+        let sql = "SELECT meter_id FROM duty WHERE meter_id >= ? ORDER BY meter_id LIMIT 1";
+        let next = session.select(sql, vec![(block.max(unknown) * BLOCK).into()], only::<u64>).await?.pop();
+        Ok(next.map(|meter| (meter / BLOCK, is_in_block(meter / BLOCK))))
+    }
+
+    /// Conditions for ids that together cover them, each once. Many meters have one for each block.
+    pub async fn pages(&self, session: &mut Session) -> Result<Vec<String>, DatabaseError> {
+        let (mut pages, mut next) = (Vec::from_iter(self.listed()), 0);
+        while matches!(self, Self::Many(_))
+            && let Some((block, ids)) = self.block_from(session, next).await?
+        {
+            pages.push(ids);
+            next = block + 1;
+        }
+        Ok(pages)
+    }
+}
+
+/// A condition for these ids. It admits those between them if that is faster.
+pub fn around(ids: &[u64]) -> String {
+    match ids.iter().min().zip(ids.iter().max()) {
+        Some((first, last)) if last - first < ROWS_PER_LOOKUP * ids.len() as u64 => {
+            format!("BETWEEN {first} AND {last}")
+        }
+        _ => among(ids),
     }
 }
 
@@ -70,26 +99,18 @@ fn by_block(ids: &[u64]) -> impl Iterator<Item = (u64, &[u64])> {
     ids.chunk_by(|one, next| one / BLOCK == next / BLOCK).filter_map(|ids| Some((ids.first()? / BLOCK, ids)))
 }
 
-impl LedgerQuery {
-    /// Whether it is plain, without counting their slots, that more than `most` meters were due.
-    pub async fn has_more_meters(&self, filter: &SlotFilter, most: u32) -> Result<bool, DatabaseError> {
-        let query = async |session: &mut Session| {
-            if !filter.names_meters() && matches!(MeterIds::of(session, filter).await?, MeterIds::Listed(_)) {
-                return Ok(false);
-            }
-            let sql = format!(
-                "SELECT DISTINCT STRAIGHT_JOIN d.meter_id FROM {} JOIN (SELECT schedule_id, MIN(slot) AS first, \
-                 MAX(slot) AS last FROM schedule_slot WHERE slot >= ? AND slot < ? AND slot <= UTC_TIMESTAMP(3) GROUP BY 1 LIMIT {}) s \
-                 ON s.schedule_id = d.schedule_id WHERE ({} OR {}){} LIMIT {most}, 1",
-                filter.duties("d"),
-                u32::MAX,
-                is_due("s.first"),
-                is_due("s.last"),
-                filter.conditions()
-            );
-            let values = [session.moment(filter.from)?, session.moment(filter.to)?].into_iter().chain(filter.values());
-            Ok(!session.query(&sql, Vec::from_iter(values)).await?.is_empty())
-        };
-        self.in_snapshot(query).await
-    }
+/// Whether it is plain, without counting their slots, that more than `most` meters were due.
+pub async fn has_more_meters(session: &mut Session, filter: &SlotFilter, most: u32) -> Result<bool, DatabaseError> {
+    let sql = format!(
+        "SELECT DISTINCT STRAIGHT_JOIN d.meter_id FROM {} JOIN (SELECT schedule_id, MIN(slot) AS first, \
+         MAX(slot) AS last FROM schedule_slot WHERE slot >= ? AND slot < ? AND slot <= UTC_TIMESTAMP(3) GROUP BY 1 LIMIT {}) s \
+         ON s.schedule_id = d.schedule_id WHERE ({} OR {}){} LIMIT {most}, 1",
+        filter.duties("d"),
+        u32::MAX,
+        is_due("s.first"),
+        is_due("s.last"),
+        filter.conditions()
+    );
+    let values = [session.moment(filter.from)?, session.moment(filter.to)?].into_iter().chain(filter.values());
+    Ok(!session.query(&sql, Vec::from_iter(values)).await?.is_empty())
 }

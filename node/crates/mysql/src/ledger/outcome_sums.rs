@@ -37,18 +37,18 @@ struct OutcomeSum {
     missed: i64,
 }
 
-#[derive(Debug)]
-pub struct OutcomeSums<'a> {
-    by: &'a [Group],
+#[derive(Debug, Default)]
+pub struct OutcomeSums {
+    by: Vec<Group>,
     limit: usize,
     sums: BTreeMap<Vec<String>, OutcomeSum>,
     /// Those without a node or a reason. Later parts may still give slots another one.
     certain_groups: usize,
 }
 
-impl<'a> OutcomeSums<'a> {
-    pub const fn new(by: &'a [Group], limit: u32) -> Self {
-        Self { by, limit: limit as usize, sums: BTreeMap::new(), certain_groups: 0 }
+impl OutcomeSums {
+    pub fn new(by: &[Group], limit: u32) -> Self {
+        Self { by: by.to_vec(), limit: limit as usize, sums: BTreeMap::new(), certain_groups: 0 }
     }
 
     pub const fn is_over_limit(&self) -> bool {

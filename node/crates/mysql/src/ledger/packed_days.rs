@@ -8,20 +8,22 @@
 mod block_sums;
 mod ranks;
 mod selection;
+mod selection_rows;
+mod worker;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use block_sums::BlockSums;
 use jiff::ToSpan as _;
 use raft_store::state::UnixMillis;
-use selection::Selection;
+use selection_rows::SelectionRows;
 use sql::connection::{DatabaseError, Session, millis, only};
+use worker::{Part, Worker};
 
 use super::clock::LedgerClock;
 use super::narrowing::MeterIds;
 use super::outcome_sums::OutcomeSums;
-use super::query::{Group, SlotFilter, is_by};
+use super::query::{Group, SlotFilter};
 use super::recent_days::{RecentDays, day_or_hours};
 use crate::rollup::{PlantZone, slot_pack, slot_total};
 
@@ -79,27 +81,27 @@ impl<'a> PackedDays<'a> {
         &self,
         session: &mut Session,
         (filter, meters): (&SlotFilter, &MeterIds),
-        sums: &mut OutcomeSums<'_>,
+        sums: &mut OutcomeSums,
     ) -> Result<Gaps, DatabaseError> {
         let (mut gaps, mut next) = (Gaps::new(), 0);
         if self.times.is_empty() {
             return Ok(gaps);
         }
         let outdated = slot_total::outdated_blocks(session).await?;
-        while !sums.is_over_limit()
+        let worker = Worker::start(std::mem::take(sums), self.by.to_vec(), self.zone.clone());
+        while !worker.has_stopped()
             && let Some((block, ids)) = meters.block_from(session, next).await?
         {
             next = block + 1;
-            let selection = Selection::read(session, &ids, filter, self.by).await?;
-            if selection.names.is_empty() {
-                continue;
-            }
+            let Some(rows) = SelectionRows::read(session, (block, &ids), filter, self.by).await? else { continue };
+            worker.add(Part::Block(rows)).await;
             let quarters = outdated.iter().filter(|it| it.block == block).map(|it| it.quarter).collect();
-            let missing = self.add_block(session, (block, &quarters), selection, sums).await?;
+            let missing = self.add_block(session, (block, &quarters), &worker).await?;
             for gap in gaps_of(session, &ids, missing).await? {
                 gaps.entry(gap).or_default().push(block);
             }
         }
+        *sums = worker.finish().await.ok_or_else(|| session.unexpected("table", "slot_pack"))?;
         Ok(gaps)
     }
 
@@ -108,28 +110,24 @@ impl<'a> PackedDays<'a> {
         &self,
         session: &mut Session,
         (block, outdated): (u64, &BTreeSet<u64>),
-        selection: Selection,
-        all: &mut OutcomeSums<'_>,
+        worker: &Worker,
     ) -> Result<Vec<Range<u64>>, DatabaseError> {
-        let (mut sums, mut missing) = (BlockSums::new(self.by, selection), Vec::new());
+        let mut missing = Vec::new();
         for times in self.times.chunks(PACKS_AT_ONCE) {
-            let packs = slot_pack::read(session, block, times, "").await?;
+            let (mut packs, mut valid) = (slot_pack::read(session, block, times, "").await?, Vec::new());
             for time in times {
                 let (is_recent, is_outdated) =
                     (self.recent.contains(&time.start), outdated.range(time.clone()).next().is_some());
-                match packs.get(&time.end) {
-                    Some(stored) if is_recent || (stored.is_final && !is_outdated) => sums.add(&stored.pack, time),
+                match packs.remove(&time.end) {
+                    Some(pack) if is_recent || (pack.is_final && !is_outdated) => {
+                        valid.push((time.clone(), pack.counts));
+                    }
                     // It had not begun at that count.
                     None if is_recent => {}
                     _ => missing.push(time.clone()),
                 }
-                if is_by(self.by, &["hour", "day"]) || self.times.last() == Some(time) {
-                    sums.flush(all, time.start, self.zone);
-                    if all.is_over_limit() {
-                        return Ok(Vec::new());
-                    }
-                }
             }
+            worker.add(Part::Packs(valid)).await;
         }
         Ok(missing)
     }

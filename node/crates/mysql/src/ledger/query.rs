@@ -80,6 +80,16 @@ impl SlotFilter {
         self.only.iter().any(MeterCondition::is_about_lines)
     }
 
+    /// The conditions about `m`, with their values.
+    pub(super) fn of_meters(&self) -> (String, Vec<Value>) {
+        MeterCondition::together(&Vec::from_iter(self.only.iter().filter(|it| !it.is_about_lines()).cloned()))
+    }
+
+    /// Those about `l`.
+    pub(super) fn of_lines(&self) -> (String, Vec<Value>) {
+        MeterCondition::together(&Vec::from_iter(self.only.iter().filter(|it| it.is_about_lines()).cloned()))
+    }
+
     /// The table of duties under an `alias`, with `m` and `l`. Selected meters come first, so that other duties are not read.
     pub(super) fn duties(&self, alias: &str) -> String {
         let duty = format!("duty {alias} FORCE INDEX (PRIMARY)");

@@ -149,6 +149,11 @@ async fn selects_few(
     filter: &SlotFilter,
     meters: Option<&MeterIds>,
 ) -> Result<bool, DatabaseError> {
+    if let Some(MeterIds::Listed(ids) | MeterIds::Many(ids)) =
+        meters.filter(|_| filter.names_meters() && !filter.names_lines())
+    {
+        return Ok(ids.len() <= FEW_METERS);
+    }
     let listed = meters.and_then(MeterIds::listed).map_or("TRUE".to_owned(), |ids| format!("m.meter_id {ids}"));
     let sql = format!(
         "SELECT 1 FROM meter m LEFT JOIN line l ON l.line_id = m.line_id WHERE {listed}{} LIMIT {FEW_METERS}, 1",

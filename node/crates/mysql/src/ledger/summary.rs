@@ -18,7 +18,7 @@ use sql::connection::{DatabaseError, Session};
 
 use super::count_statement::{CountMoments, CountStatement, corrections, moments, statements_for};
 use super::group_sums::GroupLevel;
-use super::narrowing::MeterIds;
+use super::narrowing::{MeterIds, has_more_meters};
 use super::outcome_sums::{OutcomeSums, SlotCounts};
 use super::packed_days::PackedDays;
 use super::plant_totals::PlantTotals;
@@ -32,6 +32,8 @@ pub struct LedgerSummary {
     pub groups: Vec<SlotCounts>,
     /// When the newest slots were counted, if that was in advance; Unix ms.
     pub counted_at: Option<u64>,
+    /// More meters were due than the limit of groups, so they were not counted.
+    pub has_too_many_meters: bool,
 }
 
 /// A summary while it is made.
@@ -46,7 +48,7 @@ struct Count<'a> {
     spans: Vec<(u64, u64)>,
     /// They run last.
     statements: Vec<CountStatement>,
-    sums: OutcomeSums<'a>,
+    sums: OutcomeSums,
     counted_at: Option<u64>,
 }
 
@@ -63,7 +65,7 @@ impl LedgerQuery {
         let count = async |session: &mut Session| {
             let (sums, spans) = (OutcomeSums::new(by, limit), vec![(filter.from, filter.to)]);
             let Some(moments) = moments(session, filter).await? else {
-                return Ok(LedgerSummary { groups: sums.into_groups(), counted_at: None });
+                return Ok(LedgerSummary { groups: sums.into_groups(), counted_at: None, has_too_many_meters: false });
             };
             Count { filter, by, zone, limit, moments, spans, statements: Vec::new(), sums, counted_at: None }
                 .run(session)
@@ -104,8 +106,8 @@ impl<'a> Count<'a> {
         if is_of_plant {
             self.add_plant_totals(session).await?;
         }
-        self.add_meters(session, meters, recent.as_ref()).await?;
-        Ok(LedgerSummary { groups: self.sums.into_groups(), counted_at: self.counted_at })
+        let has_too_many_meters = !self.add_meters(session, meters, recent.as_ref()).await?;
+        Ok(LedgerSummary { groups: self.sums.into_groups(), counted_at: self.counted_at, has_too_many_meters })
     }
 
     /// The zone, if the groups depend on it.
@@ -128,20 +130,20 @@ impl<'a> Count<'a> {
         Ok(())
     }
 
-    /// Counts all that is left, meter by meter.
+    /// Counts all that is left, meter by meter. Returns false instead if each is a group, and they are too many.
     async fn add_meters(
         &mut self,
         session: &mut Session,
         meters: Option<MeterIds>,
         recent: Option<&RecentDays>,
-    ) -> Result<(), DatabaseError> {
+    ) -> Result<bool, DatabaseError> {
         let Self { filter, by, limit, .. } = *self;
         let (clock, mut spans) = (self.moments.clock, Vec::new());
         for &(from, to) in &self.spans {
             spans.extend(clock.has_slots(session, from..to).await?.then_some((from, to)));
         }
         if self.sums.is_over_limit() || (spans.is_empty() && self.statements.is_empty()) {
-            return Ok(());
+            return Ok(true);
         }
         let meters = match meters {
             Some(meters) => meters,
@@ -160,10 +162,22 @@ impl<'a> Count<'a> {
         for span in spans {
             statements.extend(self.statements_for(session, span).await?);
         }
-        let listed = meters.listed();
-        let queries =
-            statements.into_iter().map(|statement| statement.of_meters(listed.as_deref()).query(filter, by, limit));
-        self.sums.add_queries(session, queries.collect()).await
+        if statements.is_empty() || self.sums.is_over_limit() {
+            return Ok(true);
+        }
+        if is_by(by, &["meter"])
+            && matches!(meters, MeterIds::Many(_))
+            && has_more_meters(session, filter, limit).await?
+        {
+            return Ok(false);
+        }
+        for statement in statements {
+            let parts = statement.of_meters(session, &meters).await?;
+            self.sums
+                .add_queries(session, parts.into_iter().map(|part| part.query(filter, by, limit)).collect())
+                .await?;
+        }
+        Ok(true)
     }
 
     async fn statements_for(

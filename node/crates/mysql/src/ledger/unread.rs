@@ -7,8 +7,9 @@ use mysql_async::{Row, Value};
 use sql::connection::{DatabaseError, Session, cell, millis, only};
 
 use super::counted_days::CountedDays;
+use super::last_read_order::first_meters;
 use super::miss_list::MissList;
-use super::narrowing::MeterIds;
+use super::narrowing::{LISTED_MAX, MeterIds};
 use super::query::{LedgerQuery, SlotFilter};
 use super::unread_slots::UnreadSlots;
 use crate::rollup::slot_sum::among;
@@ -16,6 +17,7 @@ use crate::{Columns, Order};
 
 /// Each range of meters is so many times as wide as the one before.
 const WIDENING: u64 = 4;
+const LAST_READ: &str = "n.slot";
 const USUAL_ORDER: &str = "t.meter_id, t.reason";
 /// What a row's ids refer to: the table, its alias, and the id.
 const LOOKUPS: [(&str, &str, &str); 3] =
@@ -28,7 +30,7 @@ pub const UNREAD_COLUMNS: &Columns = &[
     ("slots", "t.slots"),
     ("first", "t.first"),
     ("last", "t.last"),
-    ("read", "n.slot"),
+    ("read", LAST_READ),
 ];
 
 /// The slots of one meter that were not read for one reason. Moments are Unix ms.
@@ -82,7 +84,7 @@ impl UnreadQuery {
         let meters = MeterIds::of(session, &self.filter).await?;
         // A stored row may have slots of several lines.
         let needs_slots = self.with_waiting || self.filter.names_lines();
-        if let (MeterIds::From(_), UnreadPage::Sorted(order, offset), false) = (&meters, &self.page, needs_slots)
+        if let (MeterIds::Many(_), UnreadPage::Sorted(order, offset), false) = (&meters, &self.page, needs_slots)
             && let Some((list, counted_at)) = MissList::find(session, self.filter.from..self.filter.to).await?
         {
             let rows = self.stored_rows(session, list, *order, *offset).await?;
@@ -99,7 +101,12 @@ impl UnreadQuery {
         order: Order,
         offset: u32,
     ) -> Result<Vec<UnreadRow>, DatabaseError> {
-        let (all, order, conditions) = (list.select(">= 0"), order.sql(USUAL_ORDER), self.filter.conditions());
+        let rows = offset as usize + self.limit as usize;
+        let meters = match order.by == LAST_READ && self.filter.only.is_empty() && rows <= LISTED_MAX {
+            true => among(&first_meters(session, list, order.is_descending, rows).await?),
+            false => ">= 0".to_owned(),
+        };
+        let (all, order, conditions) = (list.select(&meters), order.sql(USUAL_ORDER), self.filter.conditions());
         let stored_order = order.replace("m.name", "t.name");
         let page = format!(
             "SELECT STRAIGHT_JOIN v.* FROM (SELECT t.meter_id, t.reason FROM ({all}) t {} WHERE TRUE{conditions} \
@@ -112,9 +119,10 @@ impl UnreadQuery {
 
     async fn present_rows(&self, session: &mut Session, meters: MeterIds) -> Result<Vec<UnreadRow>, DatabaseError> {
         let days = CountedDays::of(session, (self.filter.from, self.filter.to), None).await?;
+        let lowest = meters.lowest();
         let mut first = match (meters, &self.page) {
-            (MeterIds::From(lowest), UnreadPage::After(after)) => after.as_ref().map_or(lowest, |(meter, _)| *meter),
-            (MeterIds::From(lowest), _) => {
+            (MeterIds::Many(_), UnreadPage::After(after)) => after.as_ref().map_or(lowest, |(meter, _)| *meter),
+            (MeterIds::Many(_), _) => {
                 return self.rows_of(session, &days, &format!(">= {lowest}"), self.limit).await;
             }
             (MeterIds::Listed(meters), _) => return self.rows_of(session, &days, &among(&meters), self.limit).await,

@@ -15,7 +15,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{BuildHasher, Hasher};
 use std::time::Duration;
 
-use base::clock::cluster_now;
 use jiff::ToSpan;
 use jiff::civil::Date;
 use mysql_async::Value;
@@ -24,7 +23,6 @@ use sql::connection::{DatabaseError, Delete, OnDuplicate, Session, Table, cell, 
 use sql::row;
 use sql::schema::set_progress;
 
-use super::block::BLOCK;
 use super::plant_zone::PlantZone;
 
 const REQUESTS: Table = Table { name: "rollup_due", on_duplicate: OnDuplicate::Replace { key_columns: 3 } };
@@ -148,19 +146,4 @@ pub async fn remove_requests(session: &mut Session, requests: &Requests, meters:
 /// The moment `span` before another.
 pub fn before(moment: UnixMillis, span: Duration) -> UnixMillis {
     UnixMillis(moment.0.saturating_sub(u64::try_from(span.as_millis()).unwrap_or(u64::MAX)))
-}
-
-/// Has the tallies and totals of a day made again, because these meters are due in other slots now. The packs follow the totals.
-pub async fn request_recount(
-    session: &mut Session,
-    (day, zone): (Date, &PlantZone),
-    meters: &BTreeSet<u64>,
-) -> Result<(), DatabaseError> {
-    let (begin, end) = zone.bounds(day);
-    for block in BTreeSet::from_iter(meters.iter().map(|meter| meter / BLOCK)) {
-        let sql = "UPDATE slot_total SET outdated = ? WHERE begins >= ? AND begins < ? AND block = ? AND reason = ''";
-        let values = vec![random_number().max(1).into(), session.moment(begin)?, session.moment(end)?, block.into()];
-        session.execute_with(sql, values).await?;
-    }
-    request(session, RollupSpan::SlotsOfDay, meters.iter().map(|meter| (day, *meter)).collect(), cluster_now()).await
 }

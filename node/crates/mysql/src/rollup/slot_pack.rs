@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 pub use format::{Outcome, Pack, PackBuilder, add_times};
-use mysql_async::Row;
+use mysql_async::{Row, from_row_opt};
 use prost::Message as _;
 use sql::connection::{DatabaseError, OnDuplicate, Session, Table, as_ms, cell, if_table_exists};
 use sql::row;
@@ -20,8 +20,15 @@ const DAY_MINUTES: Range<u64> = 21 * 60..27 * 60;
 
 #[derive(Debug)]
 pub struct StoredPack {
-    pub pack: Pack,
+    /// An encoded [`Pack`].
+    pub counts: Vec<u8>,
     pub is_final: bool,
+}
+
+impl StoredPack {
+    pub fn new(pack: &Pack, is_final: bool) -> Self {
+        Self { counts: pack.encode_to_vec(), is_final }
+    }
 }
 
 const fn minutes(time: &Range<u64>) -> u64 {
@@ -50,11 +57,10 @@ pub async fn read(
             as_ms("ends"),
             ends.collect::<Result<Vec<_>, DatabaseError>>()?.join(", ")
         );
-        let stored = |row: &Row| {
-            let pack = Pack::decode(cell::<Vec<u8>>(row, "counts")?.as_slice()).ok()?;
-            Some((cell::<u64>(row, "ends_ms")?, StoredPack { pack, is_final: cell(row, "is_final")? }))
-        };
-        all.extend(session.select(&sql, vec![length.into(), block.into()], stored).await?);
+        for row in session.query(&sql, (length, block)).await? {
+            let (ends, is_final, counts) = from_row_opt(row).map_err(|_| session.unexpected("table", PACKS.name))?;
+            all.insert(ends, StoredPack { counts, is_final });
+        }
     }
     Ok(all)
 }
@@ -63,10 +69,9 @@ pub async fn write(
     session: &mut Session,
     block: u64,
     time: &Range<u64>,
-    StoredPack { pack, is_final }: &StoredPack,
+    StoredPack { counts, is_final }: &StoredPack,
 ) -> Result<(), DatabaseError> {
-    let row =
-        row! { ends: session.moment(time.end)?, minutes: minutes(time), block, is_final, counts: pack.encode_to_vec() };
+    let row = row! { ends: session.moment(time.end)?, minutes: minutes(time), block, is_final, counts };
     PACKS.insert(session, vec![row]).await
 }
 
@@ -75,10 +80,11 @@ pub async fn add_up_day(session: &mut Session, block: u64, hours: &[Range<u64>])
     let Some(day) = hours.first().zip(hours.last()).map(|(first, last)| first.start..last.end) else { return Ok(()) };
     let (stored, mut builder) = (read(session, block, hours, "FOR UPDATE").await?, PackBuilder::new(day.start));
     for (hour, stored) in hours.iter().filter_map(|hour| Some((hour, stored.get(&hour.end)?))) {
-        builder.add_pack(&stored.pack, hour);
+        let pack = Pack::decode(stored.counts.as_slice()).map_err(|_| session.unexpected("table", PACKS.name))?;
+        builder.add_pack(&pack, hour);
     }
     let is_final = stored.values().filter(|hour| hour.is_final).count() == hours.len();
-    write(session, block, &day, &StoredPack { pack: builder.finish(&day), is_final }).await
+    write(session, block, &day, &StoredPack::new(&builder.finish(&day), is_final)).await
 }
 
 /// The blocks and the bounds of the days that are final.

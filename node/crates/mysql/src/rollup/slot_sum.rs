@@ -15,6 +15,7 @@ mod span;
 
 use std::collections::BTreeSet;
 
+use base::clock::cluster_now;
 use billing::Days;
 use changes::{Changes, DaySlots};
 use duties::Duties;
@@ -26,8 +27,10 @@ pub use span::SumSpan;
 use sql::connection::{DatabaseError, NamedRow, Session, Table, day_value, millis, only};
 use sql::schema::{Progress, progress, set_progress};
 
+use super::block::BLOCK;
 use super::plant_zone::PlantZone;
-use super::requests::{Requests, RollupSpan, lock_unchanged, next_requests, remove_requests, request, request_recount};
+use super::requests::{Requests, RollupSpan, lock_unchanged, next_requests, remove_requests, request};
+use super::slot_total::outdate_block;
 use crate::read::places::list;
 
 /// The key of `keeper_progress`. The migration that makes the tables writes its row last.
@@ -218,4 +221,17 @@ pub async fn lock(session: &mut Session) -> Result<Option<Progress>, DatabaseErr
 async fn ledger_moment(session: &mut Session, column: &str) -> Result<u64, DatabaseError> {
     let sql = format!("SELECT {} FROM ledger_horizon WHERE id = 1", millis(column));
     Ok(session.select(&sql, Vec::new(), only).await?.pop().unwrap_or(u64::MAX))
+}
+
+/// Has the tallies and totals of a day made again, because these meters are due in other slots now. The packs follow the totals.
+async fn request_recount(
+    session: &mut Session,
+    (day, zone): (Date, &PlantZone),
+    meters: &BTreeSet<u64>,
+) -> Result<(), DatabaseError> {
+    let (begin, end) = zone.bounds(day);
+    for block in BTreeSet::from_iter(meters.iter().map(|meter| meter / BLOCK)) {
+        outdate_block(session, block, begin..end).await?;
+    }
+    request(session, RollupSpan::SlotsOfDay, meters.iter().map(|meter| (day, *meter)).collect(), cluster_now()).await
 }

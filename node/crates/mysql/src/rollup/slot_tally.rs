@@ -24,6 +24,7 @@ use super::plant_zone::PlantZone;
 use super::requests::{
     Requests, RollupSpan, lock_unchanged, next_requests, remove_requests, request, request_next_meters,
 };
+use super::slot_outcome::{BACKFILLED, LATE, ON_TIME, is_closed};
 use super::slot_sum;
 
 /// The key of `keeper_progress` under which stands how far days are counted.
@@ -34,11 +35,6 @@ pub const SPAN: u8 = RollupSpan::SlotsOfDay as u8;
 const NO_ZONE: &str = "-";
 
 const TALLIES: Table = Table { name: "slot_tally", on_duplicate: OnDuplicate::Replace { key_columns: 5 } };
-
-/// Counts of readings `r` for slots `s`, by outcome. 4096 is `Quality::BACKFILLED`.
-pub const ON_TIME: &str = "SUM((r.quality & 4096) = 0 AND r.read_at <= s.on_time_until)";
-pub const LATE: &str = "SUM((r.quality & 4096) = 0 AND r.read_at > s.on_time_until)";
-pub const BACKFILLED: &str = "SUM((r.quality & 4096) <> 0)";
 
 fn count_readings(meters: &str) -> String {
     format!(
@@ -65,11 +61,6 @@ fn count_missed(meters: &str) -> String {
     )
 }
 
-/// Has a row where no slot that began between two moments ends behind the horizon.
-const IS_CLOSED: &str = "SELECT 1 FROM ledger_horizon h WHERE h.id = 1 AND h.horizon >= ? AND NOT EXISTS \
-    (SELECT 1 FROM schedule_slot s WHERE s.slot >= ? AND s.slot < ? AND s.ends > h.horizon AND EXISTS \
-    (SELECT 1 FROM duty d WHERE d.schedule_id = s.schedule_id AND d.due_from <= s.slot \
-    AND (d.due_until IS NULL OR s.slot < d.due_until)))";
 const METERS_WITH_DUTY: &str = "SELECT DISTINCT d.meter_id FROM duty d \
     WHERE d.due_from < ? AND (d.due_until IS NULL OR d.due_until > ?) AND d.meter_id > ? ORDER BY d.meter_id";
 
@@ -138,12 +129,6 @@ pub async fn request_closed_day(
     // A late record for that day may be on its way: like the request for that, these have to settle.
     request_next_meters(session, RollupSpan::SlotsOfDay, PROGRESS_KEY, (day, zone), meters, now).await?;
     Ok(true)
-}
-
-/// Whether all slots that began between two moments are closed.
-pub async fn is_closed(session: &mut Session, begin: u64, end: u64) -> Result<bool, DatabaseError> {
-    let (begin, end) = (session.moment(begin)?, session.moment(end)?);
-    Ok(!session.query(IS_CLOSED, vec![end.clone(), begin, end]).await?.is_empty())
 }
 
 /// The first day that was not requested as a whole, and the last of its meters that was.

@@ -20,7 +20,7 @@ use sql::row;
 
 use super::block::BLOCK;
 use super::requests::random_number;
-use super::slot_tally::{BACKFILLED, LATE, ON_TIME, is_closed};
+use super::slot_outcome::{BACKFILLED, LATE, ON_TIME, is_closed};
 use super::{PlantZone, slot_pack};
 use crate::begun_slots::BegunSlots;
 
@@ -181,6 +181,15 @@ pub async fn outdate(
     }
     let sql = "UPDATE slot_total SET outdated = ? WHERE begins = ? AND block = ? AND reason = ''";
     session.execute_for_each(sql, keys).await
+}
+
+/// Other slots of a block are due within `time` now. It may have had none, and so no rows.
+pub async fn outdate_block(session: &mut Session, block: u64, time: Range<u64>) -> Result<(), DatabaseError> {
+    let (known, number) = (quarters(session).await?.unwrap_or_default(), random_number().max(1));
+    let quarters = (quarter_of(time.start).max(known.start)..time.end.min(known.end)).step_by(QUARTER_MS as usize);
+    let rows = quarters.map(|quarter| Ok(total_row(&session.moment(quarter)?, block, String::new(), number, [0; 5])));
+    let rows = rows.collect::<Result<_, DatabaseError>>()?;
+    Table { on_duplicate: OnDuplicate::Replace { key_columns: 3 }, ..TOTALS }.insert(session, rows).await
 }
 
 /// Deletes the quarters that are not over at `horizon`, and the packs that rest on them.

@@ -8,7 +8,9 @@ use super::{QUARTER, miss, reading};
 use crate::testing::TestDatabase;
 use crate::{DutyRow, Ledger, LedgerQuery, MeterCondition, PackRepair, PlantZone, RecordWriter, Session, SlotFilter};
 
-const QUESTIONS: [(&str, &str, &str); 8] = [
+const QUESTIONS: [(&str, &str, &str); 10] = [
+    ("model", "region", ""),
+    ("line", "line", "line"),
     ("meter", "day", ""),
     ("line", "meter", ""),
     ("meter", "reason", ""),
@@ -20,7 +22,7 @@ const QUESTIONS: [(&str, &str, &str); 8] = [
 ];
 
 /// Two days from `begins` on are closed. Meter 2 changes its line within an hour, and the second block begins on the second day.
-async fn town(db: &TestDatabase, begins: u64) -> (RecordWriter, Ledger) {
+async fn town(db: &TestDatabase, zone: &PlantZone, begins: u64) -> (RecordWriter, Ledger) {
     let change = begins + 5 * QUARTER;
     let other = DutyRow { line: 4, model: "other".to_owned(), ..duty(2, change, None) };
     let ended = duty(3, 0, Some(begins + DAY));
@@ -28,6 +30,7 @@ async fn town(db: &TestDatabase, begins: u64) -> (RecordWriter, Ledger) {
     let (mut writer, mut ledger) = plant(db, &settings(), &duties, 0).await;
     add_meters(db).await;
     add_northern_meters(db).await;
+    writer.set_zone(zone.name());
     db.sql("ALTER TABLE reading REMOVE PARTITIONING; ALTER TABLE missed REMOVE PARTITIONING").await;
     let slots = [0, 4, 5, 95, 96, 150].map(|quarters| slot(begins + quarters * QUARTER));
     ledger.write_slots(7, 5, (begins, begins + 2 * DAY), &slots).await.unwrap();
@@ -73,7 +76,7 @@ async fn packs_give_the_counts_of_the_view_after_late_records_changed_duties_ano
     let Some(db) = TestDatabase::shared().await else { return };
     let ((zone, ahead, midnight), (other, other_ahead, _)) = (zone_at(12), zone_at(14));
     let (begins, plant) = (midnight - 4 * DAY, (&zone, ahead));
-    let ((mut writer, mut ledger), mut session) = (town(&db, begins).await, maintenance(&db).await);
+    let ((mut writer, mut ledger), mut session) = (town(&db, &zone, begins).await, maintenance(&db).await);
     PackRepair::begin(&mut session, &zone).await.unwrap().step(&mut session).await.unwrap();
     assert_eq!(compare(&db, begins, plant).await, [0, 0], "a part of a day does not stand for all of it");
     assert_eq!(repair(&mut session, &zone).await, 3 * 25 - 1);
@@ -100,4 +103,40 @@ async fn packs_give_the_counts_of_the_view_after_late_records_changed_duties_ano
     assert_eq!(compare(&db, begins, (&other, other_ahead)).await, [6, 6]);
     ledger.prune(7, begins + 5 * QUARTER).await.unwrap();
     assert_eq!(compare(&db, begins, plant).await, [3, 3]);
+}
+
+#[tokio::test]
+async fn a_duty_in_the_closed_past_counts_at_once_also_in_a_block_that_had_none() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let (zone, ahead, midnight) = zone_at(12);
+    let (begins, plant) = (midnight - 4 * DAY, (&zone, ahead));
+    let ((_, mut ledger), mut session) = (town(&db, &zone, begins).await, maintenance(&db).await);
+    repair(&mut session, &zone).await;
+    ledger.write_duties(7, 7, &[], &[duty(1, 0, Some(midnight)), duty(1, midnight, None)]).await.unwrap();
+    assert_eq!(compare(&db, begins, plant).await, [6, 6], "a change of the present outdates nothing");
+    let late = begins + 150 * QUARTER;
+    let duties = [
+        duty(3, 0, Some(late + 1)),
+        duty(10_000, late, None),
+        DutyRow { schedule: 6, ..duty(29_999, begins + DAY + 1, None) },
+    ];
+    ledger.write_duties(7, 7, &[], &duties).await.unwrap();
+    assert_eq!(compare(&db, begins, plant).await, [4, 4]);
+    total(&mut session).await;
+    repair(&mut session, &zone).await;
+    assert_eq!(compare(&db, begins, plant).await, [6, 6]);
+
+    // The first 5,001 meters of the north end within the second block.
+    db.sql(
+        "INSERT INTO meter (meter_id, name, line_id, dialect, address, interval_s, offset_s, enabled, region) \
+         SELECT 9900 + m.meter_id + (n.meter_id - 100) * 1000, 'n', 3, '', '', 0, 0, 0, 'north' FROM meter m, meter n \
+         WHERE m.meter_id >= 100 AND n.meter_id BETWEEN 100 AND 104",
+    )
+    .await;
+    ledger.write_duties(7, 7, &[], &[duty(14_999, 0, None)]).await.unwrap();
+    let (spans, is_of_north) =
+        ([(begins + 5 * QUARTER, midnight)], |(_, _, only): (&str, &str, &str)| only == "region");
+    total(&mut session).await;
+    repair(&mut session, &zone).await;
+    assert!(compare_some(&db, &spans, plant, is_of_north).await > 15);
 }

@@ -101,8 +101,10 @@ async fn counts_are_those_of_the_view_in_every_grouping() {
     // Meter 2 has two duties, 3 is due later, and 4 no more.
     for (to, meters) in [(NINE + 3 * QUARTER, 4), (now, 5)] {
         let filter = SlotFilter { from: NINE, to, only: Vec::new() };
-        assert!(query.has_more_meters(&filter, meters - 1).await.unwrap());
-        assert!(!query.has_more_meters(&filter, meters).await.unwrap());
+        for limit in [meters - 1, meters] {
+            let found = query.summary(&filter, &[group("meter")], &PlantZone::utc(), limit).await.unwrap();
+            assert_eq!(found.has_too_many_meters, limit < meters);
+        }
     }
     let mut ended = query.ended_slots((NINE, now), (0, 10)).await.unwrap();
     ended.sort_by_key(|slot| (slot.meter, slot.slot));

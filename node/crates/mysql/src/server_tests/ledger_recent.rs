@@ -33,13 +33,14 @@ pub fn zone_at(hour: i64) -> (PlantZone, i64, u64) {
 }
 
 /// The ledger begins late on the day before yesterday, and is closed up to 2:00. Two blocks have duties, and the north has many meters.
-async fn town(db: &TestDatabase, midnight: u64) -> RecordWriter {
+async fn town(db: &TestDatabase, zone: &PlantZone, midnight: u64) -> RecordWriter {
     let (begins, change) = (midnight - DAY - 3 * QUARTER, midnight + QUARTER);
     let other = DutyRow { line: 4, model: "other".to_owned(), ..duty(2, change, None) };
     let duties = [duty(1, 0, None), duty(2, 0, Some(change)), other, duty(3, 0, None), duty(19_999, 0, None)];
     let (mut writer, mut ledger) = plant(db, &settings(), &duties, 0).await;
     add_meters(db).await;
     add_northern_meters(db).await;
+    writer.set_zone(zone.name());
     let over = [begins, begins + QUARTER, midnight - QUARTER, midnight, change, midnight + HOUR, midnight + 3 * HOUR];
     let open = SlotRow { end: midnight + DAY, ..slot(midnight + 5 * HOUR) };
     let slots = Vec::from_iter(over.map(slot).into_iter().chain([open]));
@@ -113,7 +114,7 @@ async fn compare_lists(db: &TestDatabase, zone: &PlantZone, sorts: &[&str]) -> u
 async fn sorted_unread_meters_are_counted_in_advance_with_the_older_days_of_the_week() {
     let Some(db) = TestDatabase::shared().await else { return };
     let (zone, _, midnight) = zone_at(12);
-    let (mut writer, mut session) = (town(&db, midnight).await, maintenance(&db).await);
+    let (mut writer, mut session) = (town(&db, &zone, midnight).await, maintenance(&db).await);
     let older = [6 * DAY + QUARTER, 6 * DAY, 3 * DAY].map(|ago| midnight - ago);
     for at in older {
         let [begins, ends] = [at, at + QUARTER].map(sql_time);
@@ -160,7 +161,7 @@ async fn sorted_unread_meters_are_counted_in_advance_with_the_older_days_of_the_
 async fn recent_sums_are_those_of_the_view_after_late_records_moves_pruning_and_a_change_of_zone() {
     let Some(db) = TestDatabase::shared().await else { return };
     let (zone, ahead, midnight) = zone_at(12);
-    let (mut writer, mut session) = (town(&db, midnight).await, maintenance(&db).await);
+    let (mut writer, mut session) = (town(&db, &zone, midnight).await, maintenance(&db).await);
     let spans = [(0, cluster_now().0), (midnight + 1, midnight + DAY), (midnight - DAY, midnight + QUARTER)];
     let compare = async |zone: &PlantZone, ahead| {
         assert!(compare_some(&db, &spans, (zone, ahead), |question| QUESTIONS.contains(&question)).await > 50);
@@ -209,7 +210,7 @@ async fn recent_sums_are_those_of_the_view_after_late_records_moves_pruning_and_
 async fn a_summed_day_is_taken_from_the_recent_sums_only_while_many_tallies_are_outdated() {
     let Some(db) = TestDatabase::shared().await else { return };
     let (zone, _, midnight) = zone_at(12);
-    let (mut writer, mut session) = (town(&db, midnight).await, maintenance(&db).await);
+    let (mut writer, mut session) = (town(&db, &zone, midnight).await, maintenance(&db).await);
     roll_up_all(&mut session, &zone).await;
     count(&mut session, &zone).await;
     assert_eq!(read_in(&db, "north", &zone).await, (8, true), "no day is counted twice");
@@ -218,4 +219,30 @@ async fn a_summed_day_is_taken_from_the_recent_sums_only_while_many_tallies_are_
     db.sql("INSERT IGNORE INTO rollup_due SELECT span, day, m.meter_id, mark, marked_at FROM rollup_due, meter m")
         .await;
     assert_eq!(read_in(&db, "north", &zone).await, (8, true));
+}
+
+#[tokio::test]
+async fn a_stored_list_is_sorted_by_last_readings_across_pages_of_meters() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let (zone, _, midnight) = zone_at(12);
+    let mut writer = town(&db, &zone, midnight).await;
+    db.sql(
+        "INSERT INTO duty SELECT meter_id, '2020-01-01', NULL, 5, 3, '' FROM meter WHERE meter_id BETWEEN 100 AND 139",
+    )
+    .await;
+    let missed = |every, at, reason| (100..140).step_by(every).map(move |meter| miss(meter, at, reason));
+    writer
+        .write_all(&Vec::from_iter(missed(2, midnight, "garbled").chain(missed(3, midnight + HOUR, "no-time"))))
+        .await
+        .unwrap();
+    let read = Vec::from_iter((107..137).map(|meter| (meter, midnight - meter % 7 * HOUR, 1)));
+    crate::update_last_readings(&mut writer.session, &read).await.unwrap();
+    count(&mut maintenance(&db).await, &zone).await;
+    let ledger = LedgerQuery::new(&base::config::Mysql { batch_rows: 4, ..db.config() }, &settings());
+    for (sort, offset) in (0..33).step_by(3).flat_map(|offset| [("read", offset), ("-read", offset)]) {
+        let page = async |from| ledger.unread(&sorted((from, midnight + DAY), sort, offset)).await.unwrap();
+        let (stored, present) = (page(midnight).await, page(midnight - 1).await);
+        assert_eq!((stored.counted_at.is_some(), present.counted_at, stored.rows.len()), (true, None, 3));
+        assert_eq!(stored.rows, present.rows, "{sort} after {offset}");
+    }
 }

@@ -31,13 +31,11 @@ impl<'a> BlockSums<'a> {
             let (groups, counts) = (self.selection.names.len(), entry.counts());
             let sums = self.sums.entry((node, reason, entry.end_class)).or_insert_with(|| vec![[0; 5]; groups]);
             let ranks = self.selection.ranks_at(entry.due_at(time).max(time.start));
-            for run in entry.meters() {
-                ranks.count(run, |group, meters| {
-                    if let Some(sum) = sums.get_mut(group) {
-                        add_times(sum, counts, meters);
-                    }
-                });
-            }
+            ranks.count(entry.meters(), |group, meters| {
+                if let Some(sum) = sums.get_mut(group) {
+                    add_times(sum, counts, meters);
+                }
+            });
         }
     }
 

@@ -1,4 +1,4 @@
-//! Counts the selected meters of a run by group, without looking at each.
+//! Counts the selected meters of runs by group, without looking at each.
 
 use std::ops::Range;
 
@@ -27,18 +27,27 @@ impl Ranks {
         Self { positions, segments }
     }
 
-    /// Calls `add` with a group and a number of its `meters`, which may be 0. A group may come more than once.
-    #[inline]
-    pub fn count(&self, meters: Range<usize>, mut add: impl FnMut(usize, i64)) {
-        let Some((&(mut from, first), &(to, last))) =
-            self.positions.get(meters.start).zip(self.positions.get(meters.end))
-        else {
-            return;
-        };
-        for &(group, end) in self.segments.get(first.into()..=last.into()).unwrap_or_default() {
-            add(group as usize, (end.min(to) - from).into());
-            from = end;
+    /// Calls `add` with a group and a number of its meters in the ascending `runs`, which may be 0. A group may come more than once.
+    pub fn count(&self, runs: impl Iterator<Item = Range<usize>>, mut add: impl FnMut(usize, i64)) {
+        // Most runs lie within the segment in which the one before has ended.
+        let (mut group, mut end, mut meters) = (0, 0, 0);
+        for run in runs {
+            let Some((&(mut from, first), &(to, last))) =
+                self.positions.get(run.start).zip(self.positions.get(run.end))
+            else {
+                break;
+            };
+            if to <= end {
+                meters += to - from;
+                continue;
+            }
+            for segment in self.segments.get(first.into()..=last.into()).unwrap_or_default() {
+                add(group as usize, meters.into());
+                (group, end) = *segment;
+                (meters, from) = (end.min(to) - from, end);
+            }
         }
+        add(group as usize, meters.into());
     }
 }
 
@@ -50,12 +59,13 @@ mod tests {
 
     proptest! {
         #[test]
-        fn each_selected_meter_of_a_run_counts_once(
-            groups in prop::collection::vec(prop::option::of(0..3_u32), 20), start in 0..=10_usize, length in 0..=10_usize,
+        fn each_selected_meter_of_the_runs_counts_once(
+            groups in prop::collection::vec(prop::option::of(0..2_u32), 20), mut bounds in prop::collection::vec(0..=20_usize, 0..12),
         ) {
-            let (mut found, mut expected) = (Vec::new(), Vec::new());
-            Ranks::of(&groups).count(start..start + length, |group, meters| found.extend((0..meters).map(|_| group as u32)));
-            expected.extend(groups.into_iter().skip(start).take(length).flatten());
+            bounds.sort_unstable();
+            let (runs, mut found) = (bounds.as_chunks().0.iter().map(|[start, end]| *start..*end), Vec::new());
+            Ranks::of(&groups).count(runs.clone(), |group, meters| found.extend((0..meters).map(|_| group as u32)));
+            let expected = Vec::from_iter(runs.flatten().filter_map(|meter| *groups.get(meter)?));
             prop_assert_eq!(found, expected);
         }
     }
