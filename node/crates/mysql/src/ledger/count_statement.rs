@@ -15,7 +15,7 @@ use sql::connection::{DatabaseError, Session, moment};
 use super::clock::LedgerClock;
 use super::counted_days::{CountedDays, DayRange};
 use super::narrowing::MeterIds;
-use super::query::{Group, SlotFilter, is_by};
+use super::query::{Group, SlotFilter, is_by, is_due};
 use crate::begun_slots::slot_joins;
 use crate::rollup::PlantZone;
 use crate::rollup::block::is_in_block;
@@ -28,6 +28,8 @@ const END_CLASS: &str = "CASE WHEN s.ends > ? THEN 2 WHEN s.ends > ? THEN 1 ELSE
 const DUTIES: &str = "duty d";
 /// Looking up the slots of so short a time is faster than reading the whole day of each meter.
 const SHORT_MS: u64 = 2 * 3_600_000;
+/// One statement can do that for so many blocks.
+const UNPAGED_BLOCKS: usize = 10;
 
 /// A statement that counts slots, in pieces.
 #[derive(Debug, Clone, Default)]
@@ -70,8 +72,9 @@ pub async fn statements_for(
     span: (u64, u64),
     zone: Option<&PlantZone>,
 ) -> Result<Vec<CountStatement>, DatabaseError> {
-    if span.1.min(moments.clock.now).saturating_sub(span.0) <= SHORT_MS {
-        return Ok(vec![each_slot(&moments.within(span))]);
+    let begun = (span.0, span.1.min(moments.clock.now + 1));
+    if begun.1.saturating_sub(begun.0) <= SHORT_MS {
+        return Ok(vec![each_slot(&moments.within(begun))]);
     }
     let days = match is_by(by, &["hour"]) {
         true => CountedDays::none(span),
@@ -138,10 +141,6 @@ impl CountMoments {
 /// A slot in the time asked about that has begun. Values: from, to, now.
 fn has_begun(slot: &str) -> String {
     format!("{slot} >= ? AND {slot} < ? AND {slot} <= ?")
-}
-
-pub fn is_due(slot: &str) -> String {
-    format!("d.due_from <= {slot} AND (d.due_until IS NULL OR {slot} < d.due_until)")
 }
 
 /// A duty that lasts from one moment to another. Values: from, to.
@@ -250,6 +249,7 @@ fn missed_slots(moments: &CountMoments) -> CountStatement {
     }
 }
 
+/// Of a time that does not reach into the future.
 fn each_slot(moments: &CountMoments) -> CountStatement {
     let CountMoments { now, horizon, from, to, .. } = moments;
     CountStatement {
@@ -257,8 +257,8 @@ fn each_slot(moments: &CountMoments) -> CountStatement {
         reason: "x.reason",
         counts: ["COUNT(*)", ON_TIME, LATE, BACKFILLED, "COUNT(x.meter_id)"],
         joins: slot_joins(),
-        condition: "s.slot <= ?".to_owned(),
-        values: values([now, horizon, from, to, from, to, from, to, now]),
+        condition: "TRUE".to_owned(),
+        values: values([now, horizon, from, to, from, to, from, to]),
         is_paged: true,
         ..of_slots(moments)
     }
@@ -280,8 +280,9 @@ impl CountStatement {
     }
 
     pub fn of_blocks(self, blocks: &[u64]) -> Self {
+        let is_paged = self.is_paged && blocks.len() > UNPAGED_BLOCKS;
         let blocks = Vec::from_iter(blocks.iter().map(|block| format!("d.meter_id {}", is_in_block(*block))));
-        Self { condition: format!("{} AND ({})", self.condition, blocks.join(" OR ")), ..self }
+        Self { condition: format!("{} AND ({})", self.condition, blocks.join(" OR ")), is_paged, ..self }
     }
 
     /// As [`by_name`], with its values.

@@ -2,8 +2,7 @@
 
 use sql::connection::{DatabaseError, Session, only};
 
-use super::count_statement::is_due;
-use super::query::SlotFilter;
+use super::query::{SlotFilter, is_due};
 use crate::rollup::block::{BLOCK, is_in_block};
 use crate::rollup::slot_sum::among;
 

@@ -54,6 +54,11 @@ pub fn is_by(by: &[Group], names: &[&str]) -> bool {
     by.iter().any(|group| names.contains(&group.name))
 }
 
+/// That a slot begins within the duty `d`.
+pub fn is_due(slot: &str) -> String {
+    format!("d.due_from <= {slot} AND (d.due_until IS NULL OR {slot} < d.due_until)")
+}
+
 /// Which slots a query is about.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct SlotFilter {

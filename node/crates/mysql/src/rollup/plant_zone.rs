@@ -6,7 +6,8 @@ use base::timetable::Zone;
 use jiff::civil::{Date, DateTime};
 use raft_store::state::UnixMillis;
 
-use super::slot_total::QUARTER_MS;
+/// Every time zone is a number of these from UTC.
+pub const QUARTER_MS: u64 = 15 * 60_000;
 
 #[derive(Debug, Clone)]
 pub struct PlantZone {

@@ -6,7 +6,7 @@
 //! ```
 //!
 //! Each change gives `outdated` a random number, and a count is stored only if that is still the one it began with. So a count that
-//! missed a record is either refused, or outdated by that record afterwards. Every time zone is a number of quarters from UTC.
+//! missed a record is either refused, or outdated by that record afterwards.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Range, RangeInclusive};
@@ -19,12 +19,12 @@ use sql::connection::{
 use sql::row;
 
 use super::block::BLOCK;
+pub use super::plant_zone::QUARTER_MS;
 use super::requests::random_number;
 use super::slot_outcome::{BACKFILLED, LATE, ON_TIME, is_closed};
 use super::{PlantZone, slot_pack};
 use crate::begun_slots::BegunSlots;
 
-pub const QUARTER_MS: u64 = 15 * 60_000;
 /// Other maintenance waits for a step.
 const BLOCKS_PER_STEP: usize = 10;
 
