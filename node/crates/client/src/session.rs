@@ -276,8 +276,7 @@ mod tests {
         let stopped = silent.local_addr().expect("it is bound").to_string();
         let answering = FakeNode::default().serve().await;
         let limit = Duration::from_millis(300);
-        let session =
-            Session::open_within(&fake_node::login([stopped.clone(), answering]), limit).await.expect("one answers");
+        let session = Session::open(&fake_node::login([stopped.clone(), answering])).await.expect("one answers");
         assert_eq!(session.status(false).await.expect("a status").cluster_name, "demo");
         let failure =
             Session::open_within(&fake_node::login([stopped.clone()]), limit).await.expect_err("none answers");

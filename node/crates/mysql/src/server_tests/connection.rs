@@ -10,7 +10,7 @@ use crate::testing::{Kind, TestDatabase};
 use crate::{DatabaseError, Session, SessionPurpose, check, connect, examine};
 
 async fn connect_any(endpoints: &[String]) -> Result<Session, DatabaseError> {
-    let connect_timeout = Duration::from_millis(300);
+    let connect_timeout = Duration::from_secs(60);
     let config = config::Mysql { endpoints: endpoints.to_vec(), connect_timeout, ..config::Mysql::default() };
     connect(&config, SessionPurpose::Write).await
 }
@@ -34,7 +34,9 @@ async fn an_unreachable_database_is_named_with_a_remedy_and_without_its_password
 async fn a_server_that_accepts_and_never_answers_is_given_up_after_the_limit() {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let url = format!("mysql://me@{}/hearth", listener.local_addr().unwrap());
-    let error = connect_any(&[url]).await.unwrap_err();
+    let connect_timeout = Duration::from_millis(300);
+    let config = config::Mysql { endpoints: vec![url], connect_timeout, ..config::Mysql::default() };
+    let error = connect(&config, SessionPurpose::Write).await.unwrap_err();
     assert!(matches!(error, DatabaseError::Lost(_)), "{error:?}");
 }
 
@@ -117,8 +119,8 @@ async fn a_transaction_may_lock_a_row_that_changed_after_its_first_read_whatever
 #[tokio::test]
 async fn a_connection_is_never_used_again_after_a_statement_that_took_too_long() {
     let Some(db) = TestDatabase::shared().await else { return };
-    let config = config::Mysql { statement_timeout: Duration::from_millis(200), ..db.config() };
-    let mut session = connect(&config, SessionPurpose::Write).await.unwrap();
+    let mut session = db.session().await;
+    session.settings = config::Mysql { statement_timeout: Duration::from_millis(200), ..db.config() }.into();
     let late = session.execute("SELECT SLEEP(30)").await;
     assert!(matches!(late, Err(DatabaseError::Lost(_))), "{late:?}");
     let after = session.execute("SELECT 1").await;

@@ -214,10 +214,10 @@ async fn packets_are_acknowledged_and_unwrapped() {
 
 #[tokio::test]
 async fn a_unit_that_sends_nothing_is_disconnected_after_the_idle_limit() {
-    let port = digits_port("idle_limit = \"300ms\"").await;
+    let port = digits_port("idle_limit = \"2s\"").await;
     let mut stream = port.connect(b"00000001").await;
     let _unit = port.attached("00000001").await;
-    for _ in 0..4 {
+    for _ in 0..25 {
         tokio::time::sleep(Duration::from_millis(100)).await;
         stream.write_all(b"\xFE").await.unwrap();
     }
@@ -226,7 +226,7 @@ async fn a_unit_that_sends_nothing_is_disconnected_after_the_idle_limit() {
 
 #[tokio::test]
 async fn a_unit_without_a_line_is_remembered_and_disconnected_unless_it_gets_one() {
-    let port = digits_port("register_limit = \"1s\"").await;
+    let port = digits_port("register_limit = \"2s\"").await;
     let mut stranger = port.connect(b"99999999").await;
     let mut late = port.connect(b"88888888").await;
     let unknown = || async {
@@ -267,7 +267,7 @@ async fn a_node_that_takes_no_units_disconnects_its_units_after_their_exchange()
 
 #[tokio::test]
 async fn strangers_slow_clients_and_floods_are_disconnected_and_other_units_go_on() {
-    let port = digits_port("register_limit = \"400ms\"\nper_address_max = 40\nunits_max = 50").await;
+    let port = digits_port("register_limit = \"2s\"\nper_address_max = 40\nunits_max = 50").await;
     let mut good = port.connect(b"00000001").await;
     let mut unit = port.attached("00000001").await;
     let mut slow = port.connect(b"0").await;

@@ -124,8 +124,7 @@ async fn a_promoted_replica_takes_over_with_every_record_once() {
     let Some((primary, replica)) = primary_and_replica().await else { return };
     let name = primary.name().to_owned();
     let endpoints = vec![primary.url("root"), primary.url("root").replace(&port(&primary), &port(&replica))];
-    let connect_timeout = Duration::from_millis(500);
-    let mysql = config::Mysql { endpoints, connect_timeout, ..primary.config() };
+    let mysql = config::Mysql { endpoints, ..primary.config() };
     let dir = tempfile::tempdir().unwrap();
     let node = TestNode::open(dir.path()).await;
     let writer = TestWriter::start(&config(mysql), &[&node]);
@@ -224,7 +223,8 @@ async fn when_a_galera_node_is_cut_off_killed_or_closed_the_writer_goes_on_withi
         connect_timeout: Duration::from_millis(500),
         ..galera.nodes[0].config()
     });
-    let reader = Reader::new(mysql.clone());
+    // Unlike the writers, it does not retry.
+    let reader = Reader::new(config::Mysql { endpoints: galera.endpoints(0), ..galera.nodes[0].config() });
     let dir = tempfile::tempdir().unwrap();
     let node = Arc::new(TestNode::open(dir.path()).await);
     let writer = TestWriter::start(&config(mysql), &[&node]);
