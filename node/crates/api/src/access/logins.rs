@@ -197,7 +197,8 @@ mod tests {
     #[test]
     fn guesses_from_everywhere_take_a_bounded_memory_and_are_slowed_down_all_the_same() {
         let (logins, now) = (Logins::default(), Moment::now());
-        for guess in 0..30_000_u32 {
+        // Each guess has two sources: its name and its address.
+        for guess in 0..u32::try_from(REMEMBERED_MAX / 2 + 500).expect("it fits") {
             logins.failed_at(of_password(&guess.to_string(), Some(IpAddr::from(guess.to_be_bytes()))), now);
         }
         assert!(logins.failures.lock().expect("free").len() <= REMEMBERED_MAX + 1);
