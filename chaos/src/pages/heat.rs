@@ -37,7 +37,7 @@ impl Pages {
             calls.push((format!("findings of a {level}"), findings(&selector, "", "")));
         }
         let pilot_in_region = format!("pilot=yes,{}", terms.first().context("a home has no place")?);
-        for selector in ["unit=1", "household=1-101", "pilot=yes", &pilot_in_region] {
+        for selector in ["unit=1", "household=1-101", "pilot=yes", &pilot_in_region, "dialect=mbus"] {
             calls.push((format!("heat of {selector}"), figures(selector, 30)));
             // As many homes as the console asks for.
             let year =

@@ -10,7 +10,9 @@ async fn total(town: &Town) -> String {
     town.until_analysed().await;
     let mut replies = [Vec::new(), Vec::new()];
     for replies in &mut replies {
-        for selector in ["pilot=yes", "pilot=yes,region=R", "pilot=yes,station=N", "pilot=*", "pilot=no"] {
+        for selector in
+            ["pilot=yes", "pilot=yes,region=R", "pilot=yes,station=N", "pilot=*", "pilot=no", "dialect=mbus"]
+        {
             replies.push(api::GetHeatReply { analysis: None, ..heat(&town.heat(), selector).await });
         }
         let page = api::GetHeatRequest {
@@ -60,7 +62,9 @@ async fn the_sums_of_a_label_follow_readings_areas_moves_and_labels() {
     town.run("meter set a4 labels.pilot=yes");
     town.until("SELECT COUNT(*) FROM meter WHERE name = 'a4' AND labels LIKE '%yes%'").await;
     assert_eq!(total(&town).await, "1205 N=885 S=200 T=120");
-    town.until("SELECT COUNT(DISTINCT place_id) = 4 FROM heat_label_day").await;
+    town.until("SELECT COUNT(*) = 0 FROM heat_label_day WHERE place_id NOT IN (SELECT sum_id FROM heat_label_sum)")
+        .await;
+    let of_dialect = kwh(&heat(&town.heat(), "dialect=mbus").await);
 
     // The plant is read from the sum of the region, and that from those of its stations.
     let marked = "UPDATE heat_label_day d JOIN heat_label_sum s ON s.sum_id = d.place_id JOIN heat_place p ON p.place_id = s.place_id \
@@ -68,4 +72,5 @@ async fn the_sums_of_a_label_follow_readings_areas_moves_and_labels() {
     town.server.sql(marked).expect("they are marked");
     assert_eq!(kwh(&heat(&town.heat(), "pilot=yes").await), "2290 R=2290");
     assert_eq!(kwh(&heat(&town.heat(), "pilot=yes,region=R").await), "3375 N=2655 S=600 T=120");
+    assert_ne!(kwh(&heat(&town.heat(), "dialect=mbus").await), of_dialect);
 }

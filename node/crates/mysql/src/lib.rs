@@ -38,6 +38,7 @@ pub mod inventory;
 mod kept;
 mod late;
 mod ledger;
+mod meter_sets;
 mod read;
 pub mod recovery;
 mod redecode;

@@ -77,9 +77,18 @@ impl MeterCondition {
         path.into_iter().chain(wanted).map(Value::from).collect()
     }
 
+    /// MariaDB keeps JSON as text. Searching it for the start of the value, which needs no escaping, saves parsing most rows.
+    fn prefilter(&self) -> String {
+        let start = String::from_iter(self.wanted.chars().take_while(|it| it.is_alphanumeric()));
+        match self.field {
+            Field::Label(_) if !start.is_empty() => format!(" /*M! AND CAST(m.labels AS BINARY) LIKE '%\"{start}%' */"),
+            _ => String::new(),
+        }
+    }
+
     /// That all of them hold, with the values for its places.
     pub(crate) fn together(conditions: &[Self]) -> (String, Vec<Value>) {
-        let sql: String = conditions.iter().map(|condition| format!(" AND {}", condition.sql())).collect();
+        let sql: String = conditions.iter().map(|it| format!("{} AND {}", it.prefilter(), it.sql())).collect();
         (format!("TRUE{sql}"), conditions.iter().flat_map(Self::values).collect())
     }
 

@@ -1,4 +1,4 @@
-//! The stored sums of the meters that share a custom label: `floor=top` may select a meter in every building.
+//! The stored sums of the meters that share a custom label, a dialect or a profile: `floor=top` may select a meter in every building.
 //!
 //! A station's sum is of its meters with the label, and a region's is of its stations' sums. The id of a sum is a digest of what
 //! it adds up. So a query finds one only if it has selected just those meters, whatever its selector, its area or the latest
@@ -101,10 +101,7 @@ async fn of_stations(store: &mut BillingStore, stations: &[u64]) -> Result<Candi
     let within = ids(&store.heat_places(Places::Within(stations)).await?);
     let buildings = ids(&store.heat_places(Places::Within(&within)).await?);
     let sites = [stations, &within, &buildings].concat();
-    let (labels, mut candidates) = (store.custom_labels(&sites).await?, Candidates::new());
-    if labels.is_empty() {
-        return Ok(candidates);
-    }
+    let (labels, mut candidates) = (store.summed_labels(&sites).await?, Candidates::new());
     let mut by_site = BTreeMap::<Place, Vec<Member>>::new();
     for member in store.members(Members::OfSites(&sites)).await? {
         by_site.entry(member.place.top(BUILDING)).or_default().push(member);

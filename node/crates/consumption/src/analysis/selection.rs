@@ -163,12 +163,12 @@ impl Selection {
         depth: usize,
         (lowest, conditions): (usize, &[MeterCondition]),
     ) -> Result<Self, DatabaseError> {
-        let mut sites = store.sites_with(conditions).await?;
+        let mut sites = store.sites_with(conditions, depth >= BUILDING).await?;
         let (label_sums, main_meters) = match depth < STATION && lowest <= STATION {
             true => label_sums::take_stations(store, &mut sites).await?,
             false => Default::default(),
         };
-        let (whole, others): (Vec<_>, Vec<_>) = sites.into_iter().partition(|site| site.is_whole && depth < BUILDING);
+        let (whole, others): (Vec<_>, Vec<_>) = sites.into_iter().partition(|site| site.is_whole);
         let selected = BTreeSet::from_iter(others.into_iter().flat_map(|site| site.members));
         let meters = Vec::from_iter(selected.iter().map(|(meter, _)| *meter));
         let mut members = store.members(Members::OfMeters(&meters)).await?;

@@ -36,15 +36,21 @@ impl BillingStore {
         self.has_migration(23).await
     }
 
-    /// Of the meters that are or were at these sites, and have any.
-    pub async fn custom_labels(&mut self, sites: &[u64]) -> Result<BTreeMap<u64, Labels>, DatabaseError> {
+    /// The custom labels, the dialect and the profile of the meters that are or were at these sites.
+    pub async fn summed_labels(&mut self, sites: &[u64]) -> Result<BTreeMap<u64, Labels>, DatabaseError> {
         let sql = format!(
-            "SELECT h.meter_id, CAST(m.labels AS CHAR) AS labels FROM heat_meter h STRAIGHT_JOIN meter m ON m.meter_id = h.meter_id \
-             WHERE h.site_id IN ({}) AND m.labels IS NOT NULL",
+            "SELECT h.meter_id, m.dialect, m.profile, COALESCE(CAST(m.labels AS CHAR), '{{}}') AS labels FROM heat_meter h \
+             STRAIGHT_JOIN meter m ON m.meter_id = h.meter_id WHERE h.site_id IN ({})",
             list(sites)
         );
-        let read =
-            |row: &Row| Some((cell(row, "meter_id")?, serde_json::from_str(&cell::<String>(row, "labels")?).ok()?));
+        let read = |row: &Row| {
+            let mut labels: Labels = serde_json::from_str(&cell::<String>(row, "labels")?).ok()?;
+            for field in ["dialect", "profile"] {
+                labels.insert(field.to_owned(), cell(row, field)?);
+            }
+            labels.retain(|_, value| !value.is_empty());
+            Some((cell(row, "meter_id")?, labels))
+        };
         Ok(self.select(&sql, Vec::new(), read).await?.into_iter().collect())
     }
 

@@ -1,70 +1,129 @@
 //! The sites of the meters that any selector finds. A site is a place without its unit and household.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use billing::Place;
-use mysql_async::Row;
+use mysql_async::{Row, Value};
 use sql::connection::{DatabaseError, cell, only};
 
 use super::days::at;
 use super::places::LEVELS;
 use crate::bills::BillingStore;
 use crate::bills::households::place;
+use crate::meter_sets::{MeterBits, WORD, around};
 use crate::read::places::list;
 use crate::selection::MeterCondition;
+
+/// If one meter in so many is selected, reading the sites of all is faster than looking up theirs.
+const DENSE: usize = 5;
+const METERS_PER_STATEMENT: usize = 5_000;
 
 #[derive(Debug)]
 pub struct SelectedSite {
     pub id: u64,
     pub place: Place,
-    /// The ids of each selected meter, and of its place.
+    /// The ids of each selected meter, and of its place. A whole site may have none.
     pub members: Vec<(u64, u64)>,
-    /// It is a building, and has no other meter.
+    /// It is a building without other meters, whose own sums will do.
     pub is_whole: bool,
 }
 
 impl BillingStore {
-    /// Those with a meter for which all conditions hold.
-    pub async fn sites_with(&mut self, conditions: &[MeterCondition]) -> Result<Vec<SelectedSite>, DatabaseError> {
-        let mut members = self.members_by_site(conditions).await?;
-        let statement = |ids: &[u64]| {
-            let sql = format!(
-                "SELECT m.place_id, {LEVELS}, (SELECT COUNT(*) FROM heat_meter h WHERE h.site_id = m.place_id) AS count \
-                 FROM heat_place m FORCE INDEX (PRIMARY) WHERE m.place_id IN ({})",
-                list(ids)
-            );
-            (sql, Vec::new())
-        };
-        let ids = Vec::from_iter(members.keys().copied());
-        let read = |row: &Row| Some((cell(row, "place_id")?, place(row)?, cell(row, "count")?));
-        let sites = self.select_at_once(ids.chunks(self.share_of(ids.len())).map(statement).collect(), read).await?;
-        let site = |(id, place, count): (u64, Place, usize)| {
-            let members = members.remove(&id).unwrap_or_default();
-            SelectedSite { id, is_whole: place.has_building() && members.len() == count, place, members }
-        };
-        Ok(sites.into_iter().map(site).collect())
-    }
-
-    /// It may read every meter, so each session takes a range of them.
-    async fn members_by_site(
+    /// Those with a meter for which all conditions hold. If the caller `needs_members` of each, none is whole.
+    pub async fn sites_with(
         &mut self,
         conditions: &[MeterCondition],
-    ) -> Result<BTreeMap<u64, Vec<(u64, u64)>>, DatabaseError> {
+        needs_members: bool,
+    ) -> Result<Vec<SelectedSite>, DatabaseError> {
         let last = self.select("SELECT COALESCE(MAX(meter_id), 0) FROM heat_meter", Vec::new(), only::<usize>).await?;
-        let (end, (selected, values)) = (last.first().map_or(0, |last| last + 1), MeterCondition::together(conditions));
-        let share = self.share_of(end);
+        let (end, (condition, values)) =
+            (last.first().map_or(0, |last| last + 1), MeterCondition::together(conditions));
+        let tables = "meter m LEFT JOIN line l ON l.line_id = m.line_id";
+        let mut selected =
+            self.select_at_once(self.bitmaps(end, (tables, ""), (&condition, &values)), MeterBits::of).await?;
+        let (count, mut whole) =
+            (selected.iter().map(|it| it.bits.count_ones() as usize).sum::<usize>(), BTreeMap::new());
+        if !needs_members && count * DENSE >= end {
+            whole = self.take_whole_buildings(end, &mut selected).await?;
+        }
+        let mut members = self.members_by_site(&selected).await?;
+        members.retain(|site, _| !whole.contains_key(site));
+        let count = "(SELECT COUNT(*) FROM heat_meter h WHERE h.site_id = m.place_id)";
+        let others = self.places_of_sites(&Vec::from_iter(members.keys().copied()), count).await?;
+        let others = others.into_iter().map(|(id, place, count)| {
+            let members = members.remove(&id).unwrap_or_default();
+            let is_whole = !needs_members && place.has_building() && members.len() == count;
+            SelectedSite { id, place, members, is_whole }
+        });
+        let whole =
+            whole.into_iter().map(|(id, place)| SelectedSite { id, place, members: Vec::new(), is_whole: true });
+        Ok(whole.chain(others).collect())
+    }
+
+    /// Statements for the meters `m` below `end`, grouped by `keys` too. They may read every meter, so each session takes a range.
+    fn bitmaps(
+        &self,
+        end: usize,
+        (tables, keys): (&str, &str),
+        (condition, values): (&str, &[Value]),
+    ) -> Vec<(String, Vec<Value>)> {
+        let (share, meters) = (self.share_of(end).next_multiple_of(WORD as usize), MeterBits::columns("m"));
         let statement = |first: usize| {
-            let sql = format!(
-                "SELECT h.site_id, h.meter_id, h.place_id FROM meter m LEFT JOIN line l ON l.line_id = m.line_id \
-                 STRAIGHT_JOIN heat_meter h ON h.meter_id = m.meter_id WHERE m.meter_id >= {first} AND m.meter_id < {} AND {selected}",
-                first + share
-            );
-            (sql, values.clone())
+            let range = format!("m.meter_id >= {first} AND m.meter_id < {}", first + share);
+            format!(
+                "SELECT {meters}{keys} FROM {tables} WHERE {range} AND {condition} GROUP BY word{keys} ORDER BY NULL"
+            )
         };
-        let (read, mut sites) =
-            (|row: &Row| Some((at(row, 0)?, (at(row, 1)?, at(row, 2)?))), BTreeMap::<_, Vec<_>>::new());
-        for (site, member) in self.select_at_once((0..end).step_by(share).map(statement).collect(), read).await? {
-            sites.entry(site).or_default().push(member);
+        (0..end).step_by(share).map(|first| (statement(first), values.to_vec())).collect()
+    }
+
+    /// The buildings whose meters are all `selected`. Leaves only those selected that are or were at another site.
+    async fn take_whole_buildings(
+        &mut self,
+        end: usize,
+        selected: &mut Vec<MeterBits>,
+    ) -> Result<BTreeMap<u64, Place>, DatabaseError> {
+        let statements = self.bitmaps(end, ("heat_meter m FORCE INDEX (PRIMARY)", ", site_id"), ("TRUE", &[]));
+        let all: Vec<(MeterBits, u64)> =
+            self.select_at_once(statements, |row| MeterBits::of(row).zip(at(row, 2))).await?;
+        let words = BTreeMap::from_iter(selected.drain(..).map(|it| (it.word, it.bits)));
+        let selected_of = |it: MeterBits| MeterBits { bits: it.bits & words.get(&it.word).unwrap_or(&0), ..it };
+        let mut sites = BTreeSet::from_iter(all.iter().map(|(_, site)| *site));
+        for (_, site) in all.iter().filter(|(meters, _)| selected_of(*meters) != *meters) {
+            sites.remove(site);
+        }
+        let places = self.places_of_sites(&Vec::from_iter(sites), "0").await?.into_iter();
+        let whole =
+            BTreeMap::from_iter(places.filter_map(|(id, place, _)| place.has_building().then_some((id, place))));
+        selected.extend(all.iter().filter(|(_, site)| !whole.contains_key(site)).map(|(it, _)| selected_of(*it)));
+        Ok(whole)
+    }
+
+    /// Each with its id, and the value of the expression `count`.
+    async fn places_of_sites(&mut self, ids: &[u64], count: &str) -> Result<Vec<(u64, Place, usize)>, DatabaseError> {
+        let statement = |ids: &[u64]| {
+            let rows = format!("heat_place m FORCE INDEX (PRIMARY) WHERE m.place_id IN ({})", list(ids));
+            (format!("SELECT m.place_id, {LEVELS}, {count} AS count FROM {rows}"), Vec::new())
+        };
+        let read = |row: &Row| Some((cell(row, "place_id")?, place(row)?, cell(row, "count")?));
+        self.select_at_once(ids.chunks(self.share_of(ids.len())).map(statement).collect(), read).await
+    }
+
+    async fn members_by_site(&mut self, meters: &[MeterBits]) -> Result<BTreeMap<u64, Vec<(u64, u64)>>, DatabaseError> {
+        let (mut ids, mut sites) =
+            (Vec::from_iter(meters.iter().flat_map(|it| it.ids())), BTreeMap::<_, Vec<_>>::new());
+        ids.sort_unstable();
+        ids.dedup();
+        let statement = |ids: &[u64]| {
+            let rows = format!("heat_meter FORCE INDEX (PRIMARY) WHERE meter_id {}", around(ids));
+            (format!("SELECT site_id, meter_id, place_id FROM {rows}"), Vec::new())
+        };
+        for ids in ids.chunks(METERS_PER_STATEMENT * (1 + self.extra_sessions.len())) {
+            let statements = ids.chunks(self.share_of(ids.len())).map(statement).collect();
+            let rows = self.select_at_once(statements, |row| Some((at(row, 0)?, at(row, 1)?, at(row, 2)?))).await?;
+            for (site, meter, place) in rows.into_iter().filter(|(_, meter, _)| ids.binary_search(meter).is_ok()) {
+                sites.entry(site).or_default().push((meter, place));
+            }
         }
         Ok(sites)
     }

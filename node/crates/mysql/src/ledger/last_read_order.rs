@@ -8,7 +8,7 @@ use mysql_async::Row;
 use sql::connection::{DatabaseError, Session, millis, only};
 
 use super::miss_list::MissList;
-use super::narrowing::around;
+use crate::meter_sets::around;
 
 /// Meters that were never read come last.
 const NEVER: i64 = i64::MAX;

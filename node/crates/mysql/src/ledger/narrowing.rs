@@ -3,14 +3,13 @@
 use sql::connection::{DatabaseError, Session, only};
 
 use super::query::{SlotFilter, is_due};
+use crate::meter_sets::around;
 use crate::rollup::block::{BLOCK, is_in_block};
 use crate::rollup::slot_sum::among;
 
 pub const LISTED_MAX: usize = 5_000;
 /// Reading a pack takes about as long as looking up so many rows.
 const ROWS_PER_PACK: usize = 10;
-/// Looking up a row takes about as long as reading so many in their order.
-const ROWS_PER_LOOKUP: u64 = 5;
 
 /// It may have more meters than the filter selects, which still has to be applied.
 #[derive(Debug)]
@@ -81,16 +80,6 @@ impl MeterIds {
             next = block + 1;
         }
         Ok(pages)
-    }
-}
-
-/// A condition for these ids. It admits those between them if that is faster.
-pub fn around(ids: &[u64]) -> String {
-    match ids.iter().min().zip(ids.iter().max()) {
-        Some((first, last)) if last - first < ROWS_PER_LOOKUP * ids.len() as u64 => {
-            format!("BETWEEN {first} AND {last}")
-        }
-        _ => among(ids),
     }
 }
 

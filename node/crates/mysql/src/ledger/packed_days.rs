@@ -101,7 +101,7 @@ impl<'a> PackedDays<'a> {
                 gaps.entry(gap).or_default().push(block);
             }
         }
-        *sums = worker.finish().await.ok_or_else(|| session.unexpected("table", "slot_pack"))?;
+        *sums = worker.finish().await.ok_or_else(|| session.unexpected("table", "slot_pack, meter or duty"))?;
         Ok(gaps)
     }
 

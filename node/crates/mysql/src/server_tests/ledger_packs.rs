@@ -8,7 +8,8 @@ use super::{QUARTER, miss, reading};
 use crate::testing::TestDatabase;
 use crate::{DutyRow, Ledger, LedgerQuery, MeterCondition, PackRepair, PlantZone, RecordWriter, Session, SlotFilter};
 
-const QUESTIONS: [(&str, &str, &str); 10] = [
+const QUESTIONS: [(&str, &str, &str); 11] = [
+    ("model", "model", "region"),
     ("model", "region", ""),
     ("line", "line", "line"),
     ("meter", "day", ""),

@@ -20,6 +20,7 @@ mod registry_tables;
 mod rights;
 mod rollup;
 mod schema;
+mod sites;
 mod write;
 
 use protocol::api::peer::spool_record::{Content, Kind};

@@ -4,6 +4,7 @@ use std::collections::HashMap;
 
 use super::ranks::Ranks;
 use super::selection_rows::SelectionRows;
+use crate::meter_sets::MeterBits;
 use crate::rollup::block::BLOCK;
 
 /// A change of duty can move a meter to another group, so this follows the time.
@@ -11,6 +12,7 @@ use crate::rollup::block::BLOCK;
 pub struct Selection {
     /// Of each group: those of its names that depend on the meter.
     pub names: Vec<Vec<String>>,
+    block: u64,
     groups: Vec<Option<u32>>,
     ranks: Ranks,
     /// The next one is the last.
@@ -22,37 +24,48 @@ struct Change {
     at: u64,
     /// `None` is the end of a duty, and comes before the beginning of the next.
     group: Option<u32>,
-    meter: usize,
+    meters: MeterBits,
+}
+
+impl Change {
+    /// Returns whether it makes a difference to the `groups` of this block.
+    fn apply(&self, block: u64, groups: &mut [Option<u32>]) -> bool {
+        let mut is_changed = false;
+        for meter in self.meters.ids().filter_map(|id| id.checked_sub(block * BLOCK)) {
+            if let Some(group) = groups.get_mut(meter as usize) {
+                is_changed |= std::mem::replace(group, self.group) != self.group;
+            }
+        }
+        is_changed
+    }
 }
 
 impl Selection {
     /// `None`: a row is not as expected.
     pub fn of(rows: &SelectionRows) -> Option<Self> {
         let (mut names, mut numbers, mut changes) = (Vec::new(), HashMap::new(), Vec::new());
-        for member in rows.members()? {
-            let group = *numbers.entry(member.names).or_insert_with_key(|own| {
+        for members in rows.members()? {
+            let group = *numbers.entry(members.names).or_insert_with_key(|own| {
                 names.push(own.iter().map(|name| String::from_utf8_lossy(name).into_owned()).collect());
                 names.len() as u32 - 1
             });
-            changes.push(Change { at: member.from, meter: member.meter, group: Some(group) });
-            changes.extend(member.until.map(|at| Change { at, meter: member.meter, group: None }));
+            changes.push(Change { at: members.from, meters: members.meters, group: Some(group) });
+            changes.extend(members.until.map(|at| Change { at, meters: members.meters, group: None }));
         }
         changes.sort_unstable_by(|one, other| other.cmp(one));
         let mut groups = vec![None; BLOCK as usize];
         // A meter has no slots before its first duty. It can be in that group from the start, which saves ranking again.
         for change in changes.iter().filter(|_| rows.has_all_duties) {
-            *groups.get_mut(change.meter)? = change.group;
+            change.apply(rows.block, &mut groups);
         }
-        Some(Self { names, ranks: Ranks::of(&groups), groups, changes })
+        Some(Self { names, block: rows.block, ranks: Ranks::of(&groups), groups, changes })
     }
 
     /// It never goes back in time.
     pub fn ranks_at(&mut self, moment: u64) -> &Ranks {
         let mut is_changed = false;
         while let Some(change) = self.changes.pop_if(|change| change.at <= moment) {
-            if let Some(group) = self.groups.get_mut(change.meter) {
-                is_changed |= std::mem::replace(group, change.group) != change.group;
-            }
+            is_changed |= change.apply(self.block, &mut self.groups);
         }
         if is_changed {
             self.ranks = Ranks::of(&self.groups);
