@@ -393,7 +393,7 @@ bench-sharing: needs-mariadb release ## a year's run for 100,000 homes with five
 	$(TARGET)/release/chaos billing --seconds-max 180 --mb-max 600 --pdf-seconds-max 120 $(or $(ARGS),--homes 100000)
 
 .PHONY: bench-heat
-bench-heat: needs-mariadb release ## 100,000 meters: the heat analysis, planted faults, and the pages with a year of history (about 35 minutes, 25 GB of disk)
+bench-heat: needs-mariadb release ## 100,000 meters: the heat analysis, planted faults, and the pages with a year of history (about 50 minutes, 25 GB of disk)
 	$(TARGET)/release/chaos heat --seconds-max 120 --page-ms-max 1000 --found-percent-min 95 $(ARGS)
 
 .PHONY: bench-read-rates
