@@ -308,10 +308,7 @@ async fn summary_in(db: &TestDatabase, (from, to): (u64, u64), zone: &PlantZone)
 /// Compares the counts for `spans` with the view, in every grouping. The clocks of `zone` are `ahead` hours ahead of
 /// UTC. Returns how many groups there were.
 async fn compare_with_view(db: &TestDatabase, spans: &[(u64, u64)], zone: &PlantZone, ahead: i64) -> usize {
-    compare_some(db, spans, (zone, ahead), |(first, second, selected)| {
-        first <= second && ["", "place"].contains(&selected)
-    })
-    .await
+    compare_some(db, spans, (zone, ahead), |(_, _, selected)| ["", "place"].contains(&selected)).await
 }
 
 /// The same for the questions that are wanted: two groups, and what is selected (nothing, `place`, `region` or `line`).
