@@ -62,8 +62,7 @@ async fn the_sums_of_a_label_follow_readings_areas_moves_and_labels() {
     town.run("meter set a4 labels.pilot=yes");
     town.until("SELECT COUNT(*) FROM meter WHERE name = 'a4' AND labels LIKE '%yes%'").await;
     assert_eq!(total(&town).await, "1205 N=885 S=200 T=120");
-    town.until("SELECT COUNT(*) = 0 FROM heat_label_day WHERE place_id NOT IN (SELECT sum_id FROM heat_label_sum)")
-        .await;
+    town.until("SELECT COUNT(DISTINCT place_id) = 4 FROM heat_label_day").await;
     let of_dialect = kwh(&heat(&town.heat(), "dialect=mbus").await);
 
     // The plant is read from the sum of the region, and that from those of its stations.
