@@ -55,7 +55,7 @@ impl MeterIds {
     }
 
     /// The first block from this one on that has some of them, with a condition for their ids.
-    pub async fn block_from(&self, session: &mut Session, block: u64) -> Result<Option<(u64, String)>, DatabaseError> {
+    async fn block_from(&self, session: &mut Session, block: u64) -> Result<Option<(u64, String)>, DatabaseError> {
         let (Self::Listed(ids) | Self::Many(ids)) = self;
         let known_until = match self {
             Self::Listed(_) => None,
@@ -70,16 +70,22 @@ impl MeterIds {
         Ok(next.map(|meter| (meter / BLOCK, is_in_block(meter / BLOCK))))
     }
 
+    /// The blocks that have some of them, in order, each with a condition for their ids.
+    pub async fn blocks(&self, session: &mut Session) -> Result<Vec<(u64, String)>, DatabaseError> {
+        let (mut blocks, mut next) = (Vec::new(), 0);
+        while let Some(block) = self.block_from(session, next).await? {
+            next = block.0 + 1;
+            blocks.push(block);
+        }
+        Ok(blocks)
+    }
+
     /// Conditions for ids that together cover them, each once. Many meters have one for each block.
     pub async fn pages(&self, session: &mut Session) -> Result<Vec<String>, DatabaseError> {
-        let (mut pages, mut next) = (Vec::from_iter(self.listed()), 0);
-        while matches!(self, Self::Many(_))
-            && let Some((block, ids)) = self.block_from(session, next).await?
-        {
-            pages.push(ids);
-            next = block + 1;
+        match self.listed() {
+            Some(ids) => Ok(vec![ids]),
+            None => Ok(self.blocks(session).await?.into_iter().map(|(_, ids)| ids).collect()),
         }
-        Ok(pages)
     }
 }
 

@@ -37,7 +37,7 @@ struct OutcomeSum {
     missed: i64,
 }
 
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub struct OutcomeSums {
     by: Vec<Group>,
     limit: usize,
@@ -49,6 +49,20 @@ pub struct OutcomeSums {
 impl OutcomeSums {
     pub fn new(by: &[Group], limit: u32) -> Self {
         Self { by: by.to_vec(), limit: limit as usize, sums: BTreeMap::new(), certain_groups: 0 }
+    }
+
+    /// Empty sums for the same question.
+    pub fn blank(&self) -> Self {
+        Self::new(&self.by, self.limit as u32)
+    }
+
+    pub fn merge(&mut self, other: Self) {
+        for (names, OutcomeSum { rest, on_time, late, backfilled, missed }) in other.sums {
+            for (end_class, due) in rest.into_iter().enumerate().filter(|(_, due)| *due != 0) {
+                self.add(names.clone(), end_class, [due, 0, 0, 0, 0]);
+            }
+            self.add(names, 0, [on_time + late + backfilled + missed, on_time, late, backfilled, missed]);
+        }
     }
 
     pub const fn is_over_limit(&self) -> bool {

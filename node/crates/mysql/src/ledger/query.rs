@@ -121,7 +121,7 @@ pub struct LedgerSlot {
 /// Asks the database about the ledger; clones share one connection.
 #[derive(Debug, Clone)]
 pub struct LedgerQuery {
-    connection: SharedConnection,
+    pub(super) connection: SharedConnection,
 }
 
 impl LedgerQuery {
@@ -194,10 +194,14 @@ impl LedgerQuery {
         query: impl AsyncFnOnce(&mut Session) -> Result<T, DatabaseError>,
     ) -> Result<T, DatabaseError> {
         let query = async |session: &mut Session| {
-            session.begin_with("WITH CONSISTENT SNAPSHOT, READ ONLY", session.settings.statement_timeout).await?;
+            begin_snapshot(session).await?;
             let found = query(session).await;
             session.end_transaction(found).await
         };
         self.connection.run(query).await
     }
+}
+
+pub async fn begin_snapshot(session: &mut Session) -> Result<(), DatabaseError> {
+    session.begin_with("WITH CONSISTENT SNAPSHOT, READ ONLY", session.settings.statement_timeout).await
 }

@@ -10,11 +10,11 @@
 //!   due, less all that was read or missed = open, waiting or unaccounted for, by where the end of the slot lies
 //! ```
 //!
-//! Each statement has a time limit of its own. All see the same moment of the database, and the counts are those of the view
-//! `slot_ledger`.
+//! Each statement has a time limit of its own. All but some of the packed days see the same moment of the database, and the counts
+//! are those of the view `slot_ledger`.
 
 use jiff::civil::Date;
-use sql::connection::{DatabaseError, Session};
+use sql::connection::{DatabaseError, Session, SharedConnection};
 
 use super::count_statement::{CountMoments, CountStatement, corrections, moments, statements_for};
 use super::group_sums::GroupLevel;
@@ -39,6 +39,7 @@ pub struct LedgerSummary {
 /// A summary while it is made.
 #[derive(Debug)]
 struct Count<'a> {
+    connection: &'a SharedConnection,
     filter: &'a SlotFilter,
     by: &'a [Group],
     zone: &'a PlantZone,
@@ -67,9 +68,20 @@ impl LedgerQuery {
             let Some(moments) = moments(session, filter).await? else {
                 return Ok(LedgerSummary { groups: sums.into_groups(), counted_at: None, has_too_many_meters: false });
             };
-            Count { filter, by, zone, limit, moments, spans, statements: Vec::new(), sums, counted_at: None }
-                .run(session)
-                .await
+            Count {
+                connection: &self.connection,
+                filter,
+                by,
+                zone,
+                limit,
+                moments,
+                spans,
+                statements: Vec::new(),
+                sums,
+                counted_at: None,
+            }
+            .run(session)
+            .await
         };
         self.in_snapshot(count).await
     }
@@ -154,7 +166,7 @@ impl<'a> Count<'a> {
             let packed = PackedDays::take(&mut spans, (by, self.zone), recent, clock);
             let counted_at = recent.filter(|_| packed.is_counted_in_advance()).map(|recent| recent.counted_at);
             self.counted_at = self.counted_at.or(counted_at);
-            for (gap, blocks) in packed.add(session, (filter, &meters), &mut self.sums).await? {
+            for (gap, blocks) in packed.add((session, self.connection), (filter, &meters), &mut self.sums).await? {
                 let of_gap = self.statements_for(session, gap).await?;
                 statements.extend(of_gap.into_iter().map(|statement| statement.of_blocks(&blocks)));
             }

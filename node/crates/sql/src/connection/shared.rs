@@ -103,6 +103,14 @@ impl SharedConnection {
         answer
     }
 
+    /// A second connection to `endpoint`, for a query that can use two. `None` if other queries are waiting for connections, or
+    /// if there is none to be had. The permit has to be kept as long as the session.
+    pub async fn second(&self, endpoint: &str) -> Option<(Session, SemaphorePermit<'_>)> {
+        let permit = self.spares.try_acquire().ok().filter(|_| self.spares.available_permits() > 0)?;
+        let session = Box::pin(self.connect()).await.ok().filter(|session| session.endpoint() == endpoint)?;
+        Some((session, permit))
+    }
+
     async fn check_out(&self) -> Result<(Session, Checkout<'_>), DatabaseError> {
         let spare = async {
             tokio::time::sleep(WAIT_MAX).await;
