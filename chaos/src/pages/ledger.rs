@@ -1,7 +1,8 @@
-//! The calls about past slots: a place's last days, read rates, and unread meters.
+//! The calls about past slots: a place's last days, read rates, unread meters, and the newest readings.
 
 use protocol::api::admin as api;
 use protocol::api::admin::ledger_client::LedgerClient;
+use protocol::api::admin::readings_client::ReadingsClient;
 
 use super::Pages;
 use super::meters::DAY_MS;
@@ -52,6 +53,8 @@ const UNREAD: [(u64, &str, &str); 11] = [
     (7, "unit=1", "-slots"),
     (7, "household=7", "-slots"),
 ];
+/// The selector, and whether only today's flagged ones are listed.
+const READINGS: [(&str, bool); 3] = [("", false), ("station=1,building=1", false), ("station=1", true)];
 
 impl Pages {
     /// Places are named by numbers. `midnight` is the plant's last one, Unix ms.
@@ -75,6 +78,18 @@ impl Pages {
             let request = api::UnreadRequest { span, sort, limit: 200, only_missed: true, ..Default::default() };
             (format!("unread, {days} d [{selector}] {order}"), call!(ledger(), unread, request))
         });
-        Self(summaries.into_iter().chain(unread).collect())
+        let readings = READINGS.map(|(selector, flagged)| {
+            let from = if flagged { midnight } else { 0 };
+            let request = api::ListReadingsRequest {
+                selector: selector.to_owned(),
+                from,
+                flagged,
+                limit: 120,
+                ..Default::default()
+            };
+            let name = if flagged { "flagged" } else { "readings" };
+            (format!("{name} [{selector}]"), call!(ReadingsClient::new(console.clone()), list, request))
+        });
+        Self(summaries.into_iter().chain(unread).chain(readings).collect())
     }
 }

@@ -1,14 +1,15 @@
-//! The table `flagged_slot`: which rows of the last days are readings in doubt, or missed slots with a frame.
+//! The table `flagged_slot`: which rows are readings in doubt, or missed slots with a frame.
 //!
 //! A key is written before its row, and stays when the row changes. So the table may name too many rows, but from its first day
 //! on never too few.
 
 use jiff::ToSpan;
+use jiff::civil::Date;
 use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
 use protocol::meter::Quality;
 use raft_store::state::UnixMillis;
-use sql::connection::{DatabaseError, OnDuplicate, Session, Table};
+use sql::connection::{DatabaseError, OnDuplicate, Session, Table, millis, only};
 use sql::row;
 use sql::schema::{progress, set_progress};
 
@@ -16,7 +17,7 @@ use crate::rollup::PlantZone;
 
 /// The key of `keeper_progress` with the first day of UTC that is complete. The migration that makes the table writes it last.
 pub const PROGRESS_KEY: &str = "flagged";
-/// Whole days that are kept before today.
+/// Whole days that are kept before today, even if their readings have left the table.
 const DAYS_KEPT: i64 = 8;
 
 const KEYS: Table = Table { name: "flagged_slot", on_duplicate: OnDuplicate::Keep };
@@ -51,10 +52,10 @@ pub async fn note(session: &mut Session, records: &[&SpoolRecord]) -> Result<(),
     KEYS.insert(session, keys).await
 }
 
-/// Deletes some keys of old days. Returns false where there were none.
+/// Deletes some keys of days before the oldest reading. Returns false where there were none.
 pub async fn forget_old_flags(session: &mut Session, now: UnixMillis) -> Result<bool, DatabaseError> {
     let Some(first) = progress(session, PROGRESS_KEY).await? else { return Ok(false) };
-    let kept = PlantZone::utc().day_of(now).saturating_sub(DAYS_KEPT.days());
+    let kept = first_needed(session, first.day, PlantZone::utc().day_of(now).saturating_sub(DAYS_KEPT.days())).await?;
     if first.day < kept {
         set_progress(session, PROGRESS_KEY, (kept, 0), "UTC").await?;
     }
@@ -66,4 +67,17 @@ pub async fn forget_old_flags(session: &mut Session, now: UnixMillis) -> Result<
         return Ok(false);
     }
     session.execute(&format!("DELETE {old}")).await.map(|()| true)
+}
+
+/// The day of the oldest reading, but within `first` and `last`.
+async fn first_needed(session: &mut Session, first: Date, last: Date) -> Result<Date, DatabaseError> {
+    let (utc, sql) =
+        (PlantZone::utc(), format!("SELECT {} FROM reading WHERE slot < ? ORDER BY slot LIMIT 1", millis("slot")));
+    // The first day mostly has readings, which saves opening the partitions of all others.
+    for day in [first, last].into_iter().filter(|_| first < last) {
+        if let Some(oldest) = session.select(&sql, vec![session.moment(utc.bounds(day).1)?], only).await?.pop() {
+            return Ok(utc.day_of(UnixMillis(oldest)).max(first));
+        }
+    }
+    Ok(last)
 }

@@ -8,12 +8,14 @@ mod export_page;
 mod export_spans;
 mod marked;
 mod missing_freezes;
+mod newest;
 pub mod places;
 
 use std::cmp::Reverse;
 
 use archive::Reading;
 pub use audit::ActQuery;
+use base::clock::cluster_now;
 use base::config;
 pub use commands::{CommandColumn, CommandCount, CommandQuery, StoredCommand};
 pub use days::MeterDay;
@@ -22,34 +24,19 @@ pub use export_page::ExportedRow;
 pub use export_spans::ExportQuery;
 pub use marked::{MarkedMeter, MarkedMeters};
 pub use missing_freezes::{MissedFreeze, MissingFreezes};
+use mysql_async::Row;
 use mysql_async::prelude::FromValue;
-use mysql_async::{Row, Value};
+pub use newest::ReadingQuery;
+use newest::select;
 pub use places::MeterPlace;
 use protocol::api::peer::SpooledValue;
-use protocol::meter::{Quality, Quantity};
-use sql::connection::{DatabaseError, ExpectedCheckpoint, Session, SharedConnection, cell, millis, moment};
+use protocol::meter::Quantity;
+use sql::connection::{DatabaseError, ExpectedCheckpoint, Session, SharedConnection, cell};
 
 use super::archive::{ArchiveQuery, archived, archived_days, merged, meter_time, quantities};
-use super::flagged;
 use super::selection::{self, MeterCondition};
 use super::write::QUANTITIES;
 use crate::extra;
-
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct ReadingQuery {
-    /// Only of these meters; `None`: of all.
-    pub meters: Option<Vec<u64>>,
-    /// Slots from this moment on, Unix ms.
-    pub from: Option<u64>,
-    /// Slots before this moment, Unix ms.
-    pub to: Option<u64>,
-    /// Rows, at most.
-    pub limit: u32,
-    /// Only readings whose quality has any of these marks, and no missed slots; `None`: all.
-    pub marks: Option<Quality>,
-    /// With `marks`: also missed slots for which the bytes were kept that came instead of an answer.
-    pub missed_with_frame: bool,
-}
 
 /// A reading, or a missed slot. Moments are Unix ms.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -119,6 +106,24 @@ async fn list(session: &mut Session, query: &ReadingQuery) -> Result<Vec<Reading
     if query.meters.as_ref().is_some_and(Vec::is_empty) {
         return Ok(Vec::new());
     }
+    let mut rows = Vec::new();
+    for part in query.parts(cluster_now().0) {
+        rows.extend(stored_rows(session, &part).await?);
+        if rows.len() >= query.limit as usize {
+            break;
+        }
+    }
+    let key = |row: &ReadingRow| Reverse((row.slot, row.meter_id, row.kind));
+    rows.sort_by_key(key);
+    rows.truncate(query.limit as usize);
+    let oldest = rows.last().filter(|_| rows.len() == query.limit as usize).map(|row| row.slot);
+    let mut rows = merged(archived_rows(session, query, oldest).await?, rows, key);
+    rows.truncate(query.limit as usize);
+    Ok(rows)
+}
+
+/// The newest of each table, in no order.
+async fn stored_rows(session: &mut Session, query: &ReadingQuery) -> Result<Vec<ReadingRow>, DatabaseError> {
     let quantities = QUANTITIES.map(|column| format!("t.{column}")).join(", ");
     let columns = format!("{quantities}, {METER_TIME} AS meter_time, t.valve, t.quality, t.raw, t.identity, t.extra");
     let marked = query.marks.map(|marks| format!(" AND t.quality & {} <> 0", marks.0)).unwrap_or_default();
@@ -131,14 +136,7 @@ async fn list(session: &mut Session, query: &ReadingQuery) -> Result<Vec<Reading
     };
     let rows = readings.iter().map(reading_row).chain(missed.iter().map(missed_row));
     let rows = rows.collect::<Result<Vec<_>, _>>();
-    let mut rows = rows.map_err(|column| session.unexpected("column", column))?;
-    let key = |row: &ReadingRow| Reverse((row.slot, row.meter_id, row.kind));
-    rows.sort_by_key(key);
-    rows.truncate(query.limit as usize);
-    let oldest = rows.last().filter(|_| rows.len() == query.limit as usize).map(|row| row.slot);
-    let mut rows = merged(archived_rows(session, query, oldest).await?, rows, key);
-    rows.truncate(query.limit as usize);
-    Ok(rows)
+    rows.map_err(|column| session.unexpected("column", column))
 }
 
 /// Only for named meters since a named time: other questions could have every file read. `oldest`: of a list that is full.
@@ -183,64 +181,6 @@ fn archived_row(reading: &Reading) -> ReadingRow {
         identity: reading.text("identity"),
         missed: None,
     }
-}
-
-/// Without named meters, doubts of the last days are found by `flagged_slot`. All other rows are looked at one by one.
-async fn select(session: &mut Session, query: &ReadingQuery, what: [&str; 4]) -> Result<Vec<Row>, DatabaseError> {
-    let is_about_doubts = query.meters.is_none() && query.marks.is_some_and(|marks| marks.0 & Quality::HARMLESS.0 == 0);
-    let first = if is_about_doubts { flagged::complete_from(session).await? } else { None };
-    let Some(first) = first else { return select_by(session, query, "t", what).await };
-    let recent = ReadingQuery { from: query.from.max(Some(first)), ..query.clone() };
-    let mut rows = select_by(session, &recent, "f", what).await?;
-    if rows.len() < query.limit as usize && query.from < recent.from {
-        let older = ReadingQuery { to: Some(query.to.map_or(first, |to| to.min(first))), ..query.clone() };
-        rows.extend(select_by(session, &older, "t", what).await?);
-    }
-    Ok(rows)
-}
-
-/// Goes by the key of the table `t` itself, or of `flagged_slot f`.
-async fn select_by(
-    session: &mut Session,
-    query: &ReadingQuery,
-    key: &str,
-    [table, at, columns, condition]: [&str; 4],
-) -> Result<Vec<Row>, DatabaseError> {
-    let tables = match key {
-        "f" => format!(
-            "flagged_slot f STRAIGHT_JOIN {table} t FORCE INDEX (PRIMARY) \
-             ON f.is_missed = {} AND t.meter_id = f.meter_id AND t.slot = f.slot AND t.kind = f.kind",
-            u8::from(table == "missed")
-        ),
-        _ => format!("{table} t"),
-    };
-    let (conditions, values) = conditions(query).map_err(|text| DatabaseError::BadRow(session.fault(text)))?;
-    // Names are joined to the few rows that are left.
-    let sql = format!(
-        "SELECT t.meter_id, COALESCE(m.name, '') AS name, {} AS slot_ms, t.kind, {} AS at_ms, t.node_id, {columns} \
-         FROM (SELECT t.* FROM {tables} WHERE {conditions}{condition} \
-         ORDER BY {key}.slot DESC, {key}.meter_id DESC, {key}.kind DESC LIMIT {}) t \
-         LEFT JOIN meter m ON m.meter_id = t.meter_id",
-        millis("t.slot"),
-        millis(at),
-        query.limit
-    );
-    session.query(&sql, values).await
-}
-
-fn conditions(query: &ReadingQuery) -> Result<(String, Vec<Value>), String> {
-    let (mut conditions, mut values) = ("1 = 1".to_owned(), Vec::new());
-    if let Some(meters) = &query.meters {
-        let meters: Vec<_> = meters.iter().map(u64::to_string).collect();
-        conditions.push_str(&format!(" AND t.meter_id IN ({})", meters.join(",")));
-    }
-    for (operator, bound) in [(">=", query.from), ("<", query.to)] {
-        if let Some(bound) = bound {
-            conditions.push_str(&format!(" AND t.slot {operator} ?"));
-            values.push(moment("slot", bound)?);
-        }
-    }
-    Ok((conditions, values))
 }
 
 /// The name of a column that holds something unexpected.

@@ -157,7 +157,7 @@ async fn readings_in_doubt_are_found_by_their_marks_and_missed_slots_with_a_fram
 }
 
 #[tokio::test]
-async fn doubts_of_the_last_days_are_found_by_their_keys_and_older_ones_without() {
+async fn doubts_are_found_by_their_keys_as_long_as_readings_are_kept_and_older_ones_without() {
     const DAY: u64 = 96 * QUARTER;
     let Some(db) = TestDatabase::shared().await else { return };
     let mut writer = db.migrated().await;
@@ -184,11 +184,18 @@ async fn doubts_of_the_last_days_are_found_by_their_keys_and_older_ones_without(
     assert_eq!(list(Some(NINE), Some(NINE + 1), 9).await, all[1..3]);
     assert_eq!(list(None, Some(NINE - DAY), 9).await, []);
 
-    while forget_old_flags(&mut writer.session, UnixMillis(NINE + 9 * DAY)).await.unwrap() {}
+    let mut forget =
+        async |days| while forget_old_flags(&mut writer.session, UnixMillis(NINE + days * DAY)).await.unwrap() {};
+    forget(400).await;
+    assert_eq!(db.sql("SELECT COUNT(*) FROM flagged_slot").await, ["4"]);
+    db.sql("DELETE FROM reading WHERE slot < '2026-11-24'").await;
+    forget(8).await;
+    assert_eq!(db.sql("SELECT COUNT(*) FROM flagged_slot").await, ["4"]);
+    forget(400).await;
     assert_eq!(db.sql("SELECT DATE(slot) FROM flagged_slot").await, ["2026-11-24"]);
-    assert_eq!(list(None, None, 9).await, all);
+    assert_eq!(list(None, None, 9).await, all[..2]);
     db.sql("DELETE FROM flagged_slot").await;
-    assert_eq!(list(None, None, 9).await, all[1..], "the readings of the last days are not scanned");
+    assert_eq!(list(None, None, 9).await, all[1..2], "the days that have keys are not scanned");
 }
 
 #[tokio::test]
