@@ -149,16 +149,29 @@ async fn store(
 /// false where there is none.
 async fn request_ended_day(session: &mut Session, zone: &PlantZone, now: UnixMillis) -> Result<bool, DatabaseError> {
     let Some((day, after_meter)) = next_day(session, zone).await? else { return Ok(false) };
-    let (begin, end) = zone.bounds(day);
-    if UnixMillis(end) > before(now, session.settings.rollup_grace) {
+    let last = zone.day_of(before(now, session.settings.rollup_grace)).saturating_sub(1.day());
+    if day > last {
         return Ok(false);
     }
+    let day = if after_meter == 0 { next_with_readings(session, zone, (day, last)).await? } else { day };
+    let (begin, end) = zone.bounds(day);
     let sql = "SELECT DISTINCT meter_id FROM reading WHERE slot >= ? AND slot < ? AND meter_id > ? ORDER BY meter_id";
     let values = vec![session.moment(begin)?, session.moment(end)?, after_meter.into()];
     // No transaction with readings of that day is under way any more: these requests need not settle.
     let at = before(now, session.settings.rollup_settle);
     request_next_meters(session, RollupSpan::Day, "rolled", (day, zone), (sql, values), at).await?;
     Ok(true)
+}
+
+/// The first of these days that has readings, or else the last. One old reading must not cost a step for each day since.
+async fn next_with_readings(
+    session: &mut Session,
+    zone: &PlantZone,
+    (first, last): (Date, Date),
+) -> Result<Date, DatabaseError> {
+    let sql = format!("SELECT {} FROM reading WHERE slot >= ? AND slot < ? ORDER BY slot LIMIT 1", millis("slot"));
+    let bounds = vec![session.moment(zone.bounds(first).0)?, session.moment(zone.bounds(last).0)?];
+    Ok(session.select(&sql, bounds, only).await?.pop().map_or(last, |slot| zone.day_of(UnixMillis(slot))))
 }
 
 /// The first day that was not requested as a whole, and the last of its meters that was.

@@ -11,7 +11,7 @@ use sql::connection::{DatabaseError, Insert, OnDuplicate, Session, millis, only}
 use super::STAGING;
 use super::query::ArchiveQuery;
 use crate::read::places::list;
-use crate::write::QUANTITIES;
+use crate::write::{QUANTITIES, SlotKey};
 
 /// The next rows in the order of their key, at most `query.limit`.
 pub async fn staged(session: &mut Session, query: &ArchiveQuery<'_>) -> Result<Vec<Reading>, DatabaseError> {
@@ -29,8 +29,10 @@ pub async fn staged(session: &mut Session, query: &ArchiveQuery<'_>) -> Result<V
         condition += &format!(" AND t.meter_id IN ({})", list(meters));
     }
     if let Some((meter, slot, kind)) = query.after {
-        condition += " AND t.meter_id >= ? AND (t.meter_id > ? OR t.slot > ? OR t.slot = ? AND t.kind > ?)";
-        values.extend([meter.into(), meter.into(), session.moment(slot)?, session.moment(slot)?, kind.into()]);
+        let after = SlotKey { meter, slot, kind }.condition(">");
+        let (after, own) = after.map_err(|text| DatabaseError::BadRow(session.fault(text)))?;
+        condition += &after;
+        values.extend(own);
     }
     let sql = format!(
         "SELECT STRAIGHT_JOIN {} FROM {STAGING} t FORCE INDEX (PRIMARY) LEFT JOIN meter m ON m.meter_id = t.meter_id \

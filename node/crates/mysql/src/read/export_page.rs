@@ -94,15 +94,11 @@ impl ExportPage<'_> {
             conditions.push_str(&format!(" AND t.meter_id IN ({})", vec!["?"; meters.len()].join(", ")));
             values.extend(meters.iter().map(|meter| Value::UInt(*meter)));
         }
-        // Not as `(meter_id, slot, kind) > (?, ?, ?)`: for that not every server uses the key.
-        for (key, operator, or_equal) in [(self.after, '>', ""), (self.up_to, '<', "=")] {
+        for (key, operator) in [(self.after, ">"), (self.up_to, "<=")] {
             let Some(key) = key else { continue };
-            conditions.push_str(&format!(
-                " AND t.meter_id {operator}= ? AND (t.meter_id {operator} ? OR t.slot {operator} ? \
-                 OR (t.slot = ? AND t.kind {operator}{or_equal} ?))"
-            ));
-            let (meter, slot) = (Value::UInt(key.meter), moment("slot", key.slot)?);
-            values.extend([meter.clone(), meter, slot.clone(), slot, Value::UInt(key.kind.into())]);
+            let (condition, own) = key.condition(operator)?;
+            conditions.push_str(&condition);
+            values.extend(own);
         }
         Ok((conditions, values))
     }

@@ -23,6 +23,19 @@ pub struct SlotKey {
     pub kind: u8,
 }
 
+impl SlotKey {
+    /// A condition for the rows of `t` whose key is `>` or `<=` this one, and its values.
+    pub fn condition(self, operator: &str) -> Result<(String, [Value; 5]), String> {
+        // MariaDB seeks by the whole key only in this form. It does not for `(meter_id, slot, kind) > (?, ?, ?)`.
+        let strictly = operator.trim_end_matches('=');
+        let sql = format!(
+            " AND (t.meter_id {strictly} ? OR t.meter_id = ? AND (t.slot {strictly} ? OR t.slot = ? AND t.kind {operator} ?))"
+        );
+        let slot = moment("slot", self.slot)?;
+        Ok((sql, [self.meter.into(), self.meter.into(), slot.clone(), slot, self.kind.into()]))
+    }
+}
+
 /// A row that borrows from its record: a batch has millions of cells, and nothing is allocated for them.
 #[derive(Debug, Clone)]
 pub struct RecordRow<'r> {
