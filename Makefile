@@ -34,6 +34,8 @@ TEST = $(LINTED) test --workspace $(DEBUG) --no-fail-fast
 THREADS ?= $(shell echo $$((3 * $$(nproc))))
 # For tests that compute, or whose nodes keep the default heartbeat.
 FEW_THREADS = $(shell echo $$((($(THREADS) + 1) / 2)))
+# Beside the libraries' tests. With more, each test lasts longer, and its waiting nodes use the CPU all that time.
+SHARED_THREADS = $(shell echo $$(((2 * $(THREADS) + 2) / 3)))
 # announce FILE,WHAT,TIME: says what a first build takes on two cores.
 announce = @[ -e $(1) ] || echo "Compiling $(2) and some 500 libraries. The first time takes $(3) on two cores." >&2
 # list PATTERN: the targets with such names, and what they do.
@@ -159,7 +161,7 @@ tests: ## the Rust tests whose name contains ONLY: make tests ONLY=billing::runs
 
 .PHONY: test-node
 test-node:
-	$(TEST) --test suite -- --test-threads $(THREADS) --skip on_mysql
+	$(TEST) --test suite -- --test-threads $(SHARED_THREADS) --skip on_mysql
 
 .PHONY: test-libraries
 test-libraries:

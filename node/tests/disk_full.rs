@@ -109,7 +109,8 @@ async fn import_until_it_ends(node: &mut Node, at_once: usize) -> usize {
         assert!(began.elapsed() < harness::PATIENCE, "it runs on with {acknowledged} lines");
         let line = |n: usize| LineSpec {
             name: format!("L{}", acknowledged + n),
-            endpoint: format!("tcp://nowhere-{}.invalid:1", acknowledged + n),
+            // Few lines fill the log if their hosts are long.
+            endpoint: format!("tcp://{0:060}.{0:060}.{0:060}.invalid:1", acknowledged + n),
             // No node may hold them: only the log is of interest here.
             requires: [("site".to_owned(), "nowhere".to_owned())].into(),
             ..LineSpec::default()
@@ -133,7 +134,7 @@ async fn a_log_without_room_stops_the_node_with_a_clear_word_and_keeps_what_was_
     node.init();
     node.start_with_file_limit(ROOM);
     node.ready().await;
-    let acknowledged = import_until_it_ends(&mut node, 5_000).await;
+    let acknowledged = import_until_it_ends(&mut node, 1_000).await;
     let status = until_it_ends(&mut node).await;
     let dir = node.data_dir.display().to_string();
     assert_told(&node, status, &["consensus", &dir, "os error 27", "room", "start the node again"]);
@@ -142,7 +143,7 @@ async fn a_log_without_room_stops_the_node_with_a_clear_word_and_keeps_what_was_
     node.start();
     node.ready().await;
     let found = eventually("the lines are there", || async { Some(lines(&node).await).filter(|n| *n >= acknowledged) });
-    assert!(found.await <= acknowledged + 5_000, "one entry may have been agreed and not answered");
+    assert!(found.await <= acknowledged + 1_000, "one entry may have been agreed and not answered");
     assert!(node.stop().success());
 }
 

@@ -168,7 +168,7 @@ async fn an_export_that_is_interrupted_or_loses_its_node_leaves_no_file() {
     let dir = tempfile::tempdir().expect("a scratch directory");
     // Parts of one row: it takes long enough to be interrupted.
     let Some((server, mut nodes)) = plant(dir.path(), "[admin]\nexport_part_rows = 1\n").await else { return };
-    fill(&server, 400_000);
+    fill(&server, 50_000);
     let out = dir.path().join("out");
     std::fs::create_dir(&out).expect("a folder");
     let path = out.join("a.csv");
@@ -197,7 +197,7 @@ async fn a_reader_that_takes_nothing_holds_one_place_and_is_put_out_after_its_pa
     let dir = tempfile::tempdir().expect("a scratch directory");
     let settings = "[admin]\nexports = 1\nexport_part_rows = 500\nexport_patience = \"3s\"\n";
     let Some((server, nodes)) = plant(dir.path(), settings).await else { return };
-    fill(&server, 200_000);
+    fill(&server, 50_000);
     // Somebody reads where its rows begin and no further: it stands still once the pipes are full.
     let args = [&["-", "--format", "csv"][..], &YEAR].concat();
     let mut slow = export(&nodes[0], &args).stdout(Stdio::piped()).stderr(Stdio::null()).spawn().expect("it starts");

@@ -2,13 +2,15 @@ use base::clock::cluster_now;
 use protocol::api::peer::SpoolRecord;
 
 use super::ledger::{duty, plant, settings, slot};
-use super::ledger_query::{add_meters, compare_some, group, maintenance, roll_up_all, sql_time};
+use super::ledger_query::{add_meters, maintenance, roll_up_all, sql_time};
 use super::ledger_recent::{DAY, HOUR, add_northern_meters, total, zone_at};
+use super::ledger_view::{compare_some, group};
 use super::{QUARTER, miss, reading};
 use crate::testing::TestDatabase;
 use crate::{DutyRow, Ledger, LedgerQuery, MeterCondition, PackRepair, PlantZone, RecordWriter, Session, SlotFilter};
 
-const QUESTIONS: [(&str, &str, &str); 11] = [
+const QUESTIONS: [(&str, &str, &str); 12] = [
+    ("schedule", "day", ""),
     ("model", "model", "region"),
     ("model", "region", ""),
     ("line", "line", "line"),
@@ -140,4 +142,33 @@ async fn a_duty_in_the_closed_past_counts_at_once_also_in_a_block_that_had_none(
     total(&mut session).await;
     repair(&mut session, &zone).await;
     assert!(compare_some(&db, &spans, plant, is_of_north).await > 15);
+}
+
+#[tokio::test]
+async fn three_blocks_are_counted_alike_on_two_connections_and_where_the_server_allows_only_one() {
+    let Some(db) = TestDatabase::alone().await else { return };
+    let (zone, _, midnight) = zone_at(12);
+    let begins = midnight - 4 * DAY;
+    let ((mut writer, mut ledger), mut session) = (town(&db, &zone, begins).await, maintenance(&db).await);
+    ledger.write_duties(7, 7, &[], &[duty(10_000, 0, None)]).await.unwrap();
+    writer.write_all(&[miss(10_000, begins, "no-answer"), reading(10_000, begins + HOUR, 5)]).await.unwrap();
+    total(&mut session).await;
+    repair(&mut session, &zone).await;
+    // This leaves a gap in the second connection's block.
+    writer.write_all(&[miss(10_000, begins + DAY, "garbled")]).await.unwrap();
+    for connections in [1, 2] {
+        let user = format!("u{connections}@'127.0.0.1'");
+        db.sql(&format!("CREATE USER {user} WITH MAX_USER_CONNECTIONS {connections}; GRANT SELECT ON *.* TO {user}"))
+            .await;
+        let config = base::config::Mysql { endpoints: vec![db.url(&format!("u{connections}"))], ..db.config() };
+        let (query, all) =
+            (LedgerQuery::new(&config, &settings()), SlotFilter { from: 0, to: midnight, only: Vec::new() });
+        let groups = query.summary(&all, &["reason", "region"].map(group), &zone, 9).await.unwrap().groups;
+        let found =
+            Vec::from_iter(groups.iter().map(|it| format!("{}|{}|{}", it.names.join("|"), it.due, it.unaccounted)));
+        assert_eq!(
+            found,
+            ["||5|4", "|north|6|0", "|south|4|0", "garbled||1|0", "no-answer||1|0", "no-answer|north|6|0"]
+        );
+    }
 }

@@ -6,19 +6,15 @@ use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
 
 use super::ledger::{duty, plant, settings, slot, sweep, until};
+use super::ledger_view::{compare_with_view, group};
 use super::{NINE, QUARTER, miss, reading};
 use crate::testing::TestDatabase;
 use crate::{
-    DutyRow, GROUPS, Group, LedgerQuery, MeterCondition, Order, PlantZone, Session, SessionPurpose, SlotCounts,
-    SlotFilter, SlotRow, UNREAD_COLUMNS, UnreadPage, UnreadQuery, connect, count_open_slots, roll_up,
-    update_last_readings,
+    DutyRow, GROUPS, LedgerQuery, MeterCondition, Order, PlantZone, Session, SessionPurpose, SlotCounts, SlotFilter,
+    SlotRow, UNREAD_COLUMNS, UnreadPage, UnreadQuery, connect, count_open_slots, roll_up, update_last_readings,
 };
 
 const HOUR: u64 = 4 * QUARTER;
-
-pub fn group(name: &str) -> Group {
-    GROUPS.into_iter().find(|group| group.name == name).unwrap()
-}
 
 pub async fn add_meters(db: &TestDatabase) {
     db.sql("INSERT INTO line (line_id, name, endpoint) VALUES (3, 'l3', 'tcp://gw:1')").await;
@@ -59,11 +55,6 @@ async fn slots_counted_by_any_group_add_up() {
     );
     assert_eq!(ledger_query.horizon().await.unwrap(), (NINE, NINE + 2 * QUARTER));
 }
-
-/// The counts of the view, in the order of [`SlotCounts`].
-const VIEW: &str = "COUNT(*), SUM(v.outcome = 'on-time'), SUM(v.outcome = 'late'), SUM(v.outcome = 'backfilled'), \
-    SUM(v.outcome = 'missed'), SUM(v.outcome = 'waiting'), SUM(v.outcome = 'open'), SUM(v.outcome = 'unaccounted') \
-    FROM slot_ledger v LEFT JOIN meter m ON m.meter_id = v.meter_id LEFT JOIN line l ON l.line_id = v.line_id";
 
 #[tokio::test]
 async fn counts_are_those_of_the_view_in_every_grouping() {
@@ -303,62 +294,6 @@ async fn summary_in(db: &TestDatabase, (from, to): (u64, u64), zone: &PlantZone)
     let ledger_query = LedgerQuery::new(&db.config(), &settings());
     let counts = ledger_query.summary(&SlotFilter { from, to, only: Vec::new() }, &[], zone, 1).await.unwrap().groups;
     counts.into_iter().next().unwrap()
-}
-
-/// Compares the counts for `spans` with the view, in every grouping. The clocks of `zone` are `ahead` hours ahead of
-/// UTC. Returns how many groups there were.
-async fn compare_with_view(db: &TestDatabase, spans: &[(u64, u64)], zone: &PlantZone, ahead: i64) -> usize {
-    compare_some(db, spans, (zone, ahead), |(_, _, selected)| ["", "place"].contains(&selected)).await
-}
-
-/// The same for the questions that are wanted: two groups, and what is selected (nothing, `place`, `region` or `line`).
-pub async fn compare_some(
-    db: &TestDatabase,
-    spans: &[(u64, u64)],
-    (zone, ahead): (&PlantZone, i64),
-    is_wanted: fn((&str, &str, &str)) -> bool,
-) -> usize {
-    let ledger_query = LedgerQuery::new(&db.config(), &settings());
-    let by = [
-        ("region", "COALESCE(m.region, '')"),
-        ("line", "COALESCE(l.name, CONCAT('#', v.line_id))"),
-        ("model", "v.model"),
-        ("meter", "COALESCE(m.name, CONCAT('#', v.meter_id))"),
-        ("node", "COALESCE(CAST(NULLIF(v.node_id, 0) AS CHAR), '')"),
-        ("reason", "COALESCE(v.reason, '')"),
-        ("hour", &format!("DATE_FORMAT(v.slot + INTERVAL {ahead} HOUR, '%Y-%m-%d %H:00')")),
-        ("day", &format!("DATE_FORMAT(v.slot + INTERVAL {ahead} HOUR, '%Y-%m-%d')")),
-    ];
-    let mut compared = 0;
-    for (from, to) in spans {
-        let of_all = by.iter().flat_map(|first| by.iter().map(move |second| (first, second, ("", "TRUE", 0..0))));
-        // The slots of a place are counted by other statements.
-        let place = [MeterCondition::new("region", "north"), MeterCondition::new("line", "l3")];
-        let selections = [
-            ("place", "m.region = 'north' AND l.name = 'l3'", 0..2),
-            ("region", "m.region = 'north'", 0..1),
-            ("line", "l.name = 'l3'", 1..2),
-        ];
-        let selected = by.iter().flat_map(|group| selections.clone().map(|selection| (group, group, selection)));
-        let questions = of_all.chain(selected).filter(|(first, second, it)| is_wanted((first.0, second.0, it.0)));
-        for (first, second, (_, condition, only)) in questions {
-            let sql = format!(
-                "SELECT {}, {}, {VIEW} WHERE TIMESTAMPDIFF(MICROSECOND, '1970-01-01', v.slot) DIV 1000 BETWEEN {from} AND {to} - 1 \
-                 AND {condition} GROUP BY 1, 2 ORDER BY 1, 2",
-                first.1, second.1
-            );
-            let filter = SlotFilter { from: *from, to: *to, only: place[only].to_vec() };
-            let counts =
-                ledger_query.summary(&filter, &[group(first.0), group(second.0)], zone, 100).await.unwrap().groups;
-            let rows = counts.iter().map(|c| {
-                let numbers = [c.due, c.on_time, c.late, c.backfilled, c.missed, c.waiting, c.open, c.unaccounted];
-                format!("{}|{}", c.names.join("|"), numbers.map(|number| number.to_string()).join("|"))
-            });
-            assert_eq!(rows.collect::<Vec<_>>(), db.sql(&sql).await, "{} {} {from} {to}", first.0, second.0);
-            compared += counts.len();
-        }
-    }
-    compared
 }
 
 #[tokio::test]

@@ -2,7 +2,8 @@ use base::clock::cluster_now;
 use protocol::api::peer::SpoolRecord;
 
 use super::ledger::{duty, plant, settings, slot};
-use super::ledger_query::{add_meters, compare_some, group, maintenance, roll_up_all, sql_time};
+use super::ledger_query::{add_meters, maintenance, roll_up_all, sql_time};
+use super::ledger_view::{compare_some, group};
 use super::{QUARTER, miss, reading};
 use crate::rollup::slot_total;
 use crate::testing::TestDatabase;

@@ -4,7 +4,8 @@ use protocol::api::peer::spool_record::Content;
 use protocol::meter::Quality;
 
 use super::ledger::{duty, plant, settings, slot};
-use super::ledger_query::{add_meters, compare_some, group, maintenance, roll_up_all};
+use super::ledger_query::{add_meters, maintenance, roll_up_all};
+use super::ledger_view::{compare_some, group};
 use super::{NINE, QUARTER, miss, reading};
 use crate::testing::TestDatabase;
 use crate::write::PlantLabels;

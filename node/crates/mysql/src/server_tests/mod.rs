@@ -13,6 +13,8 @@ mod ledger_pages;
 mod ledger_query;
 mod ledger_recent;
 mod ledger_sums;
+mod ledger_view;
+mod long_history;
 mod lookups;
 mod read;
 mod recovery;

@@ -13,7 +13,7 @@ const CHOICE: &str = "HEARTH_TEST_SERVER";
 /// Where `.ci/need mysql` puts the programs.
 const MYSQL_PROGRAMS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../.tools/mysql/bin");
 /// Smaller files and fewer flushes. Commits still survive a killed server, and SQL behaves as by default.
-const MYSQL_OPTIONS: [&str; 6] = [
+const MYSQL_OPTIONS: [&str; 9] = [
     // The X Plugin would listen on port 33060 of every interface.
     "--loose-mysqlx=OFF",
     "--innodb-redo-log-capacity=32M",
@@ -21,6 +21,17 @@ const MYSQL_OPTIONS: [&str; 6] = [
     "--innodb-flush-method=nosync",
     "--innodb-flush-log-at-trx-commit=2",
     "--sync-binlog=0",
+    // These take a third of the CPU time of a start and a migration.
+    "--performance-schema=OFF",
+    "--innodb-log-writer-threads=OFF",
+    "--innodb-log-buffer-size=4M",
+];
+/// Likewise, but only for [`super::Server::plan`]: benchmarks and scenarios keep MariaDB's defaults.
+pub(super) const MARIADB_OPTIONS: [&str; 4] = [
+    "--debug-no-sync",
+    "--loose-innodb-flush-method=nosync",
+    "--key-buffer-size=1M",
+    "--aria-pagecache-buffer-size=8M",
 ];
 
 /// Which database server.

@@ -54,12 +54,16 @@ struct Start {
 }
 
 impl Server {
-    /// A server on the loopback whose files in `dir` are still to be made.
+    /// A server on the loopback whose files in `dir` are still to be made. It does not wait for its disk.
     pub fn plan(kind: Kind, dir: &Path) -> Result<Self> {
-        Self::plan_at(kind, dir, Ipv4Addr::LOCALHOST)
+        let mut server = Self::plan_at(kind, dir, Ipv4Addr::LOCALHOST)?;
+        if kind == Kind::MariaDb {
+            server.options.extend(kind::MARIADB_OPTIONS.map(OsString::from));
+        }
+        Ok(server)
     }
 
-    /// The same, for one that also listens at an address of a test network.
+    /// A server that also listens at an address of a test network.
     pub fn plan_at(kind: Kind, dir: &Path, host: Ipv4Addr) -> Result<Self> {
         let address = SocketAddrV4::new(host, free_port_of(host).with_context(|| format!("a port of {host}"))?);
         let dir = std::path::absolute(dir)?;
