@@ -8,8 +8,8 @@ use std::path::PathBuf;
 
 use protocol_fuzz::{TARGETS, Try};
 
-/// Changed inputs for each target. `make fuzz-short` tries more, in an optimised build.
-const CHANGED: u32 = 4_000;
+/// Changed inputs for each target.
+const CHANGED: u32 = 20_000;
 
 /// The corpus of a target, in the order of its names.
 fn corpus(target: &str) -> Vec<Vec<u8>> {
