@@ -87,10 +87,10 @@ fmt:
 clippy: build-tests ## builds all tests, and fails on a warning of clippy
 	@! $(TEST) --no-run --message-format short 2>&1 | grep -E '(^|: )warning'
 
-# Only a CPU that no test wants compiles these. `doc` is last, because it locks the directory of the tests.
+# Only a CPU that no test wants compiles these.
 .PHONY: in-idle-time
 in-idle-time:
-	@$$(chrt --idle 0 true 2>/dev/null && echo chrt --idle 0 || echo nice -n 19) $(MAKE) deny fuzz-build doc
+	@$$(chrt --idle 0 true 2>/dev/null && echo chrt --idle 0 || echo nice -n 19) $(MAKE) deny fuzz-build doc-check
 
 LINT_PYTHON = "$(CURDIR)/.tools/lint/bin/python" -B
 
@@ -116,6 +116,11 @@ deny: needs-deny
 doc:
 	RUSTDOCFLAGS="-D warnings" $(CARGO) doc --workspace $(DEBUG) --no-deps --document-private-items --profile test --keep-going
 
+# The lints of `doc` on the libraries, in a fraction of its time.
+.PHONY: doc-check
+doc-check:
+	RUSTDOC="$(CURDIR)/.ci/rustdoc" $(TEST) --doc
+
 # Of the whole workspace, so that it shares its dependencies with the tests.
 EXAMPLE = $(LINTED) run --quiet $(DEBUG) --profile test --example
 MESSAGES = $(EXAMPLE) descriptors
@@ -138,7 +143,7 @@ console-check: console-modules ## the tests of the web console, and whether node
 	    { echo "node/console/dist is of older sources: run make console, and commit what it writes"; exit 1; }
 
 .PHONY: console-browser
-console-browser: console-modules build-tests ## the web console in a real browser, on a real cluster (about 7 minutes)
+console-browser: console-modules build-tests ## the web console in a real browser, on a real cluster (about 15 minutes)
 	$(WITH_NODE) && $(SKIP) run "all browser tests" mariadb chromium letters -- npm --prefix node/console run --silent test:browser
 
 .PHONY: console-modules
@@ -147,7 +152,7 @@ console-modules: needs-console
 
 .PHONY: build-tests
 build-tests: needs-compiler
-	$(call announce,$(TARGET)/debug/examples/codes,hearth with its tests,about 15 minutes)
+	$(call announce,$(TARGET)/debug/examples/codes,hearth with its tests,about 24 minutes)
 	$(TEST) --no-run
 
 # Those of the libraries' tests that start a database.
