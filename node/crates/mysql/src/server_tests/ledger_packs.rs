@@ -156,6 +156,9 @@ async fn three_blocks_are_counted_alike_on_two_connections_and_where_the_server_
     repair(&mut session, &zone).await;
     // This leaves a gap in the second connection's block.
     writer.write_all(&[miss(10_000, begins + DAY, "garbled")]).await.unwrap();
+    let transactions = async || {
+        db.sql("SHOW GLOBAL STATUS LIKE 'Com_begin'").await[0].replace("Com_begin|", "").parse::<u64>().unwrap()
+    };
     for connections in [1, 2] {
         let user = format!("u{connections}@'127.0.0.1'");
         db.sql(&format!("CREATE USER {user} WITH MAX_USER_CONNECTIONS {connections}; GRANT SELECT ON *.* TO {user}"))
@@ -163,7 +166,9 @@ async fn three_blocks_are_counted_alike_on_two_connections_and_where_the_server_
         let config = base::config::Mysql { endpoints: vec![db.url(&format!("u{connections}"))], ..db.config() };
         let (query, all) =
             (LedgerQuery::new(&config, &settings()), SlotFilter { from: 0, to: midnight, only: Vec::new() });
+        let before = transactions().await;
         let groups = query.summary(&all, &["reason", "region"].map(group), &zone, 9).await.unwrap().groups;
+        assert_eq!(transactions().await - before, 2 * connections, "each tries a transaction, and takes a snapshot");
         let found =
             Vec::from_iter(groups.iter().map(|it| format!("{}|{}|{}", it.names.join("|"), it.due, it.unaccounted)));
         assert_eq!(
