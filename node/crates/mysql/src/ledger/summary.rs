@@ -10,8 +10,8 @@
 //!   due, less all that was read or missed = open, waiting or unaccounted for, by where the end of the slot lies
 //! ```
 //!
-//! Each statement has a time limit of its own. All but some of the packed days see the same moment of the database, and the counts
-//! are those of the view `slot_ledger`.
+//! Each statement has a time limit of its own. All see one snapshot, but for those on the second connection of `PackedDays`.
+//! The counts are those of the view `slot_ledger`.
 
 use jiff::civil::Date;
 use sql::connection::{DatabaseError, Session, SharedConnection};

@@ -59,7 +59,7 @@ impl ReadingQuery {
 
 /// How a statement finds its rows.
 #[derive(Debug, Clone, Copy)]
-enum Access {
+enum AccessPath {
     Key,
     FlaggedKey,
     /// In no order within a slot.
@@ -72,7 +72,7 @@ pub async fn select(session: &mut Session, query: &ReadingQuery, what: [&str; 4]
     let first = if query.is_about_many_doubts() { flagged::complete_from(session).await? } else { None };
     let Some(first) = first else { return scan(session, query, what).await };
     let recent = ReadingQuery { from: query.from.max(Some(first)), ..query.clone() };
-    let mut rows = select_by(session, &recent, Access::FlaggedKey, what).await?;
+    let mut rows = select_by(session, &recent, AccessPath::FlaggedKey, what).await?;
     if rows.len() < query.limit as usize && query.from < recent.from {
         let older = ReadingQuery { to: Some(query.to.map_or(first, |to| to.min(first))), ..query.clone() };
         rows.extend(scan(session, &older, what).await?);
@@ -82,14 +82,14 @@ pub async fn select(session: &mut Session, query: &ReadingQuery, what: [&str; 4]
 
 async fn scan(session: &mut Session, query: &ReadingQuery, what: [&str; 4]) -> Result<Vec<Row>, DatabaseError> {
     if query.meters.is_some() {
-        return select_by(session, query, Access::Key, what).await;
+        return select_by(session, query, AccessPath::Key, what).await;
     }
-    let mut rows = select_by(session, query, Access::Slots, what).await?;
+    let mut rows = select_by(session, query, AccessPath::Slots, what).await?;
     let slot = |row: &Row| cell::<u64>(row, "slot_ms");
     // The limit may have cut the oldest slot anywhere.
     if let Some(oldest) = rows.iter().filter_map(slot).min().filter(|_| rows.len() == query.limit as usize) {
         rows.retain(|row| slot(row) != Some(oldest));
-        rows.extend(select_by(session, query, Access::OneSlot(oldest), what).await?);
+        rows.extend(select_by(session, query, AccessPath::OneSlot(oldest), what).await?);
     }
     Ok(rows)
 }
@@ -97,12 +97,12 @@ async fn scan(session: &mut Session, query: &ReadingQuery, what: [&str; 4]) -> R
 async fn select_by(
     session: &mut Session,
     query: &ReadingQuery,
-    access: Access,
+    access: AccessPath,
     [table, at, columns, condition]: [&str; 4],
 ) -> Result<Vec<Row>, DatabaseError> {
     let (tables, order) = match access {
-        Access::Key => (format!("{table} t FORCE INDEX (PRIMARY)"), "t.slot DESC, t.meter_id DESC, t.kind DESC"),
-        Access::FlaggedKey => {
+        AccessPath::Key => (format!("{table} t FORCE INDEX (PRIMARY)"), "t.slot DESC, t.meter_id DESC, t.kind DESC"),
+        AccessPath::FlaggedKey => {
             let joined = format!(
                 "flagged_slot f STRAIGHT_JOIN {table} t FORCE INDEX (PRIMARY) \
                  ON f.is_missed = {} AND t.meter_id = f.meter_id AND t.slot = f.slot AND t.kind = f.kind",
@@ -111,8 +111,8 @@ async fn select_by(
             (joined, "f.slot DESC, f.meter_id DESC, f.kind DESC")
         }
         // In a partitioned table, MariaDB does not sort by the primary key that ends an index.
-        Access::Slots => (format!("{table} t FORCE INDEX (by_slot)"), "t.slot DESC"),
-        Access::OneSlot(_) => (format!("{table} t"), "t.meter_id DESC, t.kind DESC"),
+        AccessPath::Slots => (format!("{table} t FORCE INDEX (by_slot)"), "t.slot DESC"),
+        AccessPath::OneSlot(_) => (format!("{table} t"), "t.meter_id DESC, t.kind DESC"),
     };
     let (conditions, values) = conditions(session, query, access)?;
     // Names are joined to the few rows that are left.
@@ -127,12 +127,16 @@ async fn select_by(
     session.query(&sql, values).await
 }
 
-fn conditions(session: &Session, query: &ReadingQuery, access: Access) -> Result<(String, Vec<Value>), DatabaseError> {
+fn conditions(
+    session: &Session,
+    query: &ReadingQuery,
+    access: AccessPath,
+) -> Result<(String, Vec<Value>), DatabaseError> {
     let (mut conditions, mut values) = ("1 = 1".to_owned(), Vec::new());
     if let Some(meters) = &query.meters {
         conditions.push_str(&format!(" AND t.meter_id IN ({})", list(meters)));
     }
-    let slot = if let Access::OneSlot(slot) = access { Some(slot) } else { None };
+    let slot = if let AccessPath::OneSlot(slot) = access { Some(slot) } else { None };
     for (operator, bound) in [(">=", query.from), ("<", query.to), ("=", slot)] {
         if let Some(bound) = bound {
             conditions.push_str(&format!(" AND t.slot {operator} ?"));

@@ -21,7 +21,7 @@ const MYSQL_OPTIONS: [&str; 9] = [
     "--innodb-flush-method=nosync",
     "--innodb-flush-log-at-trx-commit=2",
     "--sync-binlog=0",
-    // These take a third of the CPU time of a start and a migration.
+    // These save CPU time in each start and migration.
     "--performance-schema=OFF",
     "--innodb-log-writer-threads=OFF",
     "--innodb-log-buffer-size=4M",
