@@ -177,3 +177,25 @@ async fn three_blocks_are_counted_alike_on_two_connections_and_where_the_server_
         );
     }
 }
+
+#[tokio::test]
+async fn meters_that_leave_the_usual_model_and_return_to_it_are_counted_in_each() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let (zone, ahead, midnight) = zone_at(12);
+    let begins = midnight - 4 * DAY;
+    let ((_, mut ledger), mut session) = (town(&db, &zone, begins).await, maintenance(&db).await);
+    let changes = [0, begins + 4 * QUARTER, begins + 90 * QUARTER, begins + DAY, begins + 99 * QUARTER];
+    let (usual, mut duties) = (duty(1, 0, None).model, Vec::new());
+    for (meter, models) in [(100, [&usual, "a", "b", &usual, "a"]), (101, ["b", "a", &usual, &usual, "b"])] {
+        for (nth, model) in models.into_iter().enumerate() {
+            duties
+                .push(DutyRow { model: model.to_owned(), ..duty(meter, changes[nth], changes.get(nth + 1).copied()) });
+        }
+    }
+    ledger.write_duties(7, 7, &[], &duties).await.unwrap();
+    total(&mut session).await;
+    repair(&mut session, &zone).await;
+    let is_by_model =
+        |question: (&str, &str, &str)| QUESTIONS.contains(&question) && [question.0, question.1].contains(&"model");
+    assert!(compare_some(&db, &[(0, midnight), (begins + DAY, midnight)], (&zone, ahead), is_by_model).await > 30);
+}

@@ -22,7 +22,8 @@ pub struct Selection {
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Change {
     at: u64,
-    /// `None` is the end of a duty, and comes before the beginning of the next.
+    /// The end of a duty comes before the beginning of the next.
+    is_beginning: bool,
     group: Option<u32>,
     meters: MeterBits,
 }
@@ -49,8 +50,18 @@ impl Selection {
                 names.push(own.iter().map(|name| String::from_utf8_lossy(name).into_owned()).collect());
                 names.len() as u32 - 1
             });
-            changes.push(Change { at: members.from, meters: members.meters, group: Some(group) });
-            changes.extend(members.until.map(|at| Change { at, meters: members.meters, group: None }));
+            changes.push(Change {
+                at: members.from,
+                is_beginning: !members.is_usual,
+                meters: members.meters,
+                group: Some(group),
+            });
+            changes.extend(members.until.map(|at| Change {
+                at,
+                is_beginning: false,
+                meters: members.meters,
+                group: None,
+            }));
         }
         changes.sort_unstable_by(|one, other| other.cmp(one));
         let mut groups = vec![None; BLOCK as usize];

@@ -4,12 +4,15 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use mysql_async::{Row, Value};
-use sql::connection::{DatabaseError, Session, millis};
+use sql::connection::{DatabaseError, Session, cell, millis};
 
 use crate::ledger::count_statement::name_joins;
 use crate::ledger::query::{Group, SlotFilter, is_by};
 use crate::meter_sets::{MeterBits, WORD, around};
 use crate::rollup::block::BLOCK;
+
+/// The usual duty of a block is the most frequent among so many.
+const SAMPLE: usize = 100;
 
 #[derive(Debug)]
 pub struct SelectionRows {
@@ -21,6 +24,8 @@ pub struct SelectionRows {
     has_all_meters: bool,
     /// Meters, the beginning, the end, and the names in the groups of duties. `None`: they make no difference.
     duties: Option<Vec<(MeterBits, Row)>>,
+    /// In the same form: what a meter has whenever none of `duties` applies.
+    usual: Option<Row>,
     pub has_all_duties: bool,
 }
 
@@ -32,6 +37,8 @@ pub struct Members<'a> {
     pub names: Vec<Cow<'a, [u8]>>,
     pub from: u64,
     pub until: Option<u64>,
+    /// It yields to another duty that begins at the same moment.
+    pub is_usual: bool,
 }
 
 fn is_of_meters(group: &Group) -> bool {
@@ -51,7 +58,7 @@ impl SelectionRows {
         by: &[Group],
     ) -> Result<Option<Self>, DatabaseError> {
         let (has_all_meters, has_all_duties) = (!filter.names_meters(), !filter.names_lines());
-        let (mut meters, mut duties) = (Vec::new(), None);
+        let (mut meters, mut duties, mut usual) = (Vec::new(), None, None);
         if !has_all_meters || by.iter().any(is_of_meters) {
             meters = read_meters(session, ids, filter, by).await?;
         }
@@ -61,21 +68,31 @@ impl SelectionRows {
         if !has_all_duties || by.iter().any(is_of_duties) {
             let selected = meters.iter().flat_map(|(meters, _)| meters.ids());
             let ids = if has_all_meters { ids } else { &around(&Vec::from_iter(selected)) };
-            duties = Some(read_duties(session, ids, filter, by).await?);
+            if has_all_duties && !is_by(by, &["line"]) {
+                usual = read_usual_duty(session, ids, by).await?;
+            }
+            duties = Some(read_duties(session, (ids, usual.as_ref()), filter, by).await?);
         }
-        let all = Self { block, by: by.to_vec(), meters, has_all_meters, duties, has_all_duties };
-        Ok(Some(all).filter(|all| all.duties.as_ref().is_none_or(|duties| !duties.is_empty())))
+        let all = Self { block, by: by.to_vec(), meters, has_all_meters, duties, usual, has_all_duties };
+        Ok(Some(all).filter(|all| all.usual.is_some() || all.duties.as_ref().is_none_or(|duties| !duties.is_empty())))
     }
 
     /// `None`: a row is not as expected.
     pub fn members(&self) -> Option<Vec<Members<'_>>> {
         let (selected, mut all) = (self.selected(), Vec::new());
-        let Some(duties) = &self.duties else {
-            return selected.into_values().flatten().map(|(meters, row)| self.members_of(meters, row, None)).collect();
+        let usual = |meters: MeterBits, row, from: u64| {
+            Some(Members { from, is_usual: true, ..self.members_of(meters, row, self.usual.as_ref())? })
         };
-        for &(MeterBits { word, bits }, ref duty) in duties {
-            for (meters, row) in selected.get(&word).into_iter().flatten().filter(|(it, _)| it.bits & bits != 0) {
-                all.push(self.members_of(MeterBits { word, bits: bits & meters.bits }, *row, Some(duty))?);
+        if self.duties.is_none() || self.usual.is_some() {
+            all = selected.values().flatten().map(|&(meters, row)| usual(meters, row, 0)).collect::<Option<_>>()?;
+        }
+        for &(MeterBits { word, bits }, ref duty) in self.duties.iter().flatten() {
+            for &(meters, row) in selected.get(&word).into_iter().flatten().filter(|(it, _)| it.bits & bits != 0) {
+                let mut members = self.members_of(MeterBits { word, bits: bits & meters.bits }, row, Some(duty))?;
+                if let Some(until) = members.until.take_if(|_| self.usual.is_some()) {
+                    all.push(usual(members.meters, row, until)?);
+                }
+                all.push(members);
             }
         }
         Some(all)
@@ -111,7 +128,7 @@ impl SelectionRows {
             });
         }
         let moment = |column: usize| duty?.get_opt::<u64, _>(column)?.ok();
-        Some(Members { meters, names, from: moment(2).unwrap_or(0), until: moment(3) })
+        Some(Members { meters, names, from: moment(2).unwrap_or(0), until: moment(3), is_usual: false })
     }
 }
 
@@ -140,33 +157,55 @@ async fn read_meters(
     with_meters(session, "meter", rows)
 }
 
-/// Leaves out those that had ended before the time in question. The others share a row unless they differ in what matters: a
-/// beginning only within that time, and an end only if the next duty may be left out.
+fn duty_names(by: &[Group]) -> String {
+    by.iter().filter(|it| is_of_duties(it)).map(|it| format!(", {}", it.sql)).collect()
+}
+
+/// The server skips a duty in a third of the time in which it groups one, and many meters share a model and a schedule.
+async fn read_usual_duty(session: &mut Session, ids: &str, by: &[Group]) -> Result<Option<Row>, DatabaseError> {
+    let names = duty_names(by);
+    let sql = format!(
+        "SELECT v.model, v.schedule_id, NULL, NULL{names} FROM (SELECT model, schedule_id \
+         FROM (SELECT model, schedule_id FROM duty FORCE INDEX (PRIMARY) WHERE meter_id {ids} LIMIT {SAMPLE}) d \
+         GROUP BY model, schedule_id ORDER BY COUNT(*) DESC LIMIT 1) v{}",
+        name_joins([names.as_str()], "v")
+    );
+    Ok(session.query(&sql, ()).await?.pop())
+}
+
+/// Leaves out those that are in the groups of the `usual` one, or had ended before the time in question. The others share a row unless
+/// they differ in what matters: a beginning only within that time, and an end only if the next duty may be left out.
 async fn read_duties(
     session: &mut Session,
-    ids: &str,
+    (ids, usual): (&str, Option<&Row>),
     filter: &SlotFilter,
     by: &[Group],
 ) -> Result<Vec<(MeterBits, Row)>, DatabaseError> {
-    let names = String::from_iter(by.iter().filter(|it| is_of_duties(it)).map(|it| format!(", {}", it.sql)));
-    let (condition, values) = filter.of_lines();
-    let until = if filter.names_lines() { millis("v.due_until") } else { "NULL".to_owned() };
+    let (names, (condition, values)) = (duty_names(by), filter.of_lines());
+    let needs_end = filter.names_lines() || usual.is_some();
+    let until = if needs_end { millis("v.due_until") } else { "NULL".to_owned() };
     let keys = [
-        (", due_until", filter.names_lines()),
-        (", line_id", filter.names_lines() || is_by(by, &["line"])),
-        (", model", is_by(by, &["model"])),
-        (", schedule_id", is_by(by, &["schedule"])),
+        ("due_until", needs_end),
+        ("line_id", filter.names_lines() || is_by(by, &["line"])),
+        ("model", is_by(by, &["model"])),
+        ("schedule_id", is_by(by, &["schedule"])),
     ];
-    let keys = String::from_iter(keys.into_iter().filter_map(|(key, matters)| matters.then_some(key)));
+    let keys = keys.into_iter().filter_map(|(key, matters)| matters.then_some(key));
+    let (differences, usual_values): (Vec<_>, Vec<Value>) =
+        keys.clone().filter_map(|key| Some((format!("{key} <> ?"), cell::<Value>(usual?, key)?))).unzip();
+    let differs = if differences.is_empty() { "TRUE".to_owned() } else { differences.join(" OR ") };
+    let keys = String::from_iter(keys.map(|key| format!(", {key}")));
     let sql = format!(
         "SELECT STRAIGHT_JOIN word, bits, {}, {until}{names} FROM (SELECT {}, IF(due_from > ?, due_from, NULL) AS begins{keys} \
-         FROM duty FORCE INDEX (PRIMARY) WHERE meter_id {ids} AND (due_until IS NULL OR due_until > due_from AND due_until > ?) \
+         FROM duty FORCE INDEX (PRIMARY) WHERE meter_id {ids} AND ({differs}) \
+         AND (due_until IS NULL OR due_until > due_from AND due_until > ?) \
          GROUP BY word, begins{keys}) v{} WHERE {condition}",
         millis("v.begins"),
         MeterBits::columns("duty"),
         name_joins([names.as_str(), &condition], "v")
     );
-    let values = [vec![session.moment(filter.from)?; 2], values].concat();
+    let from = vec![session.moment(filter.from)?];
+    let values = [from.clone(), usual_values, from, values].concat();
     let rows = session.query(&sql, values).await?;
     with_meters(session, "duty", rows)
 }
