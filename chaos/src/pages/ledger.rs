@@ -53,8 +53,18 @@ const UNREAD: [(u64, &str, &str); 11] = [
     (7, "unit=1", "-slots"),
     (7, "household=7", "-slots"),
 ];
-/// The selector, and whether only today's flagged ones are listed.
-const READINGS: [(&str, bool); 3] = [("", false), ("station=1,building=1", false), ("station=1", true)];
+/// The selector, and the flag that is searched for.
+const READINGS: [(&str, &str); 9] = [
+    ("", ""),
+    ("station=1,building=1", ""),
+    ("", "any"),
+    ("", "jump"),
+    ("", "rounded"),
+    ("", "backfilled"),
+    ("station=1", "any"),
+    ("station=1", "backfilled"),
+    ("household=7,building=1", "jump"),
+];
 
 impl Pages {
     /// Places are named by numbers. `midnight` is the plant's last one, Unix ms.
@@ -78,17 +88,15 @@ impl Pages {
             let request = api::UnreadRequest { span, sort, limit: 200, only_missed: true, ..Default::default() };
             (format!("unread, {days} d [{selector}] {order}"), call!(ledger(), unread, request))
         });
-        let readings = READINGS.map(|(selector, flagged)| {
-            let from = if flagged { midnight } else { 0 };
+        let readings = READINGS.map(|(selector, flag)| {
             let request = api::ListReadingsRequest {
                 selector: selector.to_owned(),
-                from,
-                flagged,
-                limit: 120,
+                flagged: flag == "any",
+                flags: if ["", "any"].contains(&flag) { Vec::new() } else { vec![flag.to_owned()] },
+                limit: if flag.is_empty() { 120 } else { 1_000 },
                 ..Default::default()
             };
-            let name = if flagged { "flagged" } else { "readings" };
-            (format!("{name} [{selector}]"), call!(ReadingsClient::new(console.clone()), list, request))
+            (format!("readings [{selector}] {flag}"), call!(ReadingsClient::new(console.clone()), list, request))
         });
         Self(summaries.into_iter().chain(unread).chain(readings).collect())
     }

@@ -16,6 +16,9 @@ const TALLIED_DAYS: i64 = 8;
 const ROWS_AT_ONCE: u32 = 100_000;
 const WAIT_LIMIT: Duration = Duration::from_secs(3_600);
 const IS_MISSED: &str = "(meter_id % 100 = 0 OR CRC32(CONCAT(meter_id, slot)) % 1000 = 0)";
+/// Every third meter is `rounded`, one in 100 has `low-battery`, and one reading in 10,000 is a `jump`.
+const QUALITY: &str =
+    "(meter_id % 3 = 0) + 8 * (meter_id % 100 = 1) + 512 * (CRC32(CONCAT(slot, meter_id)) % 10000 = 0)";
 
 #[derive(Debug)]
 pub struct Past {
@@ -35,7 +38,7 @@ impl Past {
              SET @today = DATE(@midnight + INTERVAL {ahead} HOUR)"
         ))
         .await?;
-        past.until("EXISTS (SELECT 1 FROM information_schema.tables WHERE table_name = 'slot_pack')").await?;
+        past.until("EXISTS (SELECT 1 FROM information_schema.tables WHERE table_name = 'flag_bitmap')").await?;
         past.until(&format!("COUNT(*) = {} FROM meter, ledger_horizon", options.meters)).await?;
         Ok(past)
     }
@@ -58,6 +61,7 @@ impl Past {
              INSERT INTO reading_latest SELECT meter_id, @midnight, 1 FROM meter ORDER BY meter_id; \
              UPDATE ledger_horizon SET begins = @begins; DELETE FROM recent_day; DELETE FROM slot_total; \
              INSERT INTO slot_total SELECT DISTINCT @begins, meter_id DIV 10000, '', 1, 0, 0, 0, 0, 0 FROM meter; \
+             UPDATE keeper_progress SET day = UTC_DATE() + INTERVAL 1 DAY, after_meter = 1 WHERE duty LIKE '%-flags'; \
              REPLACE INTO keeper_progress VALUES ('rolled', @today, 0, '{zone}'), ('tallied', @today - INTERVAL 1 DAY, 0, '{zone}')"
         ))
         .await?;
@@ -71,7 +75,7 @@ impl Past {
             let (key, values) =
                 ("meter_id, slot, kind, node_id, line_id, epoch, attempts", "meter_id, slot, 1, 1, line_id, 1, 1");
             self.run(&format!(
-                "INSERT INTO reading ({key}, read_at, quality, identity, raw) SELECT {values}, slot, 0, '', REPEAT('x', 60) {slots} \
+                "INSERT INTO reading ({key}, read_at, quality, identity, raw) SELECT {values}, slot, {QUALITY}, '', REPEAT('x', 60) {slots} \
                  AND NOT {IS_MISSED} ORDER BY 1, 2; \
                  INSERT INTO missed ({key}, at, reason, detail) SELECT {values}, slot, 'no-answer', '' {slots} AND {IS_MISSED} ORDER BY 1, 2"
             ))
@@ -83,6 +87,7 @@ impl Past {
     pub async fn until_counted(&mut self) -> Result<()> {
         self.until(&format!(
             "(SELECT day = @today FROM keeper_progress WHERE duty = 'summed') AND NOT EXISTS (SELECT 1 FROM rollup_due) \
+             AND (SELECT MAX(after_meter) = 0 FROM keeper_progress WHERE duty LIKE '%-flags') \
              AND EXISTS (SELECT 1 FROM recent_day WHERE counted_at > UTC_TIMESTAMP() - INTERVAL 10 MINUTE) \
              AND (SELECT MAX(begins) > UTC_TIMESTAMP() - INTERVAL 35 MINUTE FROM slot_total) \
              AND ({} < 100000 OR EXISTS (SELECT 1 FROM open_total WHERE counted_at > UTC_TIMESTAMP() - INTERVAL 2 MINUTE))",

@@ -6,7 +6,7 @@ use mysql_async::Value;
 use raft_store::state::UnixMillis;
 use sql::connection::{DatabaseError, Session, millis, only};
 
-use super::flagged;
+use super::flagged::{self, IndexedTable};
 use super::rollup::slot_sum;
 
 /// Clocks that differ by no more than this agree.
@@ -79,8 +79,12 @@ pub async fn repair_progress(session: &mut Session, clocks: Clocks) -> Result<()
     let ahead = "SELECT duty FROM keeper_progress WHERE day > DATE(?) + INTERVAL 1 DAY";
     for row in session.query(ahead, vec![future]).await? {
         let duty: String = only(&row).ok_or_else(|| session.unexpected("table", "keeper_progress"))?;
+        if let Some(table) = IndexedTable::ALL.into_iter().find(|table| table.progress_key() == duty) {
+            flagged::rebuild(session, table, UnixMillis(clocks.cluster)).await?;
+            continue;
+        }
         let day = match duty.as_str() {
-            flagged::PROGRESS_KEY => "SELECT DATE(?) + INTERVAL 1 DAY",
+            flagged::old_keys::PROGRESS_KEY => "SELECT DATE(?) + INTERVAL 1 DAY",
             slot_sum::PROGRESS_KEY => {
                 slot_sum::forget(session).await?;
                 continue;

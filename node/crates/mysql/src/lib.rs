@@ -12,7 +12,7 @@
 //!   archive      closed days of readings move to Parquet files, and are read there
 //!   ledger       which slots were due, and what became of each
 //!   write        records of the spools, the last reading of each meter, copies of lines, meters and commands
-//!   flagged      the keys of readings in doubt, by which they are found
+//!   flagged      the index by which flagged readings are found
 //!   kept         the telegrams of missed slots that wait for a key or a format
 //!   rollup       days and months of each meter; the slots of past days, counted
 //!   selection    which meters a question is about
@@ -65,7 +65,7 @@ pub use clocks::{CLOCK_TOLERANCE_MS, Clocks, repair_duties, repair_latest, repai
 pub use counter_days::Register;
 pub use counter_months::CounterMonth;
 pub use examine::{Growth, ServerFacts, examine, growth};
-pub use flagged::forget_old_flags;
+pub use flagged::{forget_old_flags, index_older_flags};
 pub use kept::{KeptRow, kept_telegrams};
 pub use ledger::{
     DutyRow, GROUPS, GatewayCoverage, GeneratedSlots, Group, Ledger, LedgerError, LedgerQuery, LedgerSlot, LedgerState,

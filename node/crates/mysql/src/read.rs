@@ -37,6 +37,7 @@ use super::archive::{ArchiveQuery, archived, archived_days, merged, meter_time, 
 use super::selection::{self, MeterCondition};
 use super::write::QUANTITIES;
 use crate::extra;
+use crate::flagged::IndexedTable;
 
 /// A reading, or a missed slot. Moments are Unix ms.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -127,10 +128,11 @@ async fn stored_rows(session: &mut Session, query: &ReadingQuery) -> Result<Vec<
     let quantities = QUANTITIES.map(|column| format!("t.{column}")).join(", ");
     let columns = format!("{quantities}, {METER_TIME} AS meter_time, t.valve, t.quality, t.raw, t.identity, t.extra");
     let marked = query.marks.map(|marks| format!(" AND t.quality & {} <> 0", marks.0)).unwrap_or_default();
-    let readings = select(session, query, ["reading", "t.read_at", &columns, &marked]).await?;
+    let readings = select(session, query, (IndexedTable::Reading, ["t.read_at", &columns, &marked])).await?;
     let missed = if query.marks.is_none() || query.missed_with_frame {
         let with_frame = if query.marks.is_some() { " AND t.raw IS NOT NULL" } else { "" };
-        select(session, query, ["missed", "t.at", "t.reason, t.detail, t.raw, t.identity", with_frame]).await?
+        select(session, query, (IndexedTable::Missed, ["t.at", "t.reason, t.detail, t.raw, t.identity", with_frame]))
+            .await?
     } else {
         Vec::new()
     };

@@ -16,7 +16,7 @@ use sql::connection::{DatabaseError, as_ms, cell, millis};
 
 use super::rollup::{PlantZone, RollupSpan, days_over, request};
 use super::write::{QUANTITIES, RecordWriter, update_last_readings};
-use crate::extra;
+use crate::{extra, flagged};
 
 /// Rows of a page, and so of a transaction.
 const PAGE_ROWS: usize = 1_000;
@@ -140,8 +140,6 @@ impl TelegramStore {
             row.extend([after.meter.into(), session.moment(after.slot)?, after.kind.into(), session.moment(after.at)?]);
             rows.push(row);
         }
-        let records: Vec<_> = corrections.iter().map(|correction| &correction.after).collect();
-        crate::flagged::note(session, &records).await?;
         let quantities = QUANTITIES.map(|column| format!("{column} = ?")).join(", ");
         // `read_at` differs where a polled reading has replaced a backfilled one meanwhile.
         let sql = format!(
@@ -149,6 +147,10 @@ impl TelegramStore {
              WHERE meter_id = ? AND slot = ? AND kind = ? AND read_at = ?"
         );
         session.execute_for_each(&sql, rows).await?;
+        let records: Vec<_> = corrections.iter().map(|correction| &correction.after).collect();
+        flagged::note(session, &records).await?;
+        let changes = corrections.iter().map(|correction| [&correction.before.record, &correction.after]);
+        flagged::clear_lost(session, changes.filter(|[before, _]| !is_replaceable(before)).collect()).await?;
         let slots = corrections.iter().map(|correction| (correction.after.meter, correction.after.slot));
         let now = cluster_now();
         request(session, RollupSpan::Day, days_over(&self.zone, now, slots), now).await
@@ -240,6 +242,11 @@ const fn reading_of(record: &SpoolRecord) -> Option<&SpooledReading> {
         Some(Content::Reading(reading)) => Some(reading),
         _ => None,
     }
+}
+
+/// The writer replaces a backfilled reading by a polled one, and a pushed one, whose epoch is 0, by an earlier one.
+fn is_replaceable(record: &SpoolRecord) -> bool {
+    record.epoch == 0 || reading_of(record).is_some_and(|reading| reading.quality & BACKFILLED != 0)
 }
 
 /// Each column of a quantity, with its value.

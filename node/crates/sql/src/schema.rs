@@ -58,6 +58,7 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (24, "recent sums", include_str!("../../../../migrations/0024_recent_sums.sql")),
     (25, "recent misses", include_str!("../../../../migrations/0025_recent_misses.sql")),
     (26, "slot packs", include_str!("../../../../migrations/0026_slot_packs.sql")),
+    (27, "flag bitmaps", include_str!("../../../../migrations/0027_flag_bitmaps.sql")),
 ];
 
 /// The feature level that each migration waits for: the lowest at which every node can work with its result.
@@ -75,6 +76,7 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     FeatureLevel::RECOVERY,
     FeatureLevel::RECOVERY,
     // A leader below this level would roll days up without noting their late readings.
+    FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,

@@ -139,13 +139,15 @@ impl TableMaintenance {
     async fn roll_up(&mut self, session: &mut Session, now: UnixMillis) -> Result<(), DatabaseError> {
         let zone = PlantZone::new(&self.cluster.applied().borrow().state.plant.calendar.zone);
         let began = Moment::now();
+        let mut flags_left = true;
         while Moment::now().since(began) < LOOK_MAX {
             let rolled = mysql::roll_up(session, &zone, now).await?;
             let emptied = !self.held.contains(&Retention::Frames) && mysql::empty_old_frames(session, now).await?;
-            let forgot = mysql::forget_old_flags(session, now).await?;
+            flags_left = flags_left
+                && (mysql::index_older_flags(session).await? || mysql::forget_old_flags(session, now).await?);
             let meters = self.cluster.state().state.registry.meters.len();
             let counted = self.counts.step(session, &zone, meters).await?;
-            if !rolled && !emptied && !forgot && !counted {
+            if !rolled && !emptied && !flags_left && !counted {
                 break;
             }
         }

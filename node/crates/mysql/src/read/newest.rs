@@ -4,20 +4,21 @@
 //!   one meter               by the primary key
 //!   several meters          by the primary key, in spans of time that grow until the list is full
 //!   all meters              by the index of slots
-//!   doubts of many meters   by flagged_slot, for the days that it has
+//!   flagged rows            by flag_bitmap, for the days that it has
 //! ```
+
+use std::collections::BTreeMap;
 
 use mysql_async::{Row, Value};
 use protocol::meter::Quality;
 use sql::connection::{DatabaseError, Session, cell, millis};
 
 use super::places::list;
-use crate::flagged;
+use crate::flagged::{Candidates, IndexedTable, RowKey};
 
 const FIRST_SPAN_MS: u64 = 15 * 60_000;
 const SPAN_GROWTH: u64 = 4;
-/// Up to so many meters, their own rows are read sooner than the doubts of a whole plant.
-const FEW_METERS: usize = 100;
+const NEWEST_FIRST: &str = "t.slot DESC, t.meter_id DESC, t.kind DESC";
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct ReadingQuery {
@@ -50,37 +51,60 @@ impl ReadingQuery {
         parts.push(rest);
         parts
     }
-
-    fn is_about_many_doubts(&self) -> bool {
-        self.meters.as_ref().is_none_or(|meters| meters.len() > FEW_METERS)
-            && self.marks.is_some_and(|marks| marks.0 & Quality::HARMLESS.0 == 0)
-    }
 }
 
 /// How a statement finds its rows.
 #[derive(Debug, Clone, Copy)]
-enum AccessPath {
+enum AccessPath<'a> {
     Key,
-    FlaggedKey,
+    /// These rows, whatever meters and time the query has.
+    Lookup(&'a [RowKey]),
     /// In no order within a slot.
     Slots,
     OneSlot(u64),
 }
 
-/// `what` is the table, its column for the time of a row, more columns, and a condition. There may be more rows than the limit.
-pub async fn select(session: &mut Session, query: &ReadingQuery, what: [&str; 4]) -> Result<Vec<Row>, DatabaseError> {
-    let first = if query.is_about_many_doubts() { flagged::complete_from(session).await? } else { None };
+/// A table; its column for the time of a row, more columns, and a condition.
+type Source<'a> = (IndexedTable, [&'a str; 3]);
+
+/// There may be more rows than the limit.
+pub async fn select(session: &mut Session, query: &ReadingQuery, what: Source<'_>) -> Result<Vec<Row>, DatabaseError> {
+    let first = if query.marks.is_some() { what.0.complete_from(session).await? } else { None };
     let Some(first) = first else { return scan(session, query, what).await };
-    let recent = ReadingQuery { from: query.from.max(Some(first)), ..query.clone() };
-    let mut rows = select_by(session, &recent, AccessPath::FlaggedKey, what).await?;
-    if rows.len() < query.limit as usize && query.from < recent.from {
+    let mut rows = search(session, query, query.from.unwrap_or(0).max(first), what).await?;
+    if rows.len() < query.limit as usize && query.from < Some(first) {
         let older = ReadingQuery { to: Some(query.to.map_or(first, |to| to.min(first))), ..query.clone() };
         rows.extend(scan(session, &older, what).await?);
     }
     Ok(rows)
 }
 
-async fn scan(session: &mut Session, query: &ReadingQuery, what: [&str; 4]) -> Result<Vec<Row>, DatabaseError> {
+/// The newest rows of each flag `from` this moment on, by the index.
+async fn search(
+    session: &mut Session,
+    query: &ReadingQuery,
+    from: u64,
+    what: Source<'_>,
+) -> Result<Vec<Row>, DatabaseError> {
+    let (limit, mut all) = (query.limit as usize, BTreeMap::new());
+    let key = |row: &Row| ["slot_ms", "meter_id", "kind"].map(|column| cell::<u64>(row, column));
+    for flag in what.0.searched_flags(query.marks.unwrap_or_default()) {
+        let mut candidates = Candidates::of(session, (flag, query.meters.as_deref()), (from, query.to), limit).await?;
+        let mut found = 0;
+        while found < limit {
+            let keys = candidates.next(session).await?;
+            if keys.is_empty() {
+                break;
+            }
+            let rows = select_by(session, query, AccessPath::Lookup(&keys), what).await?;
+            found += rows.len();
+            all.extend(rows.into_iter().map(|row| (key(&row), row)));
+        }
+    }
+    Ok(all.into_values().collect())
+}
+
+async fn scan(session: &mut Session, query: &ReadingQuery, what: Source<'_>) -> Result<Vec<Row>, DatabaseError> {
     if query.meters.is_some() {
         return select_by(session, query, AccessPath::Key, what).await;
     }
@@ -97,19 +121,13 @@ async fn scan(session: &mut Session, query: &ReadingQuery, what: [&str; 4]) -> R
 async fn select_by(
     session: &mut Session,
     query: &ReadingQuery,
-    access: AccessPath,
-    [table, at, columns, condition]: [&str; 4],
+    access: AccessPath<'_>,
+    (table, [at, columns, condition]): Source<'_>,
 ) -> Result<Vec<Row>, DatabaseError> {
+    let table = table.name();
     let (tables, order) = match access {
-        AccessPath::Key => (format!("{table} t FORCE INDEX (PRIMARY)"), "t.slot DESC, t.meter_id DESC, t.kind DESC"),
-        AccessPath::FlaggedKey => {
-            let joined = format!(
-                "flagged_slot f STRAIGHT_JOIN {table} t FORCE INDEX (PRIMARY) \
-                 ON f.is_missed = {} AND t.meter_id = f.meter_id AND t.slot = f.slot AND t.kind = f.kind",
-                u8::from(table == "missed")
-            );
-            (joined, "f.slot DESC, f.meter_id DESC, f.kind DESC")
-        }
+        AccessPath::Key => (format!("{table} t FORCE INDEX (PRIMARY)"), NEWEST_FIRST),
+        AccessPath::Lookup(keys) => (lookup(table, keys), NEWEST_FIRST),
         // In a partitioned table, MariaDB does not sort by the primary key that ends an index.
         AccessPath::Slots => (format!("{table} t FORCE INDEX (by_slot)"), "t.slot DESC"),
         AccessPath::OneSlot(_) => (format!("{table} t"), "t.meter_id DESC, t.kind DESC"),
@@ -127,12 +145,26 @@ async fn select_by(
     session.query(&sql, values).await
 }
 
+/// A join looks for each key in its own partition. A list of keys would look for each in all.
+fn lookup(table: &str, keys: &[RowKey]) -> String {
+    let keys = Vec::from_iter(keys.iter().map(|RowKey { meter, slot, kind }| format!("[{meter},{slot},{kind}]")));
+    format!(
+        "JSON_TABLE('[{}]', '$[*]' COLUMNS (id BIGINT UNSIGNED PATH '$[0]', ms BIGINT PATH '$[1]', kind INT PATH '$[2]')) k \
+         STRAIGHT_JOIN {table} t FORCE INDEX (PRIMARY) ON t.meter_id = k.id AND t.kind = k.kind \
+         AND t.slot = CAST(TIMESTAMP '1970-01-01 00:00:00' + INTERVAL k.ms * 1000 MICROSECOND AS DATETIME(3))",
+        keys.join(",")
+    )
+}
+
 fn conditions(
     session: &Session,
     query: &ReadingQuery,
-    access: AccessPath,
+    access: AccessPath<'_>,
 ) -> Result<(String, Vec<Value>), DatabaseError> {
     let (mut conditions, mut values) = ("1 = 1".to_owned(), Vec::new());
+    if matches!(access, AccessPath::Lookup(_)) {
+        return Ok((conditions, values));
+    }
     if let Some(meters) = &query.meters {
         conditions.push_str(&format!(" AND t.meter_id IN ({})", list(meters)));
     }

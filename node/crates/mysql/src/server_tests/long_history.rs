@@ -7,7 +7,7 @@ use protocol::meter::Quality;
 use super::ledger_query::{maintenance, sql_time};
 use super::{QUARTER, miss, reading};
 use crate::testing::{TestDatabase, numbers};
-use crate::{ExportQuery, PlantZone, Reader, ReadingQuery, roll_up};
+use crate::{ExportQuery, PlantZone, Reader, ReadingQuery, index_older_flags, roll_up};
 
 const METERS: u64 = 10;
 const SLOTS: u64 = 600;
@@ -19,7 +19,7 @@ async fn fill(db: &TestDatabase) -> u64 {
     db.sql(&format!(
         "INSERT INTO reading (meter_id, slot, kind, read_at, node_id, line_id, epoch, quality, attempts, identity, raw) \
          SELECT m.n, {} - INTERVAL 15 * (s.n - 1) MINUTE, 1, '2020-01-01', 1, 1, 1, 0, 1, '', '' FROM {} m, {} s; \
-         ANALYZE TABLE reading; UPDATE keeper_progress SET day = '2020-01-01' WHERE duty = 'flagged'",
+         ANALYZE TABLE reading",
         sql_time(newest),
         numbers(METERS),
         numbers(SLOTS)
@@ -65,21 +65,38 @@ async fn the_newest_readings_are_listed_without_reading_the_older_ones() {
         let since = ReadingQuery { meters, from: Some(newest - 70 * QUARTER), limit: 1_000, ..Default::default() };
         assert_eq!(list(&since).await, Vec::from_iter((0..=70).flat_map(of_slot)));
     }
+}
 
+#[tokio::test]
+async fn a_search_for_a_flag_reads_neither_other_flags_nor_other_places_nor_older_rows() {
+    let Some(db) = TestDatabase::alone().await else { return };
+    let (newest, reader, mut session) = (fill(&db).await, Reader::new(db.config()), maintenance(&db).await);
+    let (common, rare) = (Quality::ROUNDED.with(Quality::LOW_BATTERY), Quality::JUMP.with(Quality::BACKFILLED));
     db.sql(&format!(
-        "UPDATE reading SET quality = {} WHERE slot = {}",
-        Quality::JUMP.0,
-        sql_time(newest - 500 * QUARTER)
+        "UPDATE reading SET meter_id = meter_id * 100, quality = IF(slot = {}, {}, {}); \
+         UPDATE keeper_progress SET day = UTC_DATE() + INTERVAL 2 DAY, after_meter = 1 WHERE duty LIKE '%-flags'",
+        sql_time(newest - 500 * QUARTER),
+        rare.0,
+        common.0
     ))
     .await;
-    db.sql("INSERT INTO flagged_slot (is_missed, slot, meter_id, kind) SELECT 0, slot, meter_id, kind FROM reading WHERE quality > 0 AND meter_id < 3").await;
-    let doubts = ReadingQuery {
-        meters: Some(Vec::from_iter(2..200)),
-        marks: Some(Quality::JUMP),
-        limit: 9,
-        ..Default::default()
-    };
-    assert_eq!(list(&doubts).await, ["2|500"], "the doubts of many meters are found by their keys");
+    while index_older_flags(&mut session).await.unwrap() {}
+    reader.list(&ReadingQuery::default()).await.unwrap();
+    for (meters, marks, expected) in [
+        (None, Quality::JUMP, vec![(1_000, 500), (900, 500)]),
+        (None, Quality::BACKFILLED, vec![(1_000, 500), (900, 500)]),
+        (None, Quality::ROUNDED, vec![(1_000, 0), (900, 0)]),
+        (None, Quality::CLOCK_OFF, vec![]),
+        (Some(vec![100, 200, 300, 400, 500, 600]), Quality::BACKFILLED, vec![(600, 500), (500, 500)]),
+        (Some(vec![1, 2]), Quality::ROUNDED, vec![]),
+    ] {
+        let query = ReadingQuery { meters, marks: Some(marks), limit: 2, ..Default::default() };
+        let before = rows_read(&db).await;
+        let rows = reader.list(&query).await.unwrap();
+        assert_eq!(Vec::from_iter(rows.iter().map(|row| (row.meter_id, (newest - row.slot) / QUARTER))), expected);
+        let read = rows_read(&db).await - before;
+        assert!(read < 2_000, "{read} rows were read for {query:?}");
+    }
 }
 
 #[tokio::test]

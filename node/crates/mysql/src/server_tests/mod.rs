@@ -6,6 +6,7 @@ mod bills;
 mod connection;
 mod dump;
 mod export;
+mod flagged;
 mod galera;
 mod ledger;
 mod ledger_packs;

@@ -2,14 +2,13 @@ use base::config;
 use protocol::api::peer::spool_record::Content;
 use protocol::api::peer::{SpoolRecord, SpooledMiss, SpooledReading};
 use protocol::meter::{Quality, Quantity};
-use raft_store::state::UnixMillis;
 
 use super::ledger::duty;
 use super::{NINE, QUARTER, miss, reading};
 use crate::testing::TestDatabase;
 use crate::{
     Ledger, LineRow, MeterRow, MissedFreeze, MissingFreezes, Reader, ReadingQuery, ReadingRow, RecordWriter,
-    RegistryChanges, ScheduleRow, SlotRow, forget_old_flags, update_last_readings, update_registry,
+    RegistryChanges, ScheduleRow, SlotRow, update_last_readings, update_registry,
 };
 
 fn meter(id: u64, name: &str) -> MeterRow {
@@ -104,7 +103,7 @@ async fn a_reader_works_again_once_its_server_is_back() {
     assert_eq!(reader.list(&query).await.unwrap().len(), 6);
 }
 
-fn marked(record: SpoolRecord, marks: Quality) -> SpoolRecord {
+pub(super) fn marked(record: SpoolRecord, marks: Quality) -> SpoolRecord {
     match record.content {
         Some(Content::Reading(reading)) => {
             let reading = SpooledReading { quality: marks.0, ..reading };
@@ -114,7 +113,7 @@ fn marked(record: SpoolRecord, marks: Quality) -> SpoolRecord {
     }
 }
 
-fn with_frame(record: SpoolRecord) -> SpoolRecord {
+pub(super) fn with_frame(record: SpoolRecord) -> SpoolRecord {
     match record.content {
         Some(Content::Miss(miss)) => {
             let miss = SpooledMiss { raw: vec![0x68, 0x16], identity: "22220000".to_owned(), ..miss };
@@ -154,48 +153,6 @@ async fn readings_in_doubt_are_found_by_their_marks_and_missed_slots_with_a_fram
     let stored = db.sql("SELECT reason, HEX(raw), identity FROM missed ORDER BY slot").await;
     assert_eq!(stored[0], "wrong-meter|6816|22220000");
     assert_eq!(db.sql("SELECT DISTINCT shape FROM reading").await, ["77"]);
-}
-
-#[tokio::test]
-async fn doubts_are_found_by_their_keys_as_long_as_readings_are_kept_and_older_ones_without() {
-    const DAY: u64 = 96 * QUARTER;
-    let Some(db) = TestDatabase::shared().await else { return };
-    let mut writer = db.migrated().await;
-    db.sql("UPDATE keeper_progress SET day = '2026-11-23' WHERE duty = 'flagged'").await;
-    let jump = |meter, slot| marked(reading(meter, slot, 1), Quality::JUMP);
-    let records = [
-        jump(1, NINE - DAY),
-        jump(1, NINE),
-        with_frame(miss(2, NINE, "garbled")),
-        reading(3, NINE, 1),
-        jump(1, NINE + DAY),
-    ];
-    writer.write_all(&records).await.unwrap();
-    // The first reading of a slot stays.
-    writer.write_all(&[jump(3, NINE)]).await.unwrap();
-    let reader = Reader::new(db.config());
-    let list = async |from, to, limit| {
-        let query = ReadingQuery { from, to, limit, marks: Some(Quality::JUMP), missed_with_frame: true, meters: None };
-        reader.list(&query).await.unwrap().iter().map(|row| (row.meter_id, row.slot)).collect::<Vec<_>>()
-    };
-    let all = [(1, NINE + DAY), (2, NINE), (1, NINE), (1, NINE - DAY)];
-    assert_eq!(list(None, None, 9).await, all);
-    assert_eq!(list(None, None, 2).await, all[..2]);
-    assert_eq!(list(Some(NINE), Some(NINE + 1), 9).await, all[1..3]);
-    assert_eq!(list(None, Some(NINE - DAY), 9).await, []);
-
-    let mut forget =
-        async |days| while forget_old_flags(&mut writer.session, UnixMillis(NINE + days * DAY)).await.unwrap() {};
-    forget(400).await;
-    assert_eq!(db.sql("SELECT COUNT(*) FROM flagged_slot").await, ["4"]);
-    db.sql("DELETE FROM reading WHERE slot < '2026-11-24'").await;
-    forget(8).await;
-    assert_eq!(db.sql("SELECT COUNT(*) FROM flagged_slot").await, ["4"]);
-    forget(400).await;
-    assert_eq!(db.sql("SELECT DATE(slot) FROM flagged_slot").await, ["2026-11-24"]);
-    assert_eq!(list(None, None, 9).await, all[..2]);
-    db.sql("DELETE FROM flagged_slot").await;
-    assert_eq!(list(None, None, 9).await, all[1..2], "the days that have keys are not scanned");
 }
 
 #[tokio::test]

@@ -170,6 +170,7 @@ async fn what_a_clock_ten_years_ahead_has_left_returns_to_the_present() {
     let session = &mut writer.session;
     update_last_readings(session, &[(1, future.0, 1), (2, future.0, 1)]).await.unwrap();
     db.sql("INSERT INTO keeper_progress VALUES ('rolled', CURDATE() + INTERVAL 9 YEAR, 0, 'UTC')").await;
+    db.sql("UPDATE keeper_progress SET day = CURDATE() + INTERVAL 9 YEAR WHERE duty = 'reading-flags'").await;
 
     let clocks = Clocks::read(session).await.unwrap();
     assert!(!repair_latest(session, Clocks { database: future.0, ..clocks }).await.unwrap(), "the clocks disagree");
@@ -185,6 +186,9 @@ async fn what_a_clock_ten_years_ahead_has_left_returns_to_the_present() {
     assert_eq!(db.sql(&format!("SELECT energy_joule FROM reading PARTITION ({today})")).await, ["5"]);
 
     repair_progress(session, clocks).await.unwrap();
+    while crate::index_older_flags(session).await.unwrap() {}
+    let indexed = db.sql("SELECT day FROM keeper_progress WHERE duty = 'reading-flags'").await;
+    assert_eq!(indexed, [PlantZone::utc().day_of(now).to_string()]);
     while roll_up(session, &PlantZone::utc(), now.plus(2 * DAY)).await.unwrap() {}
     assert_eq!(db.sql("SELECT meter_id, energy_last_joule FROM reading_day").await, ["1|5"]);
     assert_eq!(db.sql("SELECT COUNT(*) FROM reading").await, ["3"]);

@@ -34,6 +34,10 @@ async fn the_rights_that_the_documentation_names_are_enough_for_everything() {
     make_partitions(&mut session, cluster_now()).await.unwrap();
     let mut writer = RecordWriter::connect(&config).await.unwrap();
     writer.write_all(&[reading(1, NINE, 5), miss(2, NINE, "no-answer")]).await.unwrap();
+    let jump = protocol::meter::Quality::JUMP;
+    writer.write_all(&[super::read::marked(reading(1, cluster_now().0, 6), jump)]).await.unwrap();
+    let search = crate::ReadingQuery { marks: Some(jump), limit: 9, ..Default::default() };
+    assert_eq!(crate::Reader::new(config.clone()).list(&search).await.unwrap().len(), 1);
     let act = ActRow::of(
         1,
         &RecordedAct { at: UnixMillis(NINE), act: Act::default(), is_done: true, result: Default::default(), times: 1 },

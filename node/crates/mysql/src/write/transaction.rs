@@ -26,6 +26,7 @@ use sql::connection::{
 
 use super::load_file::load;
 use super::rows::{MISSED_COLUMNS, READING_COLUMNS, RecordRow, SlotKey};
+use crate::flagged::{self, RowKey};
 
 static ASSIGN_OVER_BACKFILLED: LazyLock<String> = LazyLock::new(|| {
     let backfilled = Quality::BACKFILLED.0;
@@ -112,7 +113,10 @@ async fn write_tables(session: &mut Session, rows: &[RecordRow<'_>], by_file: bo
     READINGS.insert(session, polled).await?;
     HEARD_READINGS.insert(session, heard).await?;
     let but_read = missed_but_read(session, &readings).await?;
-    MISSED_BY_KEY.delete(session, but_read).await?;
+    MISSED_BY_KEY.delete(session, key_values(but_read.iter().map(|(key, _)| *key))).await?;
+    let with_frame = but_read.iter().filter(|(_, has_frame)| *has_frame);
+    let with_frame = with_frame.map(|&(SlotKey { meter, slot, kind }, _)| RowKey { meter, slot, kind: kind.into() });
+    flagged::clear_frames(session, with_frame.collect()).await?;
     let keys = key_values(missed.iter().map(|row| row.key));
     let (kept, others): (Vec<_>, Vec<_>) = missed.into_iter().partition(|row| row.keeps_telegram());
     MISSED.insert(session, others).await?;
@@ -121,8 +125,11 @@ async fn write_tables(session: &mut Session, rows: &[RecordRow<'_>], by_file: bo
     Ok(true)
 }
 
-/// The keys of missed rows whose slot has a reading now, among the slots and meters of `readings`.
-async fn missed_but_read(session: &mut Session, readings: &[&RecordRow<'_>]) -> Result<Vec<Vec<Value>>, DatabaseError> {
+/// The keys of missed rows whose slot has a reading now, among the slots and meters of `readings`, and whether each has a frame.
+async fn missed_but_read(
+    session: &mut Session,
+    readings: &[&RecordRow<'_>],
+) -> Result<Vec<(SlotKey, bool)>, DatabaseError> {
     let [Some(first), Some(last)] = [readings.first(), readings.last()] else { return Ok(Vec::new()) };
     let meters = (first.key.meter, last.key.meter);
     let slots: BTreeSet<_> = readings.iter().map(|row| row.key.slot).collect();
@@ -131,11 +138,12 @@ async fn missed_but_read(session: &mut Session, readings: &[&RecordRow<'_>]) -> 
     for slots in slots.chunks(SLOTS_AT_ONCE) {
         let rows = session.query_text(query_missed_but_read(slots, meters)).await?;
         let key = |row: &_| {
-            Some(SlotKey { meter: cell(row, "meter_id")?, slot: cell(row, "slot_ms")?, kind: cell(row, "kind")? })
+            let key = SlotKey { meter: cell(row, "meter_id")?, slot: cell(row, "slot_ms")?, kind: cell(row, "kind")? };
+            Some((key, cell(row, "has_frame")?))
         };
         keys.extend(session.read_all("missed", &rows, key)?);
     }
-    Ok(key_values(keys.into_iter()))
+    Ok(keys)
 }
 
 fn query_missed_but_read(slots: &[u64], (first_meter, last_meter): (u64, u64)) -> String {
@@ -145,8 +153,10 @@ fn query_missed_but_read(slots: &[u64], (first_meter, last_meter): (u64, u64)) -
         list.push(b',');
     }
     list.pop();
+    // With the subquery, `by_slot` covers the many rows that have no reading.
     format!(
-        "SELECT STRAIGHT_JOIN m.meter_id, {}, m.kind \
+        "SELECT STRAIGHT_JOIN m.meter_id, {}, m.kind, (SELECT f.raw IS NOT NULL FROM missed f FORCE INDEX (PRIMARY) \
+         WHERE f.meter_id = m.meter_id AND f.slot = m.slot AND f.kind = m.kind) AS has_frame \
          FROM missed m FORCE INDEX (by_slot) \
          JOIN reading r ON r.meter_id = m.meter_id AND r.slot = m.slot AND r.kind = m.kind \
          WHERE m.slot IN ({}) AND m.meter_id BETWEEN {first_meter} AND {last_meter}",

@@ -15,7 +15,7 @@ pub struct Progress {
     pub zone: String,
 }
 
-/// `duty` is a key of the table: `flagged`, `kept`, `raw`, `rolled`, `summed` or `tallied`.
+/// `duty` is a key of the table, such as `rolled`.
 pub async fn progress(session: &mut Session, duty: &str) -> Result<Option<Progress>, DatabaseError> {
     let read = |row: &Row| {
         Some(Progress { day: day_cell(row, "day")?, after_meter: cell(row, "after_meter")?, zone: cell(row, "zone")? })
