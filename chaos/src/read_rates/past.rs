@@ -16,6 +16,8 @@ const TALLIED_DAYS: i64 = 8;
 const ROWS_AT_ONCE: u32 = 100_000;
 const WAIT_LIMIT: Duration = Duration::from_secs(3_600);
 const IS_MISSED: &str = "(meter_id % 100 = 0 OR CRC32(CONCAT(meter_id, slot)) % 1000 = 0)";
+/// Half of the meters have one model, and two more are mixed in at random.
+const MODEL: &str = "ELT(1 + CRC32(meter_id) % 4, 'mbus', 'mbus', 'mbus-diehl-sharky', 'mbus-itron-cf55')";
 /// Every third meter is `rounded`, one in 100 has `low-battery`, and one reading in 10,000 is a `jump`.
 const QUALITY: &str =
     "(meter_id % 3 = 0) + 8 * (meter_id % 100 = 1) + 512 * (CRC32(CONCAT(slot, meter_id)) % 10000 = 0)";
@@ -57,7 +59,7 @@ impl Past {
             "SET @first = @midnight - INTERVAL {YEAR_DAYS} DAY, @end = @midnight + INTERVAL 1 DAY, @begins = @midnight - INTERVAL 1 DAY; \
              INSERT INTO schedule VALUES (1, '{slots} a day', '', @first, @end); \
              INSERT INTO schedule_slot SELECT 1, {begin}, {end}, {end}, 2, NULL FROM seq_0_to_{last}; \
-             INSERT INTO duty SELECT meter_id, @first, @end, 1, line_id, 'mbus' FROM meter ORDER BY meter_id; \
+             INSERT INTO duty SELECT meter_id, @first, @end, 1, line_id, {MODEL} FROM meter ORDER BY meter_id; \
              INSERT INTO reading_latest SELECT meter_id, @midnight, 1 FROM meter ORDER BY meter_id; \
              UPDATE ledger_horizon SET begins = @begins; DELETE FROM recent_day; DELETE FROM slot_total; \
              INSERT INTO slot_total SELECT DISTINCT @begins, meter_id DIV 10000, '', 1, 0, 0, 0, 0, 0 FROM meter; \

@@ -24,7 +24,7 @@ pub struct SelectionRows {
     has_all_meters: bool,
     /// Meters, the beginning, the end, and the names in the groups of duties. `None`: they make no difference.
     duties: Option<Vec<(MeterBits, Row)>>,
-    /// In the same form: what a meter has whenever none of `duties` applies.
+    /// With its names in the same columns: what a meter has whenever none of `duties` applies.
     usual: Option<Row>,
     pub has_all_duties: bool,
 }
@@ -66,11 +66,11 @@ impl SelectionRows {
             return Ok(None);
         }
         if !has_all_duties || by.iter().any(is_of_duties) {
-            let selected = meters.iter().flat_map(|(meters, _)| meters.ids());
-            let ids = if has_all_meters { ids } else { &around(&Vec::from_iter(selected)) };
             if has_all_duties && !is_by(by, &["line"]) {
                 usual = read_usual_duty(session, ids, by).await?;
             }
+            let selected = meters.iter().flat_map(|(meters, _)| meters.ids());
+            let ids = if has_all_meters { ids } else { &around(&Vec::from_iter(selected)) };
             duties = Some(read_duties(session, (ids, usual.as_ref()), filter, by).await?);
         }
         let all = Self { block, by: by.to_vec(), meters, has_all_meters, duties, usual, has_all_duties };

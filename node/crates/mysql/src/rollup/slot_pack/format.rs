@@ -51,7 +51,7 @@ impl Entry {
         std::array::from_fn(|index| self.counts.get(index).copied().unwrap_or(0))
     }
 
-    pub fn meters(&self) -> impl Iterator<Item = Range<usize>> {
+    pub fn meters(&self) -> impl Iterator<Item = Range<usize>> + Clone {
         self.runs.as_chunks().0.iter().scan(0, |end, [gap, length]| {
             let start = *end + *gap as usize;
             *end = start + *length as usize;
