@@ -193,7 +193,7 @@ conformance: needs-compiler ## the tests on telegrams of real meters, if their f
 	fi
 
 .PHONY: test-mysql
-test-mysql: needs-compiler ## the tests of the database, the writer, the ledger, billing runs, heat and a conversion on MySQL 8.4 (about 2 minutes)
+test-mysql: needs-compiler ## the tests of the database, the writer, the ledger, billing runs, heat and a conversion on MySQL 8.4 (about 10 minutes)
 	@$(SKIP) install mysql
 	HEARTH_TEST_SERVER=mysql $(TEST) --lib -- --test-threads $(FEW_THREADS) $(DATABASE_TESTS) --skip galera
 	HEARTH_TEST_SERVER=mysql $(TEST) --test suite -- --test-threads $(FEW_THREADS) on_mysql releases::data::format_1_is_named command_history billing::runs billing::lists billing::restore billing::sharing billing::delivery heat::figures heat::labels heat::names heat::rooms

@@ -5,13 +5,15 @@ use protocol::api::admin as api;
 use super::town::{DAYS, Town};
 use super::{heat, kwh};
 
+const PROFILE: &str = "profile=mbus-generic";
+
 /// The kWh of `pilot=yes`. Every answer must be the same once the stored sums cannot be found.
 async fn total(town: &Town) -> String {
     town.until_analysed().await;
     let mut replies = [Vec::new(), Vec::new()];
     for replies in &mut replies {
         for selector in
-            ["pilot=yes", "pilot=yes,region=R", "pilot=yes,station=N", "pilot=*", "pilot=no", "dialect=mbus"]
+            ["pilot=yes", "pilot=yes,region=R", "pilot=yes,station=N", "pilot=*", "pilot=no", "dialect=mbus", PROFILE]
         {
             replies.push(api::GetHeatReply { analysis: None, ..heat(&town.heat(), selector).await });
         }
@@ -35,6 +37,7 @@ async fn total(town: &Town) -> String {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_sums_of_a_label_follow_readings_areas_moves_and_labels() {
     let Some(town) = Town::open(1, "").await else { return };
+    town.run(&format!("meter set a1 {PROFILE}"));
     for (value, meters) in [("yes", ["a1", "a2", "a3", "b1", "b2"].as_slice()), ("no", &["main", "a4", "a5"])] {
         let rows = String::from_iter(meters.iter().map(|meter| format!("{meter},R,pilot={value}\n")));
         town.import("meter import", &format!("name,region,labels\n{rows}"));
@@ -59,9 +62,11 @@ async fn the_sums_of_a_label_follow_readings_areas_moves_and_labels() {
     assert_eq!(total(&town).await, "805 N=605 S=200");
 
     town.run(&format!("meter assign a3 station=T --from {} --reason moved", town.day(4)));
+    town.run(&format!("meter set a2 {PROFILE}"));
     town.run("meter set a4 labels.pilot=yes");
     town.until("SELECT COUNT(*) FROM meter WHERE name = 'a4' AND labels LIKE '%yes%'").await;
     assert_eq!(total(&town).await, "1205 N=885 S=200 T=120");
+    assert_eq!(kwh(&heat(&town.heat(), PROFILE).await), "305 R=305");
     town.until("SELECT COUNT(DISTINCT place_id) = 4 FROM heat_label_day").await;
     let of_dialect = kwh(&heat(&town.heat(), "dialect=mbus").await);
 
@@ -72,4 +77,5 @@ async fn the_sums_of_a_label_follow_readings_areas_moves_and_labels() {
     assert_eq!(kwh(&heat(&town.heat(), "pilot=yes").await), "2290 R=2290");
     assert_eq!(kwh(&heat(&town.heat(), "pilot=yes,region=R").await), "3375 N=2655 S=600 T=120");
     assert_ne!(kwh(&heat(&town.heat(), "dialect=mbus").await), of_dialect);
+    assert_eq!(kwh(&heat(&town.heat(), PROFILE).await), "610 R=610");
 }
