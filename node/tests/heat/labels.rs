@@ -67,7 +67,7 @@ async fn the_sums_of_a_label_follow_readings_areas_moves_and_labels() {
     town.until("SELECT COUNT(*) FROM meter WHERE name = 'a4' AND labels LIKE '%yes%'").await;
     assert_eq!(total(&town).await, "1205 N=885 S=200 T=120");
     assert_eq!(kwh(&heat(&town.heat(), PROFILE).await), "305 R=305");
-    town.until("SELECT COUNT(DISTINCT place_id) = 4 FROM heat_label_day").await;
+    town.until("SELECT COUNT(DISTINCT place_id) = 5 FROM heat_label_day").await;
     let of_dialect = kwh(&heat(&town.heat(), "dialect=mbus").await);
 
     // The plant is read from the sum of the region, and that from those of its stations.
@@ -77,5 +77,5 @@ async fn the_sums_of_a_label_follow_readings_areas_moves_and_labels() {
     assert_eq!(kwh(&heat(&town.heat(), "pilot=yes").await), "2290 R=2290");
     assert_eq!(kwh(&heat(&town.heat(), "pilot=yes,region=R").await), "3375 N=2655 S=600 T=120");
     assert_ne!(kwh(&heat(&town.heat(), "dialect=mbus").await), of_dialect);
-    assert_eq!(kwh(&heat(&town.heat(), PROFILE).await), "610 R=610");
+    assert_eq!(kwh(&heat(&town.heat(), PROFILE).await), "915 R=915", "only its station has a sum");
 }
