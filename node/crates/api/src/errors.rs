@@ -3,6 +3,7 @@
 use cluster::ProposeError;
 use mysql::DatabaseError;
 use protocol::coded;
+use protocol::codes::Message;
 use raft_store::state::{Refused, Reply};
 use tonic::{Code, Status};
 
@@ -13,6 +14,23 @@ pub fn cluster_error(error: ProposeError) -> Status {
         ProposeError::NoLeader(error) => coded!(error::NoLeader { error }).unavailable(),
         ProposeError::Unknown(error) => coded!(error::OutcomeUnknown { error }).status(Code::Unknown),
     }
+}
+
+/// An error about a span. Its text has times, and its parameters Unix ms.
+pub fn span_error((from, to): (u64, u64), message: fn(String, String) -> Message) -> Status {
+    let time = |ms: u64| {
+        let time = i64::try_from(ms).ok().and_then(|ms| jiff::Timestamp::from_millisecond(ms).ok());
+        time.map_or_else(|| ms.to_string(), |time| time.to_string())
+    };
+    Message { text: message(time(from), time(to)).text, ..message(from.to_string(), to.to_string()) }.invalid_argument()
+}
+
+/// The ends of a span; 0 is an open one.
+pub fn check_span(from: u64, to: u64) -> Result<(), Status> {
+    if to > 0 && from > to {
+        return Err(span_error((from, to), |from, to| coded!(error::SpanReversed { from, to })));
+    }
+    Ok(())
 }
 
 const fn refused_code(refused: &Refused) -> Code {
@@ -51,8 +69,6 @@ pub fn database_error(error: DatabaseError) -> Status {
 
 #[cfg(test)]
 mod tests {
-    use protocol::codes::Message;
-
     use super::*;
 
     #[test]
@@ -63,6 +79,13 @@ mod tests {
         assert_eq!(code(Refused::Stale("x".to_owned()).into()), Code::Aborted);
         assert_eq!(code(ProposeError::NoLeader("x".to_owned())), Code::Unavailable);
         assert_eq!(code(ProposeError::Unknown("x".to_owned())), Code::Unknown);
+    }
+
+    #[test]
+    fn a_reversed_span_has_times_in_its_text_and_numbers_in_its_parameters() {
+        let message = Message::from(&check_span(1_798_761_600_000, 60_000).expect_err("reversed"));
+        assert_eq!(message, "from 2027-01-01T00:00:00Z is after to 1970-01-01T00:01:00Z: swap them");
+        assert_eq!(message.parameter("to"), Some("60000"));
     }
 
     #[test]

@@ -13,7 +13,7 @@ use protocol::api::admin::ledger_server::Ledger;
 use protocol::coded;
 use tonic::Status;
 
-use super::errors::database_error;
+use super::errors::{database_error, span_error};
 use super::names::id_of;
 use super::page::rows;
 use super::selection::selector;
@@ -121,7 +121,7 @@ fn bounds(span: &api::LedgerSpan, now: u64) -> Result<(u64, u64), Status> {
         return Err(coded!(error::SpanWithoutBegin).invalid_argument());
     }
     if from >= to {
-        return Err(coded!(error::SpanEmpty { from, to }).invalid_argument());
+        return Err(span_error((from, to), |from, to| coded!(error::SpanEmpty { from, to })));
     }
     Ok((from, to))
 }
@@ -164,7 +164,9 @@ mod tests {
     fn a_span_needs_a_beginning_before_its_end_and_ends_now_by_default() {
         let filter = |from, to| bounds(&api::LedgerSpan { from, to, ..Default::default() }, 100);
         assert_eq!(filter(5, 0).ok(), Some((5, 100)));
-        for (from, to, word) in [(0, 9, "no beginning"), (9, 9, "from 9"), (200, 0, "from 200")] {
+        for (from, to, word) in
+            [(0, 9, "no beginning"), (9, 9, "from 1970-01-01T00:00:00.009Z"), (200, 0, "from 1970-01-01T00:00:00.2Z")]
+        {
             let refused = filter(from, to).expect_err("no span");
             assert!(refused.message().contains(word), "{}", refused.message());
         }

@@ -26,7 +26,7 @@ use tonic::{Request, Response, Status};
 
 use super::Admin;
 use super::client_stream::{ClientStream, StreamSender};
-use super::errors::{cluster_error, database_error, node_stopping};
+use super::errors::{check_span, cluster_error, database_error, node_stopping};
 use super::explain::explain;
 use super::names::find_meter;
 use super::page::rows;
@@ -80,9 +80,7 @@ fn query(request: &api::ListReadingsRequest, meters: Option<Vec<u64>>, limit: u3
 
 /// The ends of a span of slots; 0 is an open one.
 pub(super) fn span(from: u64, to: u64) -> Result<(Option<u64>, Option<u64>), Status> {
-    if to > 0 && from > to {
-        return Err(coded!(error::SpanReversed { from, to }).invalid_argument());
-    }
+    check_span(from, to)?;
     let given = |moment: u64| Some(moment).filter(|moment| *moment > 0);
     Ok((given(from), given(to)))
 }

@@ -15,7 +15,7 @@ use tonic::Status;
 
 use super::find;
 use super::messages::{command_message, state_name, stored_message};
-use crate::errors::{database_error, not_found};
+use crate::errors::{check_span, database_error, not_found};
 use crate::names::{find_meter, id_of};
 use crate::selection::AskedMeters;
 use crate::sorting::order;
@@ -194,9 +194,7 @@ impl Filter {
     /// Without the name of the meter: the database may know more meters of that name.
     fn new(state: &State, request: &api::ListCommandsRequest) -> Result<Self, Status> {
         check_state(&request.state)?;
-        if request.to > 0 && request.from > request.to {
-            return Err(coded!(error::SpanReversed { from: request.from, to: request.to }).invalid_argument());
-        }
+        check_span(request.from, request.to)?;
         let selected = selection::selector(state, &request.selector)?.map(|selector| {
             let is_selected = |meter: &&Meter| selector.selects(&state.registry, meter);
             state.registry.all_meters().filter(is_selected).map(|meter| meter.id.0).collect()
