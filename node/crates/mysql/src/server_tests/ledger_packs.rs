@@ -145,6 +145,21 @@ async fn a_duty_in_the_closed_past_counts_at_once_also_in_a_block_that_had_none(
 }
 
 #[tokio::test]
+async fn a_thousand_meters_of_mixed_models_give_the_counts_of_the_view() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let (zone, ahead, midnight) = zone_at(12);
+    let begins = midnight - 4 * DAY;
+    let ((mut writer, mut ledger), mut session) = (town(&db, &zone, begins).await, maintenance(&db).await);
+    let duties = (100..1_100).map(|meter| DutyRow { model: format!("model {}", meter % 3), ..duty(meter, 0, None) });
+    ledger.write_duties(7, 7, &[], &Vec::from_iter(duties)).await.unwrap();
+    writer.write_all(&Vec::from_iter((100..1_100).step_by(7).map(|meter| reading(meter, begins, 5)))).await.unwrap();
+    total(&mut session).await;
+    assert!(repair(&mut session, &zone).await > 0);
+    let is_by_model = |question: (&str, &str, &str)| question == ("model", "model", "region");
+    assert!(compare_some(&db, &[(0, midnight)], (&zone, ahead), is_by_model).await >= 3);
+}
+
+#[tokio::test]
 async fn three_blocks_are_counted_alike_on_two_connections_and_where_the_server_allows_only_one() {
     let Some(db) = TestDatabase::alone().await else { return };
     let (zone, _, midnight) = zone_at(12);
