@@ -54,7 +54,7 @@ const UNREAD: [(u64, &str, &str); 11] = [
     (7, "household=7", "-slots"),
 ];
 /// The selector, and the flag that is searched for.
-const READINGS: [(&str, &str); 9] = [
+const READINGS: [(&str, &str); 11] = [
     ("", ""),
     ("station=1,building=1", ""),
     ("", "any"),
@@ -64,6 +64,9 @@ const READINGS: [(&str, &str); 9] = [
     ("station=1", "any"),
     ("station=1", "backfilled"),
     ("household=7,building=1", "jump"),
+    ("household=7,building=1", "rounded"),
+    // Only their neighbours have it.
+    ("household=7,building=1", "low-battery"),
 ];
 
 impl Pages {

@@ -80,10 +80,11 @@ pub async fn repair_progress(session: &mut Session, clocks: Clocks) -> Result<()
     for row in session.query(ahead, vec![future]).await? {
         let duty: String = only(&row).ok_or_else(|| session.unexpected("table", "keeper_progress"))?;
         if let Some(table) = IndexedTable::ALL.into_iter().find(|table| table.progress_key() == duty) {
-            flagged::rebuild(session, table, UnixMillis(clocks.cluster)).await?;
+            flagged::rebuild(session, table).await?;
             continue;
         }
         let day = match duty.as_str() {
+            flagged::ARCHIVE_KEY => continue,
             flagged::old_keys::PROGRESS_KEY => "SELECT DATE(?) + INTERVAL 1 DAY",
             slot_sum::PROGRESS_KEY => {
                 slot_sum::forget(session).await?;

@@ -34,6 +34,7 @@ mod duty_pages;
 mod examine;
 mod extra;
 mod flagged;
+mod growing_spans;
 pub mod inventory;
 mod kept;
 mod late;
@@ -47,6 +48,7 @@ mod rollup;
 mod selection;
 #[cfg(test)]
 mod server_tests;
+mod slot_key;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
 mod write;

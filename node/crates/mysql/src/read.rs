@@ -15,7 +15,6 @@ use std::cmp::Reverse;
 
 use archive::Reading;
 pub use audit::ActQuery;
-use base::clock::cluster_now;
 use base::config;
 pub use commands::{CommandColumn, CommandCount, CommandQuery, StoredCommand};
 pub use days::MeterDay;
@@ -37,7 +36,7 @@ use super::archive::{ArchiveQuery, archived, archived_days, merged, meter_time, 
 use super::selection::{self, MeterCondition};
 use super::write::QUANTITIES;
 use crate::extra;
-use crate::flagged::IndexedTable;
+use crate::flagged::{FlaggedDays, IndexedTable, archive_summarised_from};
 
 /// A reading, or a missed slot. Moments are Unix ms.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -108,7 +107,8 @@ async fn list(session: &mut Session, query: &ReadingQuery) -> Result<Vec<Reading
         return Ok(Vec::new());
     }
     let mut rows = Vec::new();
-    for part in query.parts(cluster_now().0) {
+    // The index of flags divides the time by itself.
+    for part in if query.marks.is_some() { vec![query.clone()] } else { query.parts() } {
         rows.extend(stored_rows(session, &part).await?);
         if rows.len() >= query.limit as usize {
             break;
@@ -148,14 +148,27 @@ async fn archived_rows(
     oldest: Option<u64>,
 ) -> Result<Vec<ReadingRow>, DatabaseError> {
     let (Some(meters), Some(from)) = (&query.meters, query.from) else { return Ok(Vec::new()) };
-    let (from, to, mut rows) = (from.max(oldest.unwrap_or(0)), query.to.unwrap_or(u64::MAX), Vec::new());
+    let (from, mut to, mut rows) = (from.max(oldest.unwrap_or(0)), query.span().end, Vec::new());
     // The spans leave no gap: the partition that is moving may have readings of any earlier day.
     let mut ends: Vec<u64> = archived_days(session).await?.into_iter().map(|((_, end), _)| end).collect();
+    let is_marked = |row: &ReadingRow| query.marks.is_none_or(|marks| row.quality & marks.0 != 0);
+    if let Some((marks, &end)) = query.marks.zip(ends.last())
+        && let Some(first) = archive_summarised_from(session).await?
+    {
+        let mut days =
+            FlaggedDays::of(IndexedTable::Reading.searched_flags(marks), meters, from.max(first)..to.min(end));
+        while rows.len() < query.limit as usize
+            && let Some((day, flagged)) = days.next(session).await?
+        {
+            let readings = archived(session, &ArchiveQuery::of(&flagged.ids(), (day.start, day.end))).await?;
+            rows.extend(readings.iter().map(archived_row).filter(is_marked));
+        }
+        to = to.min(first);
+    }
     while let Some(end) = ends.pop() {
         let begin = ends.last().copied().unwrap_or(0);
         if rows.len() < query.limit as usize && begin < to && from < end {
             let readings = archived(session, &ArchiveQuery::of(meters, (begin.max(from), end.min(to)))).await?;
-            let is_marked = |row: &ReadingRow| query.marks.is_none_or(|marks| row.quality & marks.0 != 0);
             rows.extend(readings.iter().map(archived_row).filter(is_marked));
         }
     }

@@ -121,6 +121,10 @@ impl TelegramStore {
             self.writer.session.begin().await?;
             let updated = self.update(&read).await;
             self.writer.session.end_transaction(updated).await?;
+            let changes = read.iter().map(|correction| [&correction.before.record, &correction.after]);
+            // The writer may have set the bits of a polled reading that is about to replace a backfilled one.
+            let changes = changes.filter(|[before, _]| !is_backfilled(before)).collect();
+            flagged::clear_lost(&mut self.writer.session, changes).await?;
         }
         let recovered: Vec<_> = missed.iter().map(|correction| &correction.after).collect();
         let Some(last) = recovered.last() else { return Ok(()) };
@@ -149,8 +153,6 @@ impl TelegramStore {
         session.execute_for_each(&sql, rows).await?;
         let records: Vec<_> = corrections.iter().map(|correction| &correction.after).collect();
         flagged::note(session, &records).await?;
-        let changes = corrections.iter().map(|correction| [&correction.before.record, &correction.after]);
-        flagged::clear_lost(session, changes.filter(|[before, _]| !is_replaceable(before)).collect()).await?;
         let slots = corrections.iter().map(|correction| (correction.after.meter, correction.after.slot));
         let now = cluster_now();
         request(session, RollupSpan::Day, days_over(&self.zone, now, slots), now).await
@@ -244,9 +246,8 @@ const fn reading_of(record: &SpoolRecord) -> Option<&SpooledReading> {
     }
 }
 
-/// The writer replaces a backfilled reading by a polled one, and a pushed one, whose epoch is 0, by an earlier one.
-fn is_replaceable(record: &SpoolRecord) -> bool {
-    record.epoch == 0 || reading_of(record).is_some_and(|reading| reading.quality & BACKFILLED != 0)
+fn is_backfilled(record: &SpoolRecord) -> bool {
+    reading_of(record).is_some_and(|reading| reading.quality & BACKFILLED != 0)
 }
 
 /// Each column of a quantity, with its value.

@@ -37,8 +37,8 @@ use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
 pub(crate) use registry_tables::parity_cell;
 pub use registry_tables::{CommandRow, LineRow, MeterRow, RegistryChanges, registered_ids, update_registry};
+pub use rows::QUANTITIES;
 use rows::RecordRow;
-pub use rows::{QUANTITIES, SlotKey};
 use sql::connection;
 use sql::connection::{DatabaseError, Session, SessionPurpose, moment};
 pub use transaction::MISSED_BUT_READ;
@@ -155,6 +155,9 @@ impl RecordWriter {
         let days = past_days(&self.zone, readings);
         request(&mut self.session, RollupSpan::Day, days, cluster_now()).await?;
         self.request_tallies(records).await?;
+        // A pushed reading may have replaced one whose bits a correction has cleared meanwhile.
+        let pushed = Vec::from_iter(records.iter().copied().filter(|record| record.heard_at > 0));
+        flagged::note(&mut self.session, &pushed).await?;
         let slots = records.iter().map(|record| (record.meter, record.slot));
         slot_total::outdate(&mut self.session, slots, cluster_now()).await?;
         let rejected: Vec<_> = rejections.into_iter().map(|rejection| rejection.index).collect();

@@ -59,6 +59,7 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (25, "recent misses", include_str!("../../../../migrations/0025_recent_misses.sql")),
     (26, "slot packs", include_str!("../../../../migrations/0026_slot_packs.sql")),
     (27, "flag bitmaps", include_str!("../../../../migrations/0027_flag_bitmaps.sql")),
+    (28, "flag summaries", include_str!("../../../../migrations/0028_flag_summaries.sql")),
 ];
 
 /// The feature level that each migration waits for: the lowest at which every node can work with its result.
@@ -76,6 +77,7 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     FeatureLevel::RECOVERY,
     FeatureLevel::RECOVERY,
     // A leader below this level would roll days up without noting their late readings.
+    FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,

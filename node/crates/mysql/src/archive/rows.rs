@@ -11,7 +11,8 @@ use sql::connection::{DatabaseError, Insert, OnDuplicate, Session, millis, only}
 use super::STAGING;
 use super::query::ArchiveQuery;
 use crate::read::places::list;
-use crate::write::{QUANTITIES, SlotKey};
+use crate::slot_key::SlotKey;
+use crate::write::QUANTITIES;
 
 /// The next rows in the order of their key, at most `query.limit`.
 pub async fn staged(session: &mut Session, query: &ArchiveQuery<'_>) -> Result<Vec<Reading>, DatabaseError> {

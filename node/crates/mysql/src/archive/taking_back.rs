@@ -16,6 +16,7 @@ use tokio::task::spawn_blocking;
 use super::catalogue::{self, ArchiveFile};
 use super::comparison::FileFault;
 use super::{mark, rows, unusable};
+use crate::flagged;
 use crate::rollup::{PlantZone, RollupSpan, request};
 
 /// `paths` are [unlisted](super::ArchiveComparison::unlisted). Returns those that are damaged.
@@ -29,6 +30,7 @@ pub async fn take_back_files(session: &mut Session, paths: &[String]) -> Result<
             faults.push(FileFault { path: path.clone(), day, is_missing: false });
             continue;
         };
+        flagged::note_archived(session, &readings).await?;
         if catalogue::state(session).await?.is_none_or(|state| state.before_day <= file.day) {
             put_back(session, &readings).await?;
         }

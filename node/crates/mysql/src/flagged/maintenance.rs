@@ -1,20 +1,26 @@
-//! Indexes the rows that are older than the index, and deletes the bitmaps of days that have left their table.
+//! Indexes the rows that are older than the index, and deletes the bitmaps of days that have left their table. The summaries
+//! of archived days stay.
 //!
 //! In `keeper_progress`, `day` is the first day of UTC that is complete. `after_meter` is the meter id at which indexing the day
 //! before goes on, or 0 once no earlier day is left.
 
+use base::clock::cluster_now;
 use jiff::ToSpan as _;
 use jiff::civil::Date;
 use mysql_async::Row;
 use raft_store::state::UnixMillis;
-use sql::connection::{DatabaseError, Session, as_ms, cell, millis, only};
+use sql::connection::{DatabaseError, Session, day_cell, if_table_exists, millis, only};
 use sql::schema::{progress, set_progress};
 
-use super::{Bitmaps, DELETE, IndexedTable, SET};
-use crate::meter_sets::MeterBits;
+use super::IndexedTable;
+use super::bitmaps::{Bitmaps, DELETE, Summary};
 use crate::read::places::list;
 use crate::rollup::PlantZone;
 
+/// The key of `keeper_progress` with the first archived day that has its summaries.
+pub const ARCHIVE_KEY: &str = "archive-summary";
+/// Where indexing begins: a wrong clock may have dated rows in the future.
+const LAST_DAY: Date = Date::constant(9000, 1, 1);
 const FIRST_METER: u64 = 1;
 const ALL_INDEXED: u64 = 0;
 /// Whole days that are kept before today even if they have no row, because a backlog may still fill them.
@@ -47,10 +53,22 @@ pub async fn forget_old_flags(session: &mut Session, now: UnixMillis) -> Result<
     Ok(has_worked)
 }
 
-/// Has all days up to today indexed again.
-pub async fn rebuild(session: &mut Session, table: IndexedTable, now: UnixMillis) -> Result<(), DatabaseError> {
-    let tomorrow = PlantZone::utc().day_of(now).saturating_add(1.day());
-    set_progress(session, &table.progress_key(), (tomorrow, FIRST_METER), "UTC").await
+/// Has all days indexed again, unless that is under way.
+pub async fn rebuild(session: &mut Session, table: IndexedTable) -> Result<(), DatabaseError> {
+    let sql = format!(
+        "UPDATE keeper_progress SET day = '{LAST_DAY}', after_meter = {FIRST_METER} WHERE duty = ? AND after_meter = {ALL_INDEXED}"
+    );
+    session.execute_with(&sql, vec![table.progress_key().into()]).await
+}
+
+/// The moment from which the summaries have every flag in the archive, Unix ms.
+pub async fn archive_summarised_from(session: &mut Session) -> Result<Option<u64>, DatabaseError> {
+    Ok(progress(session, ARCHIVE_KEY).await?.map(|first| PlantZone::utc().bounds(first.day).0))
+}
+
+pub(super) async fn archived_before(session: &mut Session) -> Result<Option<Date>, DatabaseError> {
+    let days = session.select("SELECT before_day FROM archive_state", Vec::new(), |row| day_cell(row, "before_day"));
+    Ok(if_table_exists(days.await)?.and_then(|mut days| days.pop()))
 }
 
 /// Indexes some meters of the day before `first`, and returns the new progress.
@@ -60,29 +78,17 @@ async fn index_before(
     (first, meter): (Date, u64),
 ) -> Result<(Date, u64), DatabaseError> {
     let day = first.saturating_sub(1.day());
-    let rows = format!(
-        "{} t FORCE INDEX (PRIMARY) WHERE slot >= '{day}' AND slot < '{first}' AND meter_id >= ?",
-        table.name()
-    );
-    let sql = format!("SELECT meter_id FROM {rows} ORDER BY meter_id LIMIT 1");
+    let rows = format!("slot >= '{day}' AND slot < '{first}' AND meter_id >= ?");
+    let sql =
+        format!("SELECT meter_id FROM {} FORCE INDEX (PRIMARY) WHERE {rows} ORDER BY meter_id LIMIT 1", table.name());
     let Some(from) = session.select(&sql, vec![meter.into()], only::<u64>).await?.pop() else {
         let earlier = day_with_rows(session, table, day, "DESC").await?;
-        return Ok(earlier.map_or((day, ALL_INDEXED), |earlier| (earlier.saturating_add(1.day()), FIRST_METER)));
+        let done = (day.min(PlantZone::utc().day_of(cluster_now())), ALL_INDEXED);
+        return Ok(earlier.map_or(done, |earlier| (earlier.saturating_add(1.day()), FIRST_METER)));
     };
-    let quality = if table == IndexedTable::Reading { "quality" } else { "(raw IS NOT NULL)" };
-    let sql = format!(
-        "SELECT {}, {}, kind, {quality} AS marks FROM {rows} AND meter_id < ? AND {quality} <> 0 GROUP BY word, slot, kind, marks",
-        MeterBits::columns("t"),
-        as_ms("slot")
-    );
-    let read =
-        |row: &Row| Some((cell(row, "marks")?, MeterBits::of(row)?, cell(row, "slot_ms").zip(cell(row, "kind"))?));
-    let (to, mut bitmaps) = (from.saturating_add(session.settings.rollup_meters as u64), Bitmaps::default());
-    for (quality, meters, slot) in session.select(&sql, vec![from.into(), to.into()], read).await? {
-        bitmaps.add(table.flags(quality), meters, slot);
-    }
-    let rows = bitmaps.into_rows(session);
-    SET.insert(session, rows).await?;
+    let (rows, to) = (format!("{rows} AND meter_id < ?"), from.saturating_add(session.settings.rollup_meters as u64));
+    let bitmaps = Bitmaps::of_table(session, table, (&rows, vec![from.into(), to.into()])).await?;
+    bitmaps.with_summaries().set(session).await?;
     Ok((first, to))
 }
 
@@ -92,6 +98,16 @@ async fn prune(
     first: Date,
     now: UnixMillis,
 ) -> Result<bool, DatabaseError> {
+    let mut offsets = vec![0];
+    match archived_before(session).await?.filter(|_| table == IndexedTable::Reading) {
+        None => offsets.extend(Summary::ALL.map(|summary| summary.offset)),
+        Some(day) if archive_summarised_from(session).await?.is_none() => {
+            set_progress(session, ARCHIVE_KEY, (day.max(first), ALL_INDEXED), "UTC").await?;
+        }
+        Some(_) => {}
+    }
+    let flags = table.flags(u32::MAX).into_iter().flat_map(|flag| offsets.iter().map(move |offset| flag + offset));
+    let flags = list(&Vec::from_iter(flags.map(u64::from)));
     let (last, mut kept) = (PlantZone::utc().day_of(now).saturating_sub(DAYS_KEPT.days()), first);
     // The first day mostly has rows, which saves opening the partitions of all others.
     if first < last && day_with_rows(session, table, first.saturating_add(1.day()), "ASC").await?.is_none() {
@@ -99,9 +115,8 @@ async fn prune(
         set_progress(session, &table.progress_key(), (kept, ALL_INDEXED), "UTC").await?;
     }
     let sql = format!(
-        "SELECT {} FROM flag_bitmap FORCE INDEX (by_slot) WHERE flag IN ({}) AND slot < '{kept}' LIMIT {}",
+        "SELECT {} FROM flag_bitmap FORCE INDEX (by_slot) WHERE flag IN ({flags}) AND slot < '{kept}' LIMIT {}",
         DELETE.key.join(", "),
-        list(&Vec::from_iter(table.flags(u32::MAX).into_iter().map(u64::from))),
         session.settings.batch_rows
     );
     let keys = Vec::from_iter(session.query(&sql, ()).await?.into_iter().map(Row::unwrap));

@@ -1,100 +1,94 @@
 //! Pages through the rows that the index names for one flag, newest first. Moments are Unix ms.
 
-use std::collections::BTreeMap;
+use std::ops::Range;
 
 use mysql_async::Row;
-use sql::connection::{DatabaseError, Session, as_ms, cell, only};
+use sql::connection::{DatabaseError, Session, as_ms, cell};
 
-use super::{Flag, RowKey};
+use super::{Flag, FlaggedDays};
+use crate::growing_spans::SLOT_MS;
 use crate::meter_sets::MeterBits;
-use crate::read::places::list;
+use crate::slot_key::SlotKey;
 
 /// Keys of a page, at least. A page ends with a whole word, so it must be able to hold that word's rows of all kinds.
 const PAGE_MIN: usize = 300;
-/// In the year 9999.
-const LAST_MOMENT: u64 = 253_402_000_000_000;
 
 #[derive(Debug)]
 pub struct Candidates {
-    /// With parameters for the beginning of the search and for the cursor.
-    sql: String,
-    from: u64,
-    /// The slot and the word before which the next page begins. `None`: there is none.
-    cursor: Option<(u64, u64)>,
-    page: usize,
+    flag: Flag,
+    wanted: usize,
+    /// The beginning of the statement for what is `left`.
+    select: String,
+    /// Spans, the newest last: the first moment, and the slot and the word before which the next page begins.
+    left: Vec<(u64, (u64, u64))>,
+    /// Those before what is left. `None` for all meters.
+    days: Option<FlaggedDays>,
 }
 
 impl Candidates {
     /// `wanted` is how many rows the caller needs.
-    pub async fn of(
-        session: &mut Session,
-        (flag, meters): (Flag, Option<&[u64]>),
-        (from, to): (u64, Option<u64>),
-        wanted: usize,
-    ) -> Result<Self, DatabaseError> {
-        let (mut index, mut bits, mut of_meters) = ("by_slot", "bits".to_owned(), String::new());
-        let to = to.unwrap_or(LAST_MOMENT);
-        let mut has_any = from < to;
-        if let Some((words, masks)) = meters.filter(|_| has_any).map(masks_of) {
-            let in_plant = count(session, flag, (from, to), words.len()).await?;
-            has_any = in_plant > 0;
-            // A rare flag has fewer bitmaps than the server would plan ranges. `+ 0` keeps it from planning them.
-            let word;
-            (index, word) = if in_plant < words.len() { ("by_slot", "word + 0") } else { ("PRIMARY", "word") };
-            let words = list(&words);
-            // INTERVAL is a binary search.
-            bits = format!("bits & CAST(ELT(INTERVAL(word, {words}), {}) AS UNSIGNED)", list(&masks));
-            of_meters = format!(" AND {word} IN ({words}) AND {bits} <> 0");
+    pub fn of(flag: Flag, meters: Option<&[u64]>, span: Range<u64>, wanted: usize) -> Self {
+        Self {
+            flag,
+            wanted,
+            select: format!(
+                "SELECT word, bits, {}, kind FROM flag_bitmap FORCE INDEX (by_slot) WHERE TRUE",
+                as_ms("slot")
+            ),
+            left: Vec::from_iter(meters.is_none().then_some((span.start, (span.end, 0)))),
+            days: meters.map(|meters| FlaggedDays::of(vec![flag], meters, span)),
         }
-        let page = wanted.max(PAGE_MIN);
-        let sql = format!(
-            "SELECT word, {bits}, {}, kind FROM flag_bitmap FORCE INDEX ({index}) WHERE flag = {flag}{of_meters} \
-             AND slot >= ? AND slot <= ? AND (slot, word) < (?, ?) ORDER BY slot DESC, word DESC LIMIT {}",
-            as_ms("slot"),
-            page + 1
-        );
-        Ok(Self { sql, from, cursor: has_any.then_some((to, 0)), page })
     }
 
-    /// In no order within the page. Empty at the end.
-    pub async fn next(&mut self, session: &mut Session) -> Result<Vec<RowKey>, DatabaseError> {
+    /// In no order. Empty at the end.
+    pub async fn next(&mut self, session: &mut Session) -> Result<Vec<SlotKey>, DatabaseError> {
         let mut keys = Vec::new();
-        let Some((slot, word)) = self.cursor.take() else { return Ok(keys) };
-        let values = vec![session.moment(self.from)?, session.moment(slot)?, session.moment(slot)?, word.into()];
+        while keys.len() < self.wanted {
+            if let Some((from, cursor)) = self.left.pop() {
+                let cursor = self.page(session, (from, cursor), &mut keys).await?;
+                self.left.extend(cursor.map(|cursor| (from, cursor)));
+            } else if let Some(days) = &mut self.days
+                && let Some((day, masks)) = days.next(session).await?
+            {
+                self.select = masks.select();
+                self.left.extend(masks.spans(day, SLOT_MS).into_iter().map(|span| (span.start, (span.end, 0))));
+            } else {
+                break;
+            }
+        }
+        Ok(keys)
+    }
+
+    /// Adds to `keys`, and returns the cursor of the span's next page.
+    async fn page(
+        &self,
+        session: &mut Session,
+        (from, mut cursor): (u64, (u64, u64)),
+        keys: &mut Vec<SlotKey>,
+    ) -> Result<Option<(u64, u64)>, DatabaseError> {
+        let (Self { select, flag, .. }, page) = (self, self.wanted.max(PAGE_MIN));
+        let sql = format!(
+            "{select} AND flag = {flag} AND slot >= ? AND slot <= ? AND (slot, word) < (?, ?) ORDER BY slot DESC, word DESC LIMIT {}",
+            page + 1
+        );
+        let values = vec![session.moment(from)?, session.moment(cursor.0)?, session.moment(cursor.0)?, cursor.1.into()];
         let read = |row: &Row| Some((cell::<u64>(row, "slot_ms")?, MeterBits::of(row)?, cell(row, "kind")?));
-        let bitmaps = session.select(&self.sql, values, read).await?;
+        let bitmaps = session.select(&sql, values, read).await?;
         let mut words = bitmaps.chunk_by(|one, next| (one.0, one.1.word) == (next.0, next.1.word));
-        let is_cut = bitmaps.len() > self.page;
+        let is_cut = bitmaps.len() > page;
         if is_cut {
             // It may lack a kind.
             words.next_back();
         }
         for kinds in words {
-            if keys.len() >= self.page {
-                return Ok(keys);
+            if keys.len() >= page {
+                return Ok(Some(cursor));
             }
             for &(slot, meters, kind) in kinds {
-                keys.extend(meters.ids().map(|meter| RowKey { meter, slot, kind }));
-                self.cursor = Some((slot, meters.word));
+                keys.extend(meters.ids().map(|meter| SlotKey { meter, slot, kind }));
+                cursor = (slot, meters.word);
             }
         }
-        self.cursor = self.cursor.filter(|_| is_cut);
-        Ok(keys)
+        Ok(is_cut.then_some(cursor))
     }
-}
-
-/// The bitmaps of all meters in this time, up to `most`.
-async fn count(session: &mut Session, flag: Flag, (from, to): (u64, u64), most: usize) -> Result<usize, DatabaseError> {
-    let sql = "SELECT COUNT(*) FROM (SELECT 1 FROM flag_bitmap FORCE INDEX (by_slot) WHERE flag = ? AND slot >= ? AND slot < ? LIMIT ?) b";
-    let values = vec![flag.into(), session.moment(from)?, session.moment(to)?, most.into()];
-    Ok(session.select(sql, values, only).await?.pop().unwrap_or(most))
-}
-
-/// The words of these meters in order, and their bits in each.
-fn masks_of(meters: &[u64]) -> (Vec<u64>, Vec<u64>) {
-    let mut masks = BTreeMap::<u64, u64>::new();
-    for MeterBits { word, bits } in meters.iter().copied().map(MeterBits::single) {
-        *masks.entry(word).or_default() |= bits;
-    }
-    masks.into_iter().unzip()
 }

@@ -22,7 +22,7 @@ use sql::connection::{DatabaseError, Session, SessionPurpose, SharedConnection};
 use super::Reader;
 use super::export_page::{ExportPage, ExportedRow};
 use super::export_spans::{ExportQuery, ExportSpan, spans};
-use crate::write::SlotKey;
+use crate::slot_key::SlotKey;
 
 /// An export that is running.
 #[derive(Debug)]

@@ -8,7 +8,8 @@ use sql::connection::{DatabaseError, Session, as_ms, cell, millis, moment};
 use super::export_spans::ExportSpan;
 use super::{METER_TIME, reason_and_detail};
 use crate::archive::{ArchiveQuery, archived, merged, meter_time, quantities};
-use crate::write::{QUANTITIES, SlotKey};
+use crate::slot_key::SlotKey;
+use crate::write::QUANTITIES;
 
 /// A reading, or a missed slot. Moments are Unix ms.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]

@@ -8,16 +8,20 @@
 //! ```
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
+use base::clock::cluster_now;
 use mysql_async::{Row, Value};
 use protocol::meter::Quality;
 use sql::connection::{DatabaseError, Session, cell, millis};
 
 use super::places::list;
-use crate::flagged::{Candidates, IndexedTable, RowKey};
+use crate::flagged::{Candidates, IndexedTable};
+use crate::growing_spans::{SLOT_MS, growing_spans};
+use crate::slot_key::SlotKey;
 
-const FIRST_SPAN_MS: u64 = 15 * 60_000;
-const SPAN_GROWTH: u64 = 4;
+/// In the year 9987.
+const LAST_MOMENT: u64 = 253_000_000_000_000;
 const NEWEST_FIRST: &str = "t.slot DESC, t.meter_id DESC, t.kind DESC";
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -37,19 +41,17 @@ pub struct ReadingQuery {
 }
 
 impl ReadingQuery {
-    /// Queries that together cover its time, newest first.
-    pub(super) fn parts(&self, now: u64) -> Vec<Self> {
-        let (end, mut rest, mut parts) = (self.to.map_or(now, |to| to.min(now)), self.clone(), Vec::new());
-        let mut length = FIRST_SPAN_MS;
-        while self.meters.as_ref().is_some_and(|meters| meters.len() > 1)
-            && end.saturating_sub(length) > self.from.unwrap_or(0)
-        {
-            parts.push(Self { from: Some(end - length), ..rest.clone() });
-            rest.to = Some(end - length);
-            length = length.saturating_mul(SPAN_GROWTH);
+    pub(super) fn span(&self) -> Range<u64> {
+        self.from.unwrap_or(0)..self.to.unwrap_or(u64::MAX).min(LAST_MOMENT)
+    }
+
+    /// Queries that together cover its time in a scan, newest first.
+    pub(super) fn parts(&self) -> Vec<Self> {
+        if self.meters.as_ref().is_none_or(|meters| meters.len() == 1) {
+            return vec![self.clone()];
         }
-        parts.push(rest);
-        parts
+        let spans = growing_spans(self.span(), cluster_now().0, SLOT_MS).into_iter().rev();
+        spans.map(|span| Self { from: Some(span.start), to: Some(span.end), ..self.clone() }).collect()
     }
 }
 
@@ -58,7 +60,7 @@ impl ReadingQuery {
 enum AccessPath<'a> {
     Key,
     /// These rows, whatever meters and time the query has.
-    Lookup(&'a [RowKey]),
+    Lookup(&'a [SlotKey]),
     /// In no order within a slot.
     Slots,
     OneSlot(u64),
@@ -69,14 +71,26 @@ type Source<'a> = (IndexedTable, [&'a str; 3]);
 
 /// There may be more rows than the limit.
 pub async fn select(session: &mut Session, query: &ReadingQuery, what: Source<'_>) -> Result<Vec<Row>, DatabaseError> {
-    let first = if query.marks.is_some() { what.0.complete_from(session).await? } else { None };
-    let Some(first) = first else { return scan(session, query, what).await };
-    let mut rows = search(session, query, query.from.unwrap_or(0).max(first), what).await?;
-    if rows.len() < query.limit as usize && query.from < Some(first) {
-        let older = ReadingQuery { to: Some(query.to.map_or(first, |to| to.min(first))), ..query.clone() };
-        rows.extend(scan(session, &older, what).await?);
+    if query.marks.is_none() {
+        return scan(session, query, what).await;
+    }
+    let (span, limit) = (query.span(), query.limit as usize);
+    let first = what.0.complete_from(session).await?.map_or(span.end, |first| first.max(span.start).min(span.end));
+    let mut rows = if first < span.end { search(session, query, first, what).await? } else { Vec::new() };
+    if rows.len() < limit && span.start < first && has_rows(session, what.0, span.start..first).await? {
+        for part in (ReadingQuery { to: Some(first), ..query.clone() }).parts() {
+            if rows.len() < limit {
+                rows.extend(scan(session, &part, what).await?);
+            }
+        }
     }
     Ok(rows)
+}
+
+async fn has_rows(session: &mut Session, table: IndexedTable, span: Range<u64>) -> Result<bool, DatabaseError> {
+    let sql = format!("SELECT 1 FROM {} FORCE INDEX (by_slot) WHERE slot >= ? AND slot < ? LIMIT 1", table.name());
+    let values = vec![session.moment(span.start)?, session.moment(span.end)?];
+    Ok(!session.query(&sql, values).await?.is_empty())
 }
 
 /// The newest rows of each flag `from` this moment on, by the index.
@@ -89,7 +103,7 @@ async fn search(
     let (limit, mut all) = (query.limit as usize, BTreeMap::new());
     let key = |row: &Row| ["slot_ms", "meter_id", "kind"].map(|column| cell::<u64>(row, column));
     for flag in what.0.searched_flags(query.marks.unwrap_or_default()) {
-        let mut candidates = Candidates::of(session, (flag, query.meters.as_deref()), (from, query.to), limit).await?;
+        let mut candidates = Candidates::of(flag, query.meters.as_deref(), from..query.span().end, limit);
         let mut found = 0;
         while found < limit {
             let keys = candidates.next(session).await?;
@@ -146,8 +160,8 @@ async fn select_by(
 }
 
 /// A join looks for each key in its own partition. A list of keys would look for each in all.
-fn lookup(table: &str, keys: &[RowKey]) -> String {
-    let keys = Vec::from_iter(keys.iter().map(|RowKey { meter, slot, kind }| format!("[{meter},{slot},{kind}]")));
+fn lookup(table: &str, keys: &[SlotKey]) -> String {
+    let keys = Vec::from_iter(keys.iter().map(|SlotKey { meter, slot, kind }| format!("[{meter},{slot},{kind}]")));
     format!(
         "JSON_TABLE('[{}]', '$[*]' COLUMNS (id BIGINT UNSIGNED PATH '$[0]', ms BIGINT PATH '$[1]', kind INT PATH '$[2]')) k \
          STRAIGHT_JOIN {table} t FORCE INDEX (PRIMARY) ON t.meter_id = k.id AND t.kind = k.kind \

@@ -6,8 +6,10 @@ use base::config;
 use billing::Counter;
 use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::{Content, Kind};
+use protocol::meter::Quality;
 use tempfile::TempDir;
 
+use super::read::marked;
 use super::{QUARTER, miss, reading};
 use crate::testing::{Galera, TestDatabase};
 use crate::{
@@ -35,10 +37,12 @@ impl Plant {
         let day = |n| format!("PARTITION {} VALUES LESS THAN ('{}'), ", date(n).strftime("p%Y%m%d"), date(n + 1));
         let days = (0..6).map(day).collect::<String>() + "PARTITION p_future VALUES LESS THAN (MAXVALUE)";
         db.sql(&format!("ALTER TABLE reading PARTITION BY RANGE COLUMNS (slot) ({days})")).await;
+        db.sql(&format!("UPDATE keeper_progress SET day = '{}' WHERE duty LIKE '%-flags'", date(0))).await;
         let slots = [0, 1, 4, 5].into_iter().flat_map(|day| (0..5).map(move |n| first + day * DAY + n * QUARTER));
         let record = |meter, slot: u64| match ((slot - first) / QUARTER + meter) % 7 {
             0 => miss(meter, slot, "no-answer"),
             1 => odd(reading(meter, slot, -1)),
+            2 => marked(reading(meter, slot, slot.cast_signed()), Quality::JUMP),
             _ => reading(meter, slot, slot.cast_signed()),
         };
         writer
@@ -70,6 +74,7 @@ impl Plant {
         crate::mark_archive(&mut session, false).await?;
         while let Some(day) = archive_next_day(&mut session, cluster_now()).await? {
             moved.push(day.readings);
+            while crate::forget_old_flags(&mut session, cluster_now()).await? {}
         }
         Ok(moved)
     }
@@ -87,7 +92,8 @@ impl Plant {
         }
         let newest =
             |limit| ReadingQuery { meters: Some(vec![1, 5]), from: Some(all.0), limit, ..ReadingQuery::default() };
-        let listed = [reader.list(&newest(33)).await?, reader.list(&newest(100)).await?];
+        let jumps = reader.list(&ReadingQuery { marks: Some(Quality::JUMP), ..newest(100) }).await?;
+        let listed = [jumps, reader.list(&newest(33)).await?, reader.list(&newest(100)).await?];
         let mut store = reader.billing().await?;
         let registers = store.readings(Counter::Energy, &METERS, all).await?;
         let slots = Vec::from_iter(registers.iter().map(|register| (register.meter, register.at)));
@@ -204,6 +210,28 @@ async fn a_file_that_is_damaged_or_gone_and_a_node_without_the_archive_give_erro
 }
 
 #[tokio::test]
+async fn a_search_for_a_flag_opens_only_the_files_that_have_it() {
+    let Some(mut plant) = Plant::new().await else { return };
+    let (reader, second) = (Reader::new(plant.config.clone()), plant.first + DAY);
+    let low_battery = |slot| marked(reading(5, slot, 1), Quality::LOW_BATTERY);
+    plant.writer.write_all(&[low_battery(second + 9 * QUARTER)]).await.unwrap();
+    plant.archive().await.unwrap();
+    // A late reading that loses the flag does not take it from the archived day.
+    plant.writer.write_all(&[low_battery(second + 10 * QUARTER)]).await.unwrap();
+    let mut store = crate::TelegramStore::connect(&plant.config, 0, "UTC").await.unwrap();
+    let before = store.page(5, crate::SlotSpan::default(), None).await.unwrap().remove(0);
+    store.write(&[crate::Correction { after: marked(before.record.clone(), Quality::ROUNDED), before }]).await.unwrap();
+
+    for path in plant.db.sql("SELECT path FROM archive_file WHERE last_meter < 5").await {
+        std::fs::remove_file(plant.dir.path().join(path)).unwrap();
+    }
+    let all = ReadingQuery { meters: Some(METERS.to_vec()), from: Some(second), limit: 99, ..Default::default() };
+    reader.list(&all).await.unwrap_err();
+    let found = reader.list(&ReadingQuery { marks: Some(Quality::LOW_BATTERY), ..all }).await.unwrap();
+    assert_eq!(Vec::from_iter(found.iter().map(|row| (row.meter_id, row.slot))), [(5, second + 9 * QUARTER)]);
+}
+
+#[tokio::test]
 async fn a_column_that_the_archive_lacks_keeps_all_days_in_the_database() {
     let Some(plant) = Plant::new().await else { return };
     plant.db.sql("ALTER TABLE reading ADD COLUMN note INT NULL").await;
@@ -266,6 +294,7 @@ async fn files_that_the_database_does_not_know_come_back_with_every_value_and_th
     for table in ["archive_file", "archive_state", "reading_day", "keeper_progress WHERE duty = 'kept'"] {
         plant.db.sql(&format!("DELETE FROM {table}")).await;
     }
+    plant.db.sql("DELETE FROM flag_bitmap WHERE slot < (SELECT MIN(slot) FROM reading)").await;
     let mut session = connect(&plant.config, SessionPurpose::Maintain).await.unwrap();
     let unlisted = crate::compare_archive(&mut session, |_, _| true).await.unwrap().unlisted;
     let (damaged, sound) =

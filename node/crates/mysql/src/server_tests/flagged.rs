@@ -26,10 +26,14 @@ fn jump(meter: u64, slot: u64) -> SpoolRecord {
     marked(reading(meter, slot, 1), Quality::JUMP)
 }
 
-/// Around two midnights, with empty days between.
+fn pushed(record: SpoolRecord, after_ms: u64) -> SpoolRecord {
+    SpoolRecord { epoch: 0, at: record.slot + after_ms, heard_at: record.slot + after_ms, ..record }
+}
+
+/// Around two midnights, with empty days between. The second ends a period of 32 days.
 fn moments() -> impl Strategy<Value = u64> {
-    (0..2_u64, 0..8_u64, 0..2_u64)
-        .prop_map(|(week, quarter, ms)| (NINE / DAY + 7 * week) * DAY - quarter * QUARTER + ms)
+    (prop::sample::select(vec![NINE / DAY, (NINE / DAY + 1).next_multiple_of(32)]), 0..8_u64, 0..2_u64)
+        .prop_map(|(day, quarter, ms)| day * DAY - quarter * QUARTER + ms)
 }
 
 fn records() -> impl Strategy<Value = Vec<SpoolRecord>> {
@@ -93,7 +97,19 @@ async fn indexed(db: &TestDatabase) -> RecordWriter {
 }
 
 async fn bits(db: &TestDatabase) -> Vec<String> {
-    db.sql("SELECT flag, SUM(BIT_COUNT(bits)) FROM flag_bitmap GROUP BY flag ORDER BY flag").await
+    db.sql("SELECT flag, SUM(BIT_COUNT(bits)) FROM flag_bitmap WHERE flag < 64 GROUP BY flag ORDER BY flag").await
+}
+
+async fn assert_summaries_are_exact(db: &TestDatabase) {
+    for (offset, length) in [(64, DAY), (128, 32 * DAY)] {
+        let unions = |offset| {
+            format!(
+                "SELECT flag % 64, word, {} DIV {length}, BIT_OR(bits) FROM flag_bitmap WHERE flag & 192 = {offset} GROUP BY 1, 2, 3 ORDER BY 1, 2, 3",
+                millis("slot")
+            )
+        };
+        assert_eq!(db.sql(&unions(offset)).await, db.sql(&unions(0)).await);
+    }
 }
 
 #[tokio::test]
@@ -111,6 +127,8 @@ async fn searches_find_what_a_scan_does_before_during_and_after_an_upgrade() {
     let mut writer = RecordWriter::connect(&db.config()).await.unwrap();
     migrate_for(&mut writer.session, FeatureLevel::RECOVERY).await.unwrap();
     writer.write_all(&earlier).await.unwrap();
+    // Dated by a wrong clock.
+    writer.write_all(&[jump(1, NINE + 36_500 * DAY)]).await.unwrap();
     let without_key = format!(
         "SELECT 0, slot, meter_id, kind FROM reading WHERE quality & {} UNION SELECT 1, slot, meter_id, kind FROM missed \
          WHERE raw IS NOT NULL EXCEPT SELECT * FROM flagged_slot",
@@ -129,6 +147,7 @@ async fn searches_find_what_a_scan_does_before_during_and_after_an_upgrade() {
     assert_eq!(progress, ["2026-11-22|0"; 2]);
     writer.write_all(&later).await.unwrap();
     search(40).await;
+    assert_summaries_are_exact(&db).await;
 }
 
 #[tokio::test]
@@ -152,7 +171,7 @@ async fn a_correction_and_a_decoded_telegram_take_their_flags_out_of_the_index()
     let Some(db) = TestDatabase::shared().await else { return };
     let mut writer = indexed(&db).await;
     let kept = [62, 63].map(|meter| with_frame(miss(meter, NINE + QUARTER, "no-key")));
-    writer.write_all(&[[jump(62, NINE), jump(63, NINE)], kept].concat()).await.unwrap();
+    writer.write_all(&[[jump(62, NINE), pushed(jump(63, NINE), 9)], kept].concat()).await.unwrap();
     assert_eq!(bits(&db).await, ["9|2", "32|2", "33|2"]);
     let mut store = TelegramStore::connect(&db.config(), 0, "UTC").await.unwrap();
     for (meter, quality, expected) in [
@@ -163,8 +182,28 @@ async fn a_correction_and_a_decoded_telegram_take_their_flags_out_of_the_index()
         store.write(&[Correction { after: marked(before.record.clone(), quality), before }]).await.unwrap();
         writer.write_all(&[marked(reading(meter, NINE + QUARTER, 2), Quality::default())]).await.unwrap();
         assert_eq!(bits(&db).await, expected);
+        assert_summaries_are_exact(&db).await;
         compare(&db, &Reader::new(db.config()), &doubts(9)).await;
     }
+}
+
+#[tokio::test]
+async fn a_correction_keeps_the_bits_of_other_slots_and_of_a_reading_that_has_replaced_its_own() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let mut writer = indexed(&db).await;
+    writer.write_all(&[0, QUARTER, DAY].map(|later| pushed(jump(1, NINE + later), 9))).await.unwrap();
+    let mut store = TelegramStore::connect(&db.config(), 0, "UTC").await.unwrap();
+    let stored = store.page(1, SlotSpan::default(), None).await.unwrap();
+    writer.write_all(&[pushed(jump(1, NINE), 1)]).await.unwrap();
+    for (before, left) in stored.into_iter().zip([3, 2, 1]) {
+        store.write(&[Correction { after: marked(before.record.clone(), Quality::default()), before }]).await.unwrap();
+        assert_eq!(
+            compare(&db, &Reader::new(db.config()), &ReadingQuery { meters: Some(vec![1]), ..doubts(9) }).await,
+            left
+        );
+        assert_summaries_are_exact(&db).await;
+    }
+    assert_eq!(bits(&db).await, ["9|1", "32|1"]);
 }
 
 #[tokio::test]
@@ -183,4 +222,5 @@ async fn bitmaps_are_kept_as_long_as_their_rows_and_older_rows_are_found_without
     assert_eq!(forget(400).await, ("9|1 32|1 33|1".to_owned(), 2));
     db.sql("DELETE FROM missed").await;
     assert_eq!(forget(400).await, ("9|1 32|1".to_owned(), 1));
+    assert_summaries_are_exact(&db).await;
 }

@@ -68,13 +68,13 @@ async fn the_newest_readings_are_listed_without_reading_the_older_ones() {
 }
 
 #[tokio::test]
-async fn a_search_for_a_flag_reads_neither_other_flags_nor_other_places_nor_older_rows() {
+async fn a_search_for_a_flag_reads_neither_other_flags_nor_other_meters_nor_older_rows() {
     let Some(db) = TestDatabase::alone().await else { return };
     let (newest, reader, mut session) = (fill(&db).await, Reader::new(db.config()), maintenance(&db).await);
     let (common, rare) = (Quality::ROUNDED.with(Quality::LOW_BATTERY), Quality::JUMP.with(Quality::BACKFILLED));
     db.sql(&format!(
         "UPDATE reading SET meter_id = meter_id * 100, quality = IF(slot = {}, {}, {}); \
-         UPDATE keeper_progress SET day = UTC_DATE() + INTERVAL 2 DAY, after_meter = 1 WHERE duty LIKE '%-flags'",
+         UPDATE keeper_progress SET day = '9000-01-01', after_meter = 1 WHERE duty LIKE '%-flags'",
         sql_time(newest - 500 * QUARTER),
         rare.0,
         common.0
@@ -89,6 +89,7 @@ async fn a_search_for_a_flag_reads_neither_other_flags_nor_other_places_nor_olde
         (None, Quality::CLOCK_OFF, vec![]),
         (Some(vec![100, 200, 300, 400, 500, 600]), Quality::BACKFILLED, vec![(600, 500), (500, 500)]),
         (Some(vec![1, 2]), Quality::ROUNDED, vec![]),
+        (Some(Vec::from_iter((1..=METERS).map(|meter| meter * 100 + 1))), Quality::ROUNDED, vec![]),
     ] {
         let query = ReadingQuery { meters, marks: Some(marks), limit: 2, ..Default::default() };
         let before = rows_read(&db).await;

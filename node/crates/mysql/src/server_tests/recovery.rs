@@ -186,7 +186,9 @@ async fn what_a_clock_ten_years_ahead_has_left_returns_to_the_present() {
     assert_eq!(db.sql(&format!("SELECT energy_joule FROM reading PARTITION ({today})")).await, ["5"]);
 
     repair_progress(session, clocks).await.unwrap();
-    while crate::index_older_flags(session).await.unwrap() {}
+    while crate::index_older_flags(session).await.unwrap() {
+        repair_progress(session, clocks).await.unwrap();
+    }
     let indexed = db.sql("SELECT day FROM keeper_progress WHERE duty = 'reading-flags'").await;
     assert_eq!(indexed, [PlantZone::utc().day_of(now).to_string()]);
     while roll_up(session, &PlantZone::utc(), now.plus(2 * DAY)).await.unwrap() {}

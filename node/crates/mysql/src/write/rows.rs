@@ -8,33 +8,13 @@ use std::str::FromStr;
 use jiff::civil::DateTime;
 use mysql_async::Value;
 use protocol::MissReason;
-use protocol::api::peer::spool_record::{Content, Kind};
+use protocol::api::peer::spool_record::Content;
 use protocol::api::peer::{SpoolRecord, SpooledMiss, SpooledReading, SpooledValue};
 use protocol::meter::Quantity;
-use sql::connection::{Cell, StatementRow, civil_moment, moment, push_literal};
+use sql::connection::{Cell, StatementRow, civil_moment, push_literal};
 
 use crate::extra::{self, Extra};
-
-/// The primary key of `reading` and `missed`, in the order of its columns.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub struct SlotKey {
-    pub meter: u64,
-    pub slot: u64,
-    pub kind: u8,
-}
-
-impl SlotKey {
-    /// A condition for the rows of `t` whose key is `>` or `<=` this one, and its values.
-    pub fn condition(self, operator: &str) -> Result<(String, [Value; 5]), String> {
-        // MariaDB seeks by the whole key only in this form. It does not for `(meter_id, slot, kind) > (?, ?, ?)`.
-        let strictly = operator.trim_end_matches('=');
-        let sql = format!(
-            " AND (t.meter_id {strictly} ? OR t.meter_id = ? AND (t.slot {strictly} ? OR t.slot = ? AND t.kind {operator} ?))"
-        );
-        let slot = moment("slot", self.slot)?;
-        Ok((sql, [self.meter.into(), self.meter.into(), slot.clone(), slot, self.kind.into()]))
-    }
-}
+use crate::slot_key::SlotKey;
 
 /// A row that borrows from its record: a batch has millions of cells, and nothing is allocated for them.
 #[derive(Debug, Clone)]
@@ -122,12 +102,7 @@ type RowError = String;
 
 impl<'r> RecordRow<'r> {
     pub fn new(index: usize, record: &'r SpoolRecord, is_new: bool) -> Result<Self, RowError> {
-        let kind = match Kind::try_from(record.kind) {
-            Ok(Kind::Scheduled) => 1,
-            Ok(Kind::OnDemand) => 2,
-            Ok(Kind::Unspecified) | Err(_) => return Err(format!("kind {} is none", record.kind)),
-        };
-        let key = SlotKey { meter: record.meter, slot: record.slot, kind };
+        let key = SlotKey::of(record).ok_or_else(|| format!("kind {} is none", record.kind))?;
         let content = match &record.content {
             Some(Content::Reading(reading)) => RowContent::Reading(ReadingCells::new(reading, record)?),
             Some(Content::Miss(miss)) => RowContent::Miss(checked(miss)?),
@@ -236,12 +211,6 @@ impl<'r> ReadingCells<'r> {
         take(Cell::Bytes(&reading.raw));
         take(Cell::UInt(reading.shape.into()));
         take(extra.as_deref().map_or(Cell::Null, Cell::Text));
-    }
-}
-
-impl SlotKey {
-    pub fn values(self) -> Result<Vec<Value>, RowError> {
-        Ok(vec![Value::UInt(self.meter), moment("slot", self.slot)?, Value::UInt(self.kind.into())])
     }
 }
 

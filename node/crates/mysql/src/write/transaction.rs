@@ -25,8 +25,9 @@ use sql::connection::{
 };
 
 use super::load_file::load;
-use super::rows::{MISSED_COLUMNS, READING_COLUMNS, RecordRow, SlotKey};
-use crate::flagged::{self, RowKey};
+use super::rows::{MISSED_COLUMNS, READING_COLUMNS, RecordRow};
+use crate::flagged;
+use crate::slot_key::SlotKey;
 
 static ASSIGN_OVER_BACKFILLED: LazyLock<String> = LazyLock::new(|| {
     let backfilled = Quality::BACKFILLED.0;
@@ -95,18 +96,24 @@ pub async fn commit(session: &mut Session, rows: &[RecordRow<'_>]) -> Result<(),
 /// Returns whether the rows were committed. Without `by_file` they always are.
 async fn try_commit(session: &mut Session, rows: &[RecordRow<'_>], by_file: bool) -> Result<bool, DatabaseError> {
     session.begin().await?;
-    match write_tables(session, rows, by_file).await {
-        Ok(false) => session.roll_back().await.map(|()| false),
-        written => session.end_transaction(written).await,
-    }
+    let frames = match write_tables(session, rows, by_file).await.transpose() {
+        None => return session.roll_back().await.map(|()| false),
+        Some(written) => session.end_transaction(written).await?,
+    };
+    flagged::clear_frames(session, frames).await.map(|()| true)
 }
 
-/// Returns false where a file did more than add rows: then the transaction has to be rolled back.
-async fn write_tables(session: &mut Session, rows: &[RecordRow<'_>], by_file: bool) -> Result<bool, DatabaseError> {
+/// Returns the missed slots with a frame that readings have replaced. `None` where a file did more than add rows: then the
+/// transaction has to be rolled back.
+async fn write_tables(
+    session: &mut Session,
+    rows: &[RecordRow<'_>],
+    by_file: bool,
+) -> Result<Option<Vec<SlotKey>>, DatabaseError> {
     let (missed, readings): (Vec<_>, Vec<_>) = rows.iter().partition(|row| row.is_missed);
     let (new, others): (Vec<_>, Vec<_>) = readings.iter().partition(|row| by_file && row.is_new);
     if !load(session, &READINGS, &new).await? {
-        return Ok(false);
+        return Ok(None);
     }
     let (heard, polled): (Vec<&RecordRow<'_>>, Vec<_>) =
         others.into_iter().partition(|row: &&RecordRow<'_>| row.is_heard());
@@ -114,15 +121,12 @@ async fn write_tables(session: &mut Session, rows: &[RecordRow<'_>], by_file: bo
     HEARD_READINGS.insert(session, heard).await?;
     let but_read = missed_but_read(session, &readings).await?;
     MISSED_BY_KEY.delete(session, key_values(but_read.iter().map(|(key, _)| *key))).await?;
-    let with_frame = but_read.iter().filter(|(_, has_frame)| *has_frame);
-    let with_frame = with_frame.map(|&(SlotKey { meter, slot, kind }, _)| RowKey { meter, slot, kind: kind.into() });
-    flagged::clear_frames(session, with_frame.collect()).await?;
     let keys = key_values(missed.iter().map(|row| row.key));
     let (kept, others): (Vec<_>, Vec<_>) = missed.into_iter().partition(|row| row.keeps_telegram());
     MISSED.insert(session, others).await?;
     KEPT_TELEGRAMS.insert(session, kept).await?;
     MISSED_BUT_READ.delete(session, keys).await?;
-    Ok(true)
+    Ok(Some(but_read.into_iter().filter_map(|(key, has_frame)| has_frame.then_some(key)).collect()))
 }
 
 /// The keys of missed rows whose slot has a reading now, among the slots and meters of `readings`, and whether each has a frame.
