@@ -98,6 +98,33 @@ async fn another_kind_of_telegram_under_one_serial_number_takes_no_slot_and_is_n
 }
 
 #[tokio::test]
+async fn a_water_meter_without_labels_keeps_its_slots_beside_the_heat_meter_of_another_maker() {
+    let Some(network) = Network::start(2, "").await else { return };
+    let water = RadioMeter { medium: WARM_WATER, ..heat_meter(1) };
+    let heat = heat_meter(2);
+    [water, heat].into_iter().for_each(|meter| network.register(meter, ""));
+    let litres = |meter: RadioMeter, litres, at| heard(&meter.clear(&[Record::litres(litres)]), at, "a");
+    let kwh = |meter: RadioMeter, kwh, at| heard(&meter.clear(&[Record::kwh(kwh)]), at, "a");
+    let foreign_heat = RadioMeter { maker: *b"ABC", ..heat_meter(1) };
+    let columns = "volume_millilitre DIV 1000, quality";
+
+    network.post(0, &[litres(water, 10, network.ago(9, 5)), litres(water, 11, network.ago(8, 5))]).await;
+    network.expect_past("reading", water, columns, &["9|10|0", "8|11|0"]).await;
+    let both = [kwh(foreign_heat, 500, network.ago(7, 4)), litres(water, 12, network.ago(7, 5))];
+    assert_eq!(network.post(0, &both).await, "1|0|0|1|0 other-kind");
+    // The other node hears the stranger first.
+    network.post(1, &[kwh(foreign_heat, 501, network.ago(6, 4)), litres(water, 13, network.ago(6, 5))]).await;
+    network.expect_past("reading", water, columns, &["9|10|0", "8|11|0", "7|12|0", "6|13|0"]).await;
+
+    // One telegram does not establish a stranger.
+    let foreign_water = RadioMeter { maker: *b"ABC", medium: WARM_WATER, ..heat };
+    network.post(0, &[litres(foreign_water, 3, network.ago(9, 4))]).await;
+    network.expect_past("reading", heat, columns, &["9|3|0"]).await;
+    network.post(0, &[kwh(heat, 70, network.ago(9, 5)), kwh(heat, 71, network.ago(8, 5))]).await;
+    network.expect_past("reading", heat, &format!("{KWH}, quality"), &["9|70|0", "8|71|0"]).await;
+}
+
+#[tokio::test]
 async fn a_meter_that_sends_only_dated_values_is_read_with_their_date_also_when_its_key_comes_late() {
     let Some(network) = Network::start(1, "").await else { return };
     // Other makers mean the begin of the day by the first of a month.

@@ -3,6 +3,8 @@
 
 use super::Address;
 
+const ANY_MAKER: u16 = 0xFFFF;
+
 /// What a device measures.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum DeviceKind {
@@ -31,6 +33,15 @@ pub struct Device {
     pub manufacturer: u16,
     /// The device type.
     pub device_type: DeviceType,
+}
+
+/// The device whose readings a meter has.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct KnownDevice {
+    /// That of the last reading.
+    pub device: Device,
+    /// Whether it has been read in more than one slot.
+    pub is_established: bool,
 }
 
 impl DeviceType {
@@ -117,9 +128,34 @@ impl Device {
         self.id == other.id && kinds.is_some_and(|(kind, other)| kind != other)
     }
 
+    /// Whether both name their manufacturer, and those differ.
+    pub const fn has_other_maker_than(self, other: Self) -> bool {
+        self.manufacturer != other.manufacturer && self.manufacturer != ANY_MAKER && other.manufacturer != ANY_MAKER
+    }
+
     /// Whether its telegram takes a slot from one of `other`, whichever is earlier.
     pub fn precedes(self, other: Self) -> bool {
         self.id == other.id && self.device_type.precedence() > other.device_type.precedence()
+    }
+}
+
+impl KnownDevice {
+    /// What is known once a reading of `device` has followed those of `before`, in their last slot or in another.
+    pub fn after(before: Option<Self>, device: Device, is_other_slot: bool) -> Self {
+        let is_same = |before: &Self| {
+            before.device.id == device.id
+                && before.device.manufacturer == device.manufacturer
+                && before.device.device_type.kind() == device.device_type.kind()
+        };
+        let is_established = before.filter(is_same).is_some_and(|before| before.is_established || is_other_slot);
+        Self { device, is_established }
+    }
+
+    /// Whether a telegram of `sent` is not the meter's reading. `expected` is what the meter's labels say that it is.
+    pub fn keeps_out(self, sent: Device, expected: Option<DeviceKind>) -> bool {
+        let is_stranger = self.is_established && sent.has_other_maker_than(self.device);
+        let expected = expected.or_else(|| self.device.device_type.kind().filter(|_| is_stranger));
+        sent.id == self.device.id && sent.device_type.yields_to(self.device.device_type, expected)
     }
 }
 
@@ -137,6 +173,21 @@ mod tests {
         assert!(WATER.yields_to(HEAT, None) && !HEAT.yields_to(WATER, None));
         let expected = Some(DeviceKind::Water);
         assert!(!WATER.yields_to(HEAT, expected) && HEAT.yields_to(WATER, expected));
+    }
+
+    #[test]
+    fn a_water_meter_that_was_read_in_two_slots_keeps_out_the_heat_meter_of_another_maker() {
+        let water = Device { id: 7, manufacturer: 0x2C2D, device_type: WATER };
+        let own_heat = Device { device_type: HEAT, ..water };
+        let foreign_heat = Device { manufacturer: 0x6A49, ..own_heat };
+        let once = KnownDevice::after(None, water, true);
+        assert!(!once.keeps_out(foreign_heat, None));
+        assert!(!KnownDevice::after(Some(once), water, false).keeps_out(foreign_heat, None));
+        let twice = KnownDevice::after(Some(once), water, true);
+        assert!(twice.keeps_out(foreign_heat, None));
+        assert!(!twice.keeps_out(own_heat, None));
+        assert!(!twice.keeps_out(Device { device_type: ALLOCATOR, ..foreign_heat }, Some(DeviceKind::Allocator)));
+        assert!(!KnownDevice::after(Some(twice), own_heat, true).is_established);
     }
 
     #[test]

@@ -18,7 +18,7 @@ pub use action::{Action, RAW_MAX};
 pub use address::Address;
 pub use civil::CivilTime;
 pub use dating::{PUNCTUAL_MS, booked_at, clock_error, true_at};
-pub use device::{Device, DeviceKind, DeviceType};
+pub use device::{Device, DeviceKind, DeviceType, KnownDevice};
 pub use extra::{DueDate, Extra, ExtraQuantity};
 pub use quality::Quality;
 pub use reading::{Frozen, Kept, Measurement, Quantity, Reading, SetDay, ValveState};

@@ -2,7 +2,7 @@
 
 use protocol::coded;
 use protocol::codes::Message;
-use protocol::meter::{Address, Device, DeviceKind, DeviceType, LineId};
+use protocol::meter::{Address, Device, DeviceKind, DeviceType, KnownDevice, LineId};
 
 use super::Refused;
 use super::listener::Listener;
@@ -64,19 +64,19 @@ impl Registry {
         })
     }
 
-    /// Why a telegram of the type `sent` is no reading of `meter`, which has sent as `known`: it is from another kind of device with
-    /// the same serial number. `None` if it is a reading.
-    pub fn other_kind(&self, meter: &Meter, sent: DeviceType, known: DeviceType) -> Option<String> {
+    /// Why a telegram of `sent` is no reading of `meter`: it is from another kind of device with the same serial number. `None` if it
+    /// is a reading.
+    pub fn other_kind(&self, meter: &Meter, sent: Device, known: KnownDevice) -> Option<String> {
         let has_any_type = || Device::of_address(meter.address).is_some_and(|own| own.device_type == DeviceType::ANY);
-        if sent == known || !has_any_type() || !sent.yields_to(known, self.labelled_kind(meter)) {
+        if sent == known.device || !has_any_type() || !known.keeps_out(sent, self.labelled_kind(meter)) {
             return None;
         }
         Some(format!(
             "it is from {} (device type {:02X}), and the meter with this serial number is {}: to read the other device, \
              register the 16 digits of its address",
-            sent.kind()?.name(),
-            sent.0,
-            known.kind()?.name(),
+            sent.device_type.kind()?.name(),
+            sent.device_type.0,
+            known.device.device_type.kind()?.name(),
         ))
     }
 

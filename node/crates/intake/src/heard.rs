@@ -6,7 +6,7 @@ use std::ops::Bound;
 use base::timetable::Slot;
 use protocol::api::peer::UnreadableMeters;
 use protocol::heard::Reception;
-use protocol::meter::{Address, DeviceType, LineId, MeterId};
+use protocol::meter::{Address, Device, KnownDevice, LineId, MeterId};
 use roaring::RoaringTreemap;
 
 use crate::counts::MessageCounts;
@@ -163,13 +163,14 @@ impl HeardTable {
     }
 
     /// A message of `meter` that was heard `at` has values.
-    pub(crate) fn note_readable(&mut self, meter: MeterId, device_type: DeviceType, at: u64) {
+    pub(crate) fn note_readable(&mut self, meter: MeterId, device: Option<Device>, slot: Option<Slot>, at: u64) {
         self.unreadable.remove(&meter);
         let progress = self.progress(meter);
-        progress.readable_at = progress.readable_at.max(at);
-        if device_type.kind().is_some() {
-            progress.device_type = Some(device_type);
+        if let Some(device) = device.filter(|device| device.device_type.kind().is_some()) {
+            let is_other_slot = slot.is_some_and(|slot| !(slot.begin..slot.end).contains(&progress.readable_at));
+            progress.device = Some(KnownDevice::after(progress.device, device, is_other_slot));
         }
+        progress.readable_at = progress.readable_at.max(at);
     }
 
     /// A message of `meter` gives its `slot` no reading. Many meters send such telegrams between others, so it counts only if the

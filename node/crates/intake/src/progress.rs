@@ -4,7 +4,7 @@
 
 use std::cmp::Ordering;
 
-use protocol::meter::DeviceType;
+use protocol::meter::KnownDevice;
 use protocol::wmbus::MessageCounter;
 
 use crate::clocks::{Level, Sightings};
@@ -75,9 +75,9 @@ pub(crate) struct Progress {
     counted_since: u64,
     /// The slot whose reading a second gateway has not disputed.
     confirmed: u64,
-    /// When its last message with values was heard, and its device type.
+    /// When its last message with values was heard, and from which device.
     pub(crate) readable_at: u64,
-    pub(crate) device_type: Option<DeviceType>,
+    pub(crate) device: Option<KnownDevice>,
     pub(crate) sightings: Sightings,
 }
 

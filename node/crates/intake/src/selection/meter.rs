@@ -8,7 +8,7 @@ use protocol::MissReason;
 use protocol::api::peer::spool_record::Content as Record;
 use protocol::dialogue::LineFault;
 use protocol::heard::Content;
-use protocol::meter::{Address, Device, DeviceType, Quality};
+use protocol::meter::{Address, Device, Quality};
 use protocol::pushed::Unread;
 use protocol::wmbus::{ExtraQuantity, Values};
 use raft_store::state::registry::Meter;
@@ -29,7 +29,7 @@ struct Matched<'a, 'd> {
     message: Dated<'a>,
     meter: &'a Meter,
     origin: Origin<'a>,
-    device_type: DeviceType,
+    device: Option<Device>,
     sighting: Option<Sighting>,
     decrypted: &'d Decrypted<'a>,
 }
@@ -44,13 +44,13 @@ impl<'a> Selection<'a> {
     ) {
         let origin =
             Origin { index: message.index, text: message.text, sender: Some(sender), gateway: message.gateway };
-        let device_type = Device::of_address(sender).map_or(DeviceType::ANY, |device| device.device_type);
-        if self.refuse_other_kind(&message, meter, device_type, origin) {
+        let device = Device::of_address(sender);
+        if self.refuse_other_kind(&Matched { message, meter, origin, device, sighting: None, decrypted }) {
             return;
         }
         let sighting = self.sighting(&message, decrypted);
         self.correct_time(&mut message, meter, sighting);
-        let matched = Matched { message, meter, origin, device_type, sighting, decrypted };
+        let matched = Matched { message, meter, origin, device, sighting, decrypted };
         if meter.enabled && self.is_needless(&matched) {
             self.selector.formats.learn(decrypted, None, sender, &self.context.learned);
             self.note(&message, sender, Some(meter.id), decrypted.outcome());
@@ -74,19 +74,36 @@ impl<'a> Selection<'a> {
     }
 
     /// Returns whether the message is from another device with the meter's serial number.
-    fn refuse_other_kind(&mut self, message: &Dated<'a>, meter: &Meter, sent: DeviceType, origin: Origin<'a>) -> bool {
-        let known = lock(self.table).progress(meter.id).device_type;
-        let Some(detail) = known.and_then(|known| self.state.registry.other_kind(meter, sent, known)) else {
-            return false;
-        };
+    fn refuse_other_kind(&mut self, matched: &Matched<'a, '_>) -> bool {
+        let Matched { message, meter, origin, .. } = *matched;
+        let known = lock(self.table).progress(meter.id).device;
+        let Some((sent, known)) = matched.device.zip(known) else { return false };
+        let Some(detail) = self.state.registry.other_kind(meter, sent, known) else { return false };
         let reason = MissReason::Line(LineFault::WrongMeter);
         let unread = Unread { reason: Some(reason), code: "other-kind", detail: detail.clone() };
         if let Some(slot) = self.selector.slot(self.state, meter, message.at).filter(|_| meter.enabled) {
-            let miss = Miss { reason, code: unread.code, detail, raw: Vec::new() };
-            self.write_miss(meter.id, slot.begin, message.at, miss);
+            let is_offered = sent.has_other_maker_than(known.device) && self.offer(matched, slot.begin);
+            if !is_offered {
+                let miss = Miss { reason, code: unread.code, detail, raw: Vec::new() };
+                self.write_miss(meter.id, slot.begin, message.at, miss);
+            }
         }
         // It may be a stranger's, whose values are not kept.
         self.discard(Origin { text: "", ..origin }, unread.into());
+        true
+    }
+
+    /// Leaves the decision to the leader, which knows the meter's stored readings: a node that has just started may have heard the
+    /// stranger first. Returns whether the message has a reading by which the leader can tell its device.
+    fn offer(&mut self, matched: &Matched<'a, '_>, slot: u64) -> bool {
+        let Matched { message, meter, decrypted, .. } = *matched;
+        let reader = self.reader(meter);
+        let Ok(Some(values)) = decrypted.values(&reader, message.at) else { return false };
+        let reading = spooled(&values, reader.raw(&message.heard.content), decrypted.counter);
+        if values.measured_at.is_some() || Device::of_identity(&reading.identity) != matched.device {
+            return false;
+        }
+        self.record(meter.id, &matched.choice(slot, message.at), Record::Reading(reading));
         true
     }
 
@@ -139,7 +156,8 @@ impl<'a> Selection<'a> {
 
     fn take_values(&mut self, matched: &Matched<'a, '_>, mut values: Values) {
         let Matched { message, meter, origin, decrypted, .. } = *matched;
-        let own_slot = self.selector.slot(self.state, meter, message.at).map(|slot| slot.begin);
+        let heard_in = self.selector.slot(self.state, meter, message.at);
+        let own_slot = heard_in.map(|slot| slot.begin);
         let count =
             |counter| lock(self.table).progress(meter.id).count(counter, message.at, own_slot.unwrap_or(message.at));
         let freshness = decrypted.counter.map_or(Freshness::Fresh, count);
@@ -158,7 +176,7 @@ impl<'a> Selection<'a> {
             Ok(dated_at) => dated_at,
             Err(unread) => return self.take_unread(matched, unread),
         };
-        lock(self.table).note_readable(meter.id, matched.device_type, message.at);
+        lock(self.table).note_readable(meter.id, matched.device, heard_in, message.at);
         let choice = match dated_at {
             Some(at) => self.choice_of_dated(matched, &values, at, own_slot),
             None => self.choice_of_current(matched, &values, own_slot),
@@ -225,7 +243,7 @@ impl Matched<'_, '_> {
     /// What it would be for the `slot`, whatever its values.
     fn choice(&self, slot: u64, heard_at: u64) -> Choice {
         Choice {
-            precedence: self.device_type.precedence(),
+            precedence: self.device.map_or(0, |device| device.device_type.precedence()),
             gateway: self.message.dated_by.filter(|by| by.has_clock).map(|by| by.gateway),
             ..Choice::without_values(slot, heard_at, Rank::Reading)
         }

@@ -248,6 +248,13 @@ impl<'a> Selection<'a> {
     }
 
     fn write(&mut self, meter: MeterId, choice: Choice, content: Record) {
+        self.record(meter, &choice, content);
+        self.selected.chosen.push((meter, choice));
+        self.pending.insert((meter, choice.slot), choice);
+    }
+
+    /// Spools `content`, and leaves its slot open for other messages.
+    fn record(&mut self, meter: MeterId, choice: &Choice, content: Record) {
         let held = HeldLine { node: self.context.node, line: self.source, epoch: Epoch(0) };
         let record = held.record(Kind::Scheduled, UnixMillis(self.calendar.arrived_at), content);
         self.selected.records.push(SpoolRecord {
@@ -256,7 +263,5 @@ impl<'a> Selection<'a> {
             heard_at: choice.heard_at,
             ..record
         });
-        self.selected.chosen.push((meter, choice));
-        self.pending.insert((meter, choice.slot), choice);
     }
 }

@@ -6,7 +6,7 @@ use std::num::NonZeroU64;
 use mysql_async::Row;
 use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
-use protocol::meter::Device;
+use protocol::meter::{Device, KnownDevice};
 use protocol::wmbus::MessageCounter;
 use sql::connection::{DatabaseError, OnDuplicate, Session, Table, as_ms, cell, moment};
 use sql::row;
@@ -33,6 +33,8 @@ pub struct LastReading {
     pub identity: Option<NonZeroU64>,
     /// Of an identity that is a secondary address.
     pub device: Option<Device>,
+    /// Whether that device is known to have the reading of an earlier slot too.
+    pub is_device_repeated: bool,
     pub quality: u32,
     /// Of a telegram of security mode 7.
     pub counter: Option<MessageCounter>,
@@ -76,11 +78,23 @@ impl LastReading {
             shape: reading.shape,
             identity: Self::digest(&reading.identity),
             device: Device::of_identity(&reading.identity),
+            is_device_repeated: false,
             quality: reading.quality,
             is_from_table: false,
             counter: (reading.key_number > 0)
                 .then_some(MessageCounter { key: reading.key_number, value: reading.message_counter }),
         })
+    }
+
+    /// A device that was found in the table counts as established: the rows before it are not read.
+    pub fn known_device(&self) -> Option<KnownDevice> {
+        Some(KnownDevice { device: self.device?, is_established: self.is_device_repeated || self.is_from_table })
+    }
+
+    /// Notes that the meter has the reading `other` too.
+    pub fn follow(&mut self, other: &Self) {
+        let known = self.device.map(|device| KnownDevice::after(other.known_device(), device, other.slot != self.slot));
+        self.is_device_repeated |= known.is_some_and(|known| known.is_established);
     }
 
     /// The meter and its last reading.
@@ -95,6 +109,7 @@ impl LastReading {
             volume: cell(row, "volume_millilitre")?,
             identity: Self::digest(&identity),
             device: Device::of_identity(&identity),
+            is_device_repeated: false,
             quality: cell(row, "quality")?,
             shape: cell(row, "shape")?,
             is_from_table: true,

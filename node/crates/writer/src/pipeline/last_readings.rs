@@ -7,9 +7,9 @@ use protocol::MissReason;
 use protocol::api::peer::spool_record::Content;
 use protocol::api::peer::{SpoolRecord, SpooledMiss};
 use protocol::dialogue::LineFault;
-use protocol::meter::{Device, MeterId};
+use protocol::meter::{Device, KnownDevice, MeterId};
 use raft_store::state::by_meter::ByMeter;
-use raft_store::state::registry::Registry;
+use raft_store::state::registry::{Meter, Registry};
 use status::meter_marks::MeterMarks;
 
 use crate::change_marks::{ChangeLimits, mark_changes};
@@ -55,21 +55,28 @@ impl LastReadings {
         for of_meter in records.chunk_by_mut(|one, next| one.meter == next.meter) {
             let Some(first) = of_meter.iter().find(|record| record.heard_at != 0) else { continue };
             let Some(meter) = registry.meter(MeterId(first.meter)) else { continue };
-            let other_kind = |sent: Device, known: Device| {
-                registry.other_kind(meter, sent.device_type, known.device_type).filter(|_| sent.id == known.id)
-            };
-            let stored = self.of(meter.id.0).and_then(|last| last.device);
-            let devices = stored.into_iter().chain(of_meter.iter().filter_map(|record| pushed_by(record)));
-            let Some(own) = devices.reduce(|known, sent| if other_kind(sent, known).is_some() { known } else { sent })
-            else {
-                continue;
-            };
+            let Some(own) = self.own_device(meter, of_meter, registry) else { continue };
             for record in of_meter {
-                if let Some(detail) = pushed_by(record).and_then(|sent| other_kind(sent, own)) {
+                if let Some(detail) = pushed_by(record).and_then(|sent| registry.other_kind(meter, sent, own)) {
                     miss(record, MissReason::Line(LineFault::WrongMeter), detail);
                 }
             }
         }
+    }
+
+    /// The device that `meter` is read from, once its `records` are stored.
+    fn own_device(&self, meter: &Meter, records: &[&mut SpoolRecord], registry: &Registry) -> Option<KnownDevice> {
+        let stored = self.of(meter.id.0);
+        let mut known = stored.and_then(LastReading::known_device);
+        let mut slot = stored.map(|last| last.slot);
+        for record in records {
+            let Some(sent) = pushed_by(record) else { continue };
+            if known.is_none_or(|known| registry.other_kind(meter, sent, known).is_none()) {
+                known = Some(KnownDevice::after(known, sent, slot != Some(record.slot)));
+                slot = Some(record.slot);
+            }
+        }
+        known
     }
 
     /// Sets the marks of all readings in `records`, which are sorted by meter and slot. Replayed telegrams become missed slots.
@@ -128,7 +135,10 @@ impl LastReadings {
         if !is_reading || self.of(record.meter).is_some_and(|last| record.slot <= last.slot && !takes_slot(last)) {
             return;
         }
-        if let Some(last) = LastReading::of(record) {
+        if let Some(mut last) = LastReading::of(record) {
+            if let Some(before) = self.of(record.meter) {
+                last.follow(before);
+            }
             if let Some(marks) = &self.marks {
                 marks.read(record.meter, record.line, last.quality, last.slot);
             }
@@ -137,11 +147,23 @@ impl LastReadings {
         }
     }
 
-    /// `records` were written. Each meter's come with its newest first, so that only that one is looked at.
+    /// The meter of `record`, which is not its newest, has that reading too.
+    fn written_earlier(&mut self, record: &SpoolRecord) {
+        let is_open = |last: &&LastReading| last.known_device().is_some_and(|known| !known.is_established);
+        let last = self.of(record.meter).filter(is_open).cloned();
+        if let Some((mut last, earlier)) = last.and_then(|last| Some((last, LastReading::of(record)?))) {
+            last.follow(&earlier);
+            self.known.insert(MeterId(record.meter), Some(last));
+        }
+    }
+
+    /// `records` were written. Each meter's come with its newest first.
     pub(super) fn written_last_first<'r>(&mut self, records: impl Iterator<Item = &'r SpoolRecord>) {
         let mut last_meter = None;
         for record in records.filter(|record| matches!(record.content, Some(Content::Reading(_)))) {
-            if last_meter != Some(record.meter) {
+            if last_meter == Some(record.meter) {
+                self.written_earlier(record);
+            } else {
                 self.written(record);
             }
             last_meter = Some(record.meter);
