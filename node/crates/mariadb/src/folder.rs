@@ -17,7 +17,7 @@ use std::time::{Duration, Instant};
 
 use rustix::process::{Pid, Signal, kill_process};
 
-use crate::{Error, child, programs};
+use crate::{Error, apparmor, child, programs};
 
 pub const OPTIONS_FILE: &str = "my.cnf";
 pub(crate) const PID_FILE: &str = "mariadb.pid";
@@ -164,7 +164,10 @@ impl Folder {
         let log = fs::read(&path).unwrap_or_default();
         let own = usize::try_from(process.log_start).ok().and_then(|start| log.get(start..)).unwrap_or_default();
         let said = programs::quote(&String::from_utf8_lossy(own));
-        Error::Failed { program: process.name, what: format!("{what}: see {}{said}", path.display()) }
+        let data_dir = self.path.canonicalize().ok().and_then(|own| Some(own.parent()?.to_owned()));
+        let advice = data_dir.and_then(|dir| apparmor::advice(Path::new("/"), &dir));
+        let advice = advice.map(|advice| format!("\n\n{advice}")).unwrap_or_default();
+        Error::Failed { program: process.name, what: format!("{what}: see {}{said}{advice}", path.display()) }
     }
 }
 

@@ -4,10 +4,12 @@
 //!   programs   finds MariaDB's programs, and makes an empty data directory
 //!   folder     the server's files, and the locks that keep a second server out
 //!   version    whether the files are of an older or a newer MariaDB
+//!   apparmor   whether the machine's profile keeps the server out of its folder
 //!   child      starts a program that ends when this process does
 //!   server     starts the server, restarts it when it dies, and stops it
 //! ```
 
+mod apparmor;
 mod child;
 mod folder;
 mod programs;
