@@ -58,11 +58,17 @@ async fn a_new_node_takes_over_the_settings_of_its_cluster_with_the_files_that_t
     first.ready().await;
 
     let mut second = Node::new(dir.path(), "second", "");
+    std::fs::write(&second.config, format!("[node]\nname = \"second\"\nlisten = \"{}\"\n", second.address()))
+        .expect("a file");
+    let copy = second.config.with_file_name("mysql-password");
+    std::fs::write(&copy, "an older one").expect("a file");
     let output = second.join_and_take_settings(&first);
     assert!(output.status.success(), "{}", complaint(&output));
+    assert!(second.config.with_file_name("hearth-data/identity.toml").exists());
+    let mode = |file: &std::path::Path| std::os::unix::fs::MetadataExt::mode(&file.metadata().expect("a file")) & 0o777;
+    assert_eq!([mode(&second.config), mode(&copy)], [0o600; 2]);
     let settings = std::fs::read_to_string(&second.config).expect("a file");
     assert!(settings.contains("hearth@127.0.0.1:1") && settings.contains("name = \"second\""), "{settings}");
-    let copy = second.config.with_file_name("mysql-password");
     assert_eq!(std::fs::read_to_string(copy).expect("a file"), "s3cret");
     second.start();
     eventually("the new node is alive", || async {

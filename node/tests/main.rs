@@ -6,6 +6,7 @@
 
 mod access;
 mod alarms;
+mod areas;
 mod backfill;
 mod backup;
 mod bad_input;

@@ -4,6 +4,8 @@
 mod catalogue;
 mod generate;
 #[cfg(feature = "api")]
+mod names;
+#[cfg(feature = "api")]
 mod services;
 #[path = "../src/codes/template.rs"]
 mod template;
@@ -54,6 +56,8 @@ fn grpc(out: &std::path::Path) -> Result<(), Box<dyn std::error::Error>> {
     )?;
     std::fs::write(out.join("descriptors.bin"), compiler.encode_file_descriptor_set())?;
     std::fs::write(out.join("callers.rs"), callers(&compiler.descriptor_pool())?)?;
+    let declarations: names::Declarations = toml::from_str(&std::fs::read_to_string("proto/names.toml")?)?;
+    std::fs::write(out.join("names.rs"), declarations.generate(&calls_within_areas(&compiler.descriptor_pool())?)?)?;
     let mut files = compiler.file_descriptor_set();
     files.file.retain(|file| file.package().starts_with("hearth."));
     let mut config = prost_build::Config::new();
@@ -86,6 +90,21 @@ fn callers(pool: &protox::prost_reflect::DescriptorPool) -> Result<String, Box<d
     Ok(format!("[{}]", calls.join("\n")))
 }
 
+/// The calls that a user with an area may make. An administrator has none.
+#[cfg(feature = "api")]
+fn calls_within_areas(
+    pool: &protox::prost_reflect::DescriptorPool,
+) -> Result<Vec<protox::prost_reflect::MethodDescriptor>, Box<dyn std::error::Error>> {
+    let option = pool.get_extension_by_name("hearth.rules.caller").ok_or("rules.proto has no option `caller`")?;
+    let callers = pool.get_enum_by_name("hearth.rules.Caller").ok_or("rules.proto has no enum `Caller`")?;
+    let is_within_areas = |method: &protox::prost_reflect::MethodDescriptor| {
+        let caller =
+            method.options().get_extension(&option).as_enum_number().and_then(|number| callers.get_value(number));
+        caller.is_some_and(|caller| !["ANYONE", "ADMIN", "NODE"].contains(&caller.name()))
+    };
+    Ok(pool.services().flat_map(|service| Vec::from_iter(service.methods())).filter(is_within_areas).collect())
+}
+
 /// Lets the console's messages be written as JSON: with serde, and where its own form would not do, with a helper of `src/api.rs`.
 #[cfg(feature = "api")]
 fn json(config: &mut prost_build::Config) {
@@ -112,7 +131,7 @@ fn json(config: &mut prost_build::Config) {
         "LedgerSummaryReply.total",
     ];
     /// For the nodes themselves; people are told by the problems of a status.
-    const LEFT_OUT: [&str; 14] = [
+    const LEFT_OUT: [&str; 15] = [
         "StatusReply.state_digest",
         "NodeReport.stopping",
         "NodeReport.unknown_units",
@@ -127,6 +146,7 @@ fn json(config: &mut prost_build::Config) {
         "NodeReport.open_files_max",
         "NodeReport.lines_open_max",
         "NodeReport.alarm_settings",
+        "NodeReport.has_backups_on_own_disk",
     ];
     let helper = |name: &str| format!("serialize_with = \"crate::api::json::{name}\"");
     let enums = ENUMS.map(|(field, name)| (field, helper(&format!("enum_name::<{name}, _>"))));

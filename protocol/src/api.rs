@@ -3,6 +3,7 @@
 
 pub mod client;
 mod method;
+pub mod names;
 mod server;
 
 mod generated {

@@ -49,6 +49,10 @@ bugs! {
     NondeterministicApply = "nondeterministic-apply",
     /// A restored cluster takes neither rows nor ids from the database.
     RestoreReusesIds = "restore-reuses-ids",
+    /// A restored cluster numbers its billing runs on from its backup.
+    RestoreReusesRuns = "restore-reuses-runs",
+    /// A restored cluster accepts the residents' links of its backup.
+    RestoreRevivesLinks = "restore-revives-links",
     /// Finished commands leave the replicated state at once, whether the database has them or not.
     EarlyDeletion = "early-deletion",
     /// A node keeps accepting a token that it has once accepted.

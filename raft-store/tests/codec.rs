@@ -796,6 +796,29 @@ fn entries_of_level_6_and_states_of_version_9_stay_readable_and_are_written_the_
 }
 
 #[test]
+fn entries_about_restores_and_states_of_version_10_stay_readable_and_are_written_the_same() {
+    let mut state = State { level: FeatureLevel::RESTORES, ..state_with_fleet() };
+    assert_eq!(codec::encode_state(&state).unwrap()[6], 9);
+    state.assume_lost_history(UnixMillis(1), AT);
+    state.radio.lose_keys(KeyScope::Manufacturer(0x2C2D));
+    let changes = [
+        ("decide-links", InventoryChange::DecideLinks { keeps: true }),
+        ("suspend-links", InventoryChange::SuspendLinks { at: AT.plus(5) }),
+        ("acknowledge-restore", InventoryChange::AcknowledgeRestore),
+    ];
+    for (name, change) in changes {
+        let entry = Entry::ChangeInventory { term: None, change };
+        assert_frozen(&format!("entry change-inventory {name}"), &entry, codec::encode_entry, codec::decode_entry);
+        common::run(&mut state, &entry);
+        let act = Act { what: protocol::coded!(act::RestoreAcknowledged), ..act() };
+        assert_eq!(Entry::Recorded { at: AT, act, entry: Box::new(entry) }.level(), FeatureLevel::RESTORES);
+    }
+    assert_eq!(codec::encode_state(&state).unwrap()[6], 10);
+    assert_frozen("state of version 10", &state, codec::encode_state, codec::decode_state);
+    assert_frozen("snapshot of version 10", &image(state), codec::encode_snapshot, codec::decode_snapshot);
+}
+
+#[test]
 fn a_flipped_bit_anywhere_is_refused() {
     let bytes = codec::encode_snapshot(&image(full_state())).unwrap();
     for at in 0..bytes.len() {
@@ -839,8 +862,8 @@ fn sealed(kind: Kind, version: u16, payload: &[u8]) -> Vec<u8> {
 fn a_newer_version_is_named_with_the_remedy() {
     let error = codec::decode_entry(&sealed(Kind::Entry, 3, &[])).unwrap_err();
     assert_eq!(error.to_string(), "entry version 3 is newer than 2, the newest known: upgrade this node");
-    let error = codec::decode_state(&sealed(Kind::State, 10, &[])).unwrap_err();
-    assert_eq!(error.to_string(), "state version 10 is newer than 9, the newest known: upgrade this node");
+    let error = codec::decode_state(&sealed(Kind::State, 11, &[])).unwrap_err();
+    assert_eq!(error.to_string(), "state version 11 is newer than 10, the newest known: upgrade this node");
 }
 
 #[test]

@@ -54,6 +54,8 @@ pub const BUGS: &[Bug] = &[
     bug("stale-read", "linearizable", PARTITIONS),
     bug("key-forgotten", "linearizable", &[Kill]),
     bug("restore-reuses-ids", "restore", &[Restore]),
+    bug("restore-reuses-runs", "restore", &[RestorePlant]),
+    bug("restore-revives-links", "taken-back", &[RestorePlant]),
     bug("early-deletion", "nothing-deleted", DATABASE),
     bug("revocation-cached", "revocation", &[DatabaseKill]),
     bug("wrong-reason", "true-reasons", &[Kill, CutPeers, PowerLossAll]),

@@ -69,6 +69,8 @@ pub enum Fault {
     RotateAuthority,
     /// All nodes are killed, and a backup from the beginning of the step is restored
     Restore,
+    /// The same, and a dump from that time is restored too
+    RestorePlant,
     /// All nodes are killed, and the cluster is recovered from one of them
     Recover,
     /// Every second reply on a line comes `amount` ms late
@@ -127,9 +129,8 @@ impl Fault {
             DatabaseKill | DatabaseFreeze | DatabaseReadOnly | DatabaseReplica | DatabaseDump | ArchiveUnmounted => {
                 Group::Database
             }
-            Join | Drain | Remove | TransferLeader | RotateAuthority | Restore | Recover | SwitchVersion => {
-                Group::Operator
-            }
+            Join | Drain | Remove | TransferLeader | RotateAuthority | Restore | RestorePlant | Recover
+            | SwitchVersion => Group::Operator,
             LateReplies | DoubledReplies | GarbledReplies | SilentLine | Redial => Group::Meters,
             BrokerKill => Group::Broker,
         }
@@ -167,12 +168,12 @@ impl Fault {
 
     /// Whether it takes the replicated state back in time.
     pub const fn reverts_state(self) -> bool {
-        matches!(self, Self::Restore | Self::Recover)
+        matches!(self, Self::Restore | Self::RestorePlant | Self::Recover)
     }
 
     /// Whether it takes the database back in time.
     pub const fn reverts_database(self) -> bool {
-        matches!(self, Self::DatabaseReplica | Self::DatabaseDump)
+        matches!(self, Self::DatabaseReplica | Self::DatabaseDump | Self::RestorePlant)
     }
 
     /// Whether bytes between a node and the meters can be lost or held up.

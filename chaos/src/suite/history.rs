@@ -2,7 +2,7 @@
 //! With the simulator's ledger it is all that the checkers see. Times are Unix ms by the machine's clock.
 
 use std::cell::RefCell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use anyhow::{Context, Result};
@@ -83,6 +83,8 @@ pub struct History {
     pub imports: Vec<Import>,
     pub token_uses: Vec<TokenUse>,
     pub bills: Bills,
+    #[serde(default)]
+    pub residents: Residents,
     #[serde(default)]
     pub archive: Archive,
     /// Empty with mixed versions.
@@ -243,7 +245,7 @@ pub struct Import {
     pub id: Option<u64>,
 }
 
-/// A token was shown to a node after its revocation had been answered.
+/// A token, or the link to a resident's page, was shown to a node after its revocation had been answered.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct TokenUse {
     pub revoked: Ms,
@@ -253,9 +255,21 @@ pub struct TokenUse {
 }
 
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct Residents {
+    pub link_uses: Vec<TokenUse>,
+    /// When the erasure of each account was first answered.
+    pub erasures: BTreeMap<String, Ms>,
+    /// The accounts that have a name at the end.
+    pub named_at_end: Option<BTreeSet<String>>,
+}
+
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct Bills {
     /// What the register of each home really showed at past midnights, J. Hearth has imported these.
     pub midnights: BTreeMap<String, BTreeMap<Ms, i64>>,
+    /// The number of each new draft, and when that was told.
+    #[serde(default)]
+    pub drafted: Vec<(u64, Ms)>,
     /// Each run as it was first seen issued, and all issued runs at the end.
     pub issued: Vec<BillingRun>,
     pub issued_at_end: Option<Vec<BillingRun>>,

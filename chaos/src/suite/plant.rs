@@ -16,6 +16,8 @@ pub const INTERVAL_MAX_S: u32 = 4;
 /// Its meters are the homes that are billed.
 pub const HOMES_LINE: &str = "cjt188-tcp";
 pub const HOMES: &str = "building=1";
+/// Its homes have accounts, and are not billed.
+pub const RESIDENTS_BUILDING: &str = "2";
 /// Its valve never arrives.
 const JAMMED: &str = "cjt188-udp-m001";
 /// The last meter of each line is imported while faults are injected.
@@ -102,6 +104,9 @@ pub fn meter_specs(config: &Config) -> (Vec<MeterSpec>, Vec<MeterSpec>) {
     let (mut first, later): (Vec<_>, Vec<_>) = import::meters(config).into_iter().partition(is_first);
     for (number, home) in (1..).zip(first.iter_mut().filter(|meter| meter.line == HOMES_LINE)) {
         home.labels = [("building".to_owned(), "1".to_owned()), ("household".to_owned(), format!("{number}"))].into();
+    }
+    if let Some(meter) = first.iter_mut().find(|meter| meter.line != HOMES_LINE) {
+        meter.labels = [("building".to_owned(), RESIDENTS_BUILDING.to_owned())].into();
     }
     (first, later)
 }

@@ -83,6 +83,7 @@ async fn play_on(bed: &Testbed, field: Field, schedule: &Schedule) -> Result<()>
             note(workload::bill_last_day(bed).await);
         }
         note(workload::issued_runs(bed).await);
+        note(workload::names_at_end(bed).await);
         workload::export_at_end(bed).await;
         if bed.programs.can_meet(Need::Faketime) {
             note(workload::bill_the_run(bed).await);

@@ -76,8 +76,9 @@ pub(super) async fn check(State(gate): State<Gate>, mut request: Request, next: 
         }
         Err(status) => return refuse(status),
     };
-    let is_clerks_work = caller.is_clerk() && is_open_to_clerks(request.uri().path());
-    if !is_clerks_work && let Err(status) = caller.check(needed) {
+    let checked =
+        if is_open_to_clerks(request.uri().path()) { caller.check_or_clerk(needed) } else { caller.check(needed) };
+    if let Err(status) = checked {
         let call = Message::uncoded(request.uri().path().trim_start_matches('/'));
         gate.cluster.refusals().note(&caller, &call, &Message::from(&status));
         return refuse(status);

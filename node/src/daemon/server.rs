@@ -20,6 +20,7 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use base::identity::Identity;
 use cluster::service::ClusterService;
+use control::journal::{JournalFiles, JournalService};
 use futures::stream;
 use http_body_util::{BodyExt as _, StreamBody};
 use polling::condition::ConditionsService;
@@ -31,6 +32,7 @@ use protocol::api::peer::cluster_server::ClusterServer;
 use protocol::api::peer::conditions_server::ConditionsServer;
 use protocol::api::peer::handover_server::HandoverServer;
 use protocol::api::peer::history_server::HistoryServer;
+use protocol::api::peer::journal_server::JournalServer;
 use protocol::api::peer::raft_server::RaftServer;
 use protocol::api::peer::reception_server::ReceptionServer;
 use protocol::api::peer::spool_server::SpoolServer;
@@ -160,6 +162,7 @@ fn add_node_services(routes: Routes, identity: &Identity, shared: &Shared) -> Ro
     let spool = SpoolServer::new(SpoolService::new(spool, &config.spool));
     let scans = ScanService::new(node, scan_requests, config.survey.probes, profiles);
     let handovers = HandoverServer::new(HandoverService::new(handovers)).max_decoding_message_size(limit);
+    let journal = JournalService { cluster: cluster.clone(), files: JournalFiles::of(&config) };
     let missing_freezes = MissingFreezeService::new(cluster, shared.leader_status.clone(), &config);
     routes
         .add_service(spool.max_decoding_message_size(limit).max_encoding_message_size(limit))
@@ -168,6 +171,7 @@ fn add_node_services(routes: Routes, identity: &Identity, shared: &Shared) -> Ro
         .add_service(ConditionsServer::new(ConditionsService::new(conditions)))
         .add_service(HistoryServer::new(missing_freezes))
         .add_service(ReceptionServer::new(shared.intake.clone()))
+        .add_service(JournalServer::new(journal))
         .add_service(handovers)
 }
 

@@ -28,7 +28,7 @@ use tonic::Streaming;
 
 use super::ownership::{hand_over, make_private};
 use super::saved_state::{self, Approval};
-use super::{builtin_restore, config_file, first_config, serve, up};
+use super::{builtin_restore, config_file, first_config, lost_history, serve, up};
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Command {
@@ -233,7 +233,11 @@ pub async fn restore(args: &Restore, reason: &str, out: Out) -> Result<(), Failu
     if let Some(text) = new_settings {
         first_config::replace(&args.config, &text)?;
     }
-    saved_state::say_next(create_node(&config, backup, reason)?, &config);
+    let mut backup = verified.backup;
+    let redo = lost_history::assume(&config, &mut backup.state, backup.created_at).await;
+    let node = create_node(&config, &backup, reason)?;
+    redo.print();
+    saved_state::say_next(node, &config);
     Ok(())
 }
 
@@ -273,7 +277,7 @@ async fn restore_database(args: &Restore, out: Out) -> Result<(), Failure> {
         return refused(format!("the node of {data_dir} is running: stop it first"));
     };
     saved_state::show(&verified.backup, verified.database.as_ref(), out)?;
-    let effect = "be set aside for the one in the backup, without the edits and billing runs made since";
+    let effect = "be set aside for the one in the backup; the node then puts back newer readings and billing data";
     if args.approval.confirm("the built-in database", effect)? {
         args.source.load_database(&verified, &config).await?;
         eprintln!("next: start the node. `hearth status` says when it has replayed its spool");

@@ -10,7 +10,7 @@ use base::config::Config;
 use control::backup::file::DumpPart;
 
 use super::builtin;
-use super::database_move::{rows_progress, warn_of_views};
+use super::database_move::{rows_progress, warn_of_own_objects};
 use super::ownership::{hand_over, make_private};
 
 /// In the data directory, while the dump is loaded.
@@ -34,7 +34,7 @@ pub(super) async fn load(config: &Config, mut dump: DumpPart<impl Read>) -> anyh
     let contents = mysql::dump::load(&mut dump, &draft.mysql, &rows_progress()).await?;
     dump.finish()?;
     drop(server);
-    warn_of_views(&contents);
+    warn_of_own_objects(&contents);
     if config.builtin_dir().exists() {
         let former = data_dir.join(format!("database-before-restore-{}", wall_now()));
         rename(&config.builtin_dir(), &former)?;

@@ -15,7 +15,7 @@ use protocol::codes::counted;
 use serde_json::json;
 
 use super::database_failure::refused;
-use super::database_move::{rows_progress, warn_of_views};
+use super::database_move::{rows_progress, warn_of_own_objects};
 use super::{builtin, config_file};
 
 const ATTEMPTS: u32 = 5;
@@ -115,7 +115,7 @@ pub async fn restore(Restore { args, yes }: Restore, out: Out) -> Result<(), Fai
     let _database = builtin::ensure_running(&config)?;
     let restored = dump::restore(&mut args.open()?, &config.mysql, &rows_progress()).await;
     let contents = restored.map_err(|error| args.failure(error))?;
-    warn_of_views(&contents);
+    warn_of_own_objects(&contents);
     args.show(&contents, "restored from", out)?;
     eprintln!("the nodes now put back what is newer: see `hearth status`");
     Ok(())

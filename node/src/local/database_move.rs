@@ -99,7 +99,7 @@ pub async fn run(args: &Args, out: Out) -> Result<(), Failure> {
     if !has_stopped(&source).await {
         eprintln!("warning: the built-in database still runs: see `hearth status`, and restart the node");
     }
-    warn_of_views(&contents);
+    warn_of_own_objects(&contents);
     let Contents { tables, rows, .. } = contents;
     let text = format!("{} in {} are moved to {server}, and verified", counted(rows, "row"), counted(tables, "table"));
     out.show(|| json!({ "database": server, "tables": tables, "rows": rows }), || text.clone())?;
@@ -159,7 +159,10 @@ pub(super) fn rows_progress() -> impl Fn(&str, u64) + Sync {
     }
 }
 
-pub(super) fn warn_of_views(contents: &Contents) {
+pub(super) fn warn_of_own_objects(contents: &Contents) {
+    for warning in &contents.warnings {
+        eprintln!("warning: {warning}");
+    }
     for view in &contents.refused_views {
         eprintln!("warning: create this view of your own again, because the server refused it: {view}");
     }

@@ -2,6 +2,7 @@
 
 use std::error::Error as _;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, ToSocketAddrs as _, UdpSocket};
+use std::os::unix::fs::PermissionsExt as _;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -20,15 +21,16 @@ use security::tls::connector::trust_fingerprint;
 use security::tls::credentials::Credentials;
 use security::token::{self, JoinToken};
 
-use super::config_file::{self, machine_name};
+use super::config_file::{self, data_dir_beside, machine_name};
 use super::ownership::{hand_over, make_private};
 
 const ANSWER_LIMIT: Duration = Duration::from_secs(10);
 /// How long a cluster without a leader is asked again.
 const ELECTION_LIMIT: Duration = Duration::from_secs(30);
 const PAUSE: Duration = Duration::from_millis(500);
-/// Where the Debian package keeps what a node writes.
-const DATA_DIR: &str = "/var/lib/hearth/node";
+/// The configuration file of the system's service, and the only data directory that this may write.
+const SERVICE_CONFIG: &str = "/etc/hearth/hearth.toml";
+const SERVICE_DATA_DIR: &str = "/var/lib/hearth/node";
 const PORT: u16 = 7400;
 
 #[derive(Debug, clap::Args)]
@@ -58,10 +60,13 @@ pub struct Join {
 
 pub fn join(args: &Join) -> anyhow::Result<()> {
     let own = if args.take_settings { Some(own_settings(args)?) } else { None };
-    let config = match &own {
+    let mut config = match &own {
         Some(node) => toml::Table::from_iter([("node".to_owned(), node.clone().into())]).try_into::<Config>()?,
         None => config_file::load(&args.config)?,
     };
+    if config.node.data_dir.as_os_str().is_empty() {
+        config.node.data_dir = data_dir_beside(&args.config);
+    }
     let data_dir = &config.node.data_dir;
     Identity::refuse_taken(data_dir)?;
     if config.mysql.builtin {
@@ -113,7 +118,8 @@ fn own_settings(args: &Join) -> anyhow::Result<toml::Table> {
     };
     // The cluster would count a node whose file cannot be written.
     let writable = std::fs::OpenOptions::new().append(true).create(true).open(&args.config);
-    writable.with_context(|| format!("{} cannot be written", args.config.display()))?;
+    let private = writable.and_then(|file| file.set_permissions(std::fs::Permissions::from_mode(0o600)));
+    private.with_context(|| format!("{} cannot be written for its owner alone", args.config.display()))?;
     if let Some(name) = &args.name {
         node.insert("name".to_owned(), name.clone().into());
     }
@@ -129,7 +135,9 @@ fn own_settings(args: &Join) -> anyhow::Result<toml::Table> {
         Ok(())
     };
     set("name", &|| Ok(machine_name()))?;
-    set("data_dir", &|| Ok(DATA_DIR.to_owned()))?;
+    if std::path::absolute(&args.config).is_ok_and(|file| file.as_os_str() == SERVICE_CONFIG) {
+        set("data_dir", &|| Ok(SERVICE_DATA_DIR.to_owned()))?;
+    }
     set("listen", &|| Ok(SocketAddr::from((Ipv4Addr::UNSPECIFIED, PORT)).to_string()))?;
     let listen: SocketAddr =
         node.get("listen").and_then(toml::Value::as_str).unwrap_or_default().parse().context("node.listen")?;

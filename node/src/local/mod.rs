@@ -14,6 +14,7 @@ mod database_move;
 pub mod doctor;
 mod first_config;
 pub mod join;
+mod lost_history;
 mod ownership;
 pub mod read;
 pub mod recover;

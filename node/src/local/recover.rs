@@ -15,13 +15,13 @@ use mysql::recovery::{self, Inventory, MARKS_EVERY};
 use mysql::{Owner, SessionPurpose};
 use protocol::coded;
 use protocol::codes::counted;
-use raft_store::state::{Entry, LogPosition, State, apply};
+use raft_store::state::{Entry, LogPosition, State, UnixMillis, apply};
 use serde_json::json;
 
-use super::config_file;
 use super::ownership::{hand_over, make_private};
 use super::saved_state::{self, Approval};
 use super::setup::{BootstrapArgs, keep_context, write_keys};
+use super::{config_file, lost_history};
 
 /// Recover a cluster from this node after a permanent loss of quorum
 ///
@@ -55,15 +55,18 @@ pub async fn run(args: &Args, reason: &str, out: Out) -> Result<(), Failure> {
         }
         loaded => loaded.map_err(anyhow::Error::from)?.node_id(),
     };
-    let saved = restore::read_own(&config).map_err(anyhow::Error::from)?;
+    let mut saved = restore::read_own(&config).map_err(anyhow::Error::from)?;
     if !args.approval.ask(&saved, None, &config, Some(node), out).await? {
         return Ok(());
     }
     let original = restore::keep_original(&config).map_err(anyhow::Error::from)?;
+    let saved_at = saved.state.database.checkpoint.at;
+    let redo = lost_history::assume(&config, &mut saved.state, saved_at).await;
     let act = saved_state::act(&config, coded!(act::ClusterRecovered { node }), reason);
     restore::install(&config, &saved, Some(node), act).map_err(anyhow::Error::from)?;
     hand_over(&config.node.data_dir)?;
     eprintln!("the former Raft log is kept in {}", original.display());
+    redo.print();
     saved_state::say_next(node.0, &config);
     Ok(())
 }
@@ -88,7 +91,7 @@ async fn from_database(args: &Args, config: &Config, reason: &str, out: Out) -> 
     eprintln!("{}", saved_state::FORMER_MEMBERS);
     let effect = "become the only node of this cluster, with new users and a new certificate authority, and refuse all former members";
     if args.approval.confirm(&format!("{} at {}", config.node.name, config.advertise()), effect)? {
-        create_node(args, config, owner, inventory, reason)?;
+        create_node(args, config, owner, inventory, reason).await?;
     }
     Ok(())
 }
@@ -111,7 +114,13 @@ async fn examine(config: &Config) -> anyhow::Result<(Owner, Inventory)> {
 }
 
 /// The state is that of the same cluster before its first line. The leader adopts the rest, as after any restore.
-fn create_node(args: &Args, config: &Config, owner: Owner, inventory: Inventory, reason: &str) -> anyhow::Result<()> {
+async fn create_node(
+    args: &Args,
+    config: &Config,
+    owner: Owner,
+    inventory: Inventory,
+    reason: &str,
+) -> anyhow::Result<()> {
     let (cluster_id, cluster_name, at, position) = (owner.cluster, owner.name, wall_now(), LogPosition::default());
     let (founding, token) = args.access.create(&cluster_name)?;
     let mut state = State { plant: inventory.plant, ..State::default() };
@@ -123,6 +132,7 @@ fn create_node(args: &Args, config: &Config, owner: Owner, inventory: Inventory,
     );
     state.membership.next_node = inventory.last_node + 1;
     make_private(&config.node.data_dir)?;
+    let redo = lost_history::assume(config, &mut state, UnixMillis(0)).await;
     let act = saved_state::act(config, coded!(act::ClusterRebuilt), reason);
     let node = restore::install(config, &Backup { created_at: at, position, state }, None, act)?.0;
     let identity = Identity { cluster_id, cluster_name, node, founder: true };
@@ -130,6 +140,7 @@ fn create_node(args: &Args, config: &Config, owner: Owner, inventory: Inventory,
     identity.create(&config.node.data_dir)?;
     hand_over(&config.node.data_dir)?;
     keep_context(&args.access, config, &identity, &founding.authority(), &token);
+    redo.print();
     saved_state::say_next(node, config);
     Ok(())
 }

@@ -212,6 +212,37 @@ impl Office {
         if output.status.success() { Ok(stdout) } else { Err(stdout + &complaint(&output)) }
     }
 
+    /// Takes a backup and a dump, as docs/operate/backup.md says.
+    pub fn save(&self, name: &str) {
+        self.admin.run(&format!("backup create {name}.backup"));
+        self.on_its_machine(&format!("database dump {name}.dump")).expect("it is dumped");
+    }
+
+    /// Loses the node, restores the backup, and starts it. Returns what the restore says.
+    pub async fn restore_backup(&mut self, name: &str) -> String {
+        self.node.kill();
+        let said = self.node.restore(&self.admin.path(&format!("{name}.backup")));
+        self.node.start();
+        self.until_writing().await;
+        said
+    }
+
+    /// The path of a new link to the page of `account`.
+    pub fn link(&self, account: &str) -> String {
+        let url = pick(&self.admin.json(&format!("account link {account}")), "url");
+        format!("/resident/{}", url.rsplit('/').next().expect("a token"))
+    }
+
+    /// Whether the link shows a page, once the node can tell.
+    pub async fn opens(&self, link: &str) -> bool {
+        let status = async || match self.node.request("GET", link, "", "").await.get(9..12)? {
+            "200" => Some(true),
+            "404" => Some(false),
+            _ => None,
+        };
+        eventually("the resident's page answers", status).await
+    }
+
     async fn problem_now(&self, code: &str) -> Option<Option<String>> {
         Some(
             self.node

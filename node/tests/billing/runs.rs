@@ -142,8 +142,8 @@ fn late_readings_give_a_correction(office: &Office) {
 fn roles_and_areas_hold(office: &Office, olga: &Clerk) {
     let vera = office.user("vera", "--role viewer");
     vera.says("billing statements 3", &["A-1", "60.00 EUR"]);
-    vera.is_refused("reading enter good 3600 --time 2025-12-01 --reason card", "needs the role operator");
-    vera.is_refused("billing draft --month 2025-10", "needs the role operator");
+    vera.is_refused("reading enter good 3600 --time 2025-12-01 --reason card", "needs the role clerk");
+    vera.is_refused("billing draft --month 2025-10", "needs the role clerk");
     olga.is_refused("tariff set cheap --from 2025-01-01 --currency EUR", "needs the role engineer");
 
     let erik = office.user("erik", "--role engineer --area community=Elm");

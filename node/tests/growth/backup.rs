@@ -45,6 +45,7 @@ async fn a_scheduled_backup_outlasts_failed_ones_and_restores_the_whole_plant_in
     until_problem(&plant.node, "backup-failed", false).await;
     database.sql("RENAME TABLE zz_checkpoint TO lost").await;
     until_problem(&plant.node, "backup-failed", true).await;
+    until_problem(&plant.node, "backups-on-own-disk", true).await;
     plant.node.kill();
     let [backup] = backups(&saved).try_into().expect("the last good one");
     assert!(std::fs::read(&backup).expect("a file").starts_with(b"age-encryption.org/v1"));
@@ -67,6 +68,7 @@ async fn a_scheduled_backup_outlasts_failed_ones_and_restores_the_whole_plant_in
     assert!(database.has_readings(&readings).await);
     plant.admin.says("billing statements 1", &["Ada", "48.00"]);
     until_problem(&plant.node, "database-rolled-back", false).await;
+    until_problem(&plant.node, "cluster-restored", true).await;
     assert!(up.wait().expect("it ends").success());
 }
 

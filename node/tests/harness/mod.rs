@@ -150,6 +150,15 @@ impl Node {
         run(&[&join[..], &["--peer", &peer.address(), "--token", &token]].concat())
     }
 
+    /// Restores `backup` in place of the data directory of this stopped node. Returns what the command tells the operator.
+    pub fn restore(&self, backup: &Path) -> String {
+        std::fs::remove_dir_all(&self.data_dir).expect("it is there");
+        let output =
+            run(&["backup", "restore", backup.to_str().expect("text"), "--config", self.config_arg(), "--yes"]);
+        assert!(output.status.success(), "{}", complaint(&output));
+        complaint(&output)
+    }
+
     pub fn start(&mut self) {
         self.start_with(&[]);
     }

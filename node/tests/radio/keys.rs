@@ -19,6 +19,8 @@ async fn a_telegram_waits_for_its_key_and_no_key_can_be_read_back() {
     assert_eq!(network.post(0, &[encrypted(3, 20)]).await, "0|0|0|1|0 wrong-key");
 
     admin.write("keys.csv", &format!("Zählernummer;AES-Schlüssel\n1234567;{}\n7654321;\n", hex(&KEY)));
+    admin.write("none.csv", "Zählernummer;AES-Schlüssel\n1234567;abc\n");
+    admin.is_refused("radio key import none.csv", "none.csv: ");
     assert_eq!(pick(&admin.json("radio key import keys.csv --dry-run"), "added rows_without_key"), "1|1");
     admin.says("radio key import keys.csv", &["1 key added"]);
     admin.says("radio key import keys.csv", &["0 keys added, 1 known"]);
@@ -60,4 +62,36 @@ async fn a_format_that_one_node_learns_of_one_meter_serves_all_also_after_a_rest
     network.nodes[1].ready().await;
     assert_eq!(network.post(1, &compact[1]).await, "1|0|0|0|0");
     network.expect_past("reading", one, KWH, &["3|10", "2|20"]).await;
+}
+
+#[tokio::test]
+async fn a_meter_whose_key_a_restore_has_lost_refuses_clear_text_until_it_has_one_again() {
+    let Some(mut network) = Network::start(1, "").await else { return };
+    let [known, later, open] = [1, 2, 3].map(heat_meter);
+    [known, later, open].into_iter().for_each(|meter| network.register(meter, ""));
+    network.add_key("1", &KEY);
+    network.admin.run("backup create plain.backup");
+    network.add_key("2", &KEY);
+    assert_eq!(
+        network.post(0, &[heard(&later.mode5(&KEY, 1, &[Record::kwh(10)]), network.ago(4, 0), "roof")]).await,
+        "1|0|0|0|0"
+    );
+    network.expect_past("reading", later, KWH, &["4|10"]).await;
+
+    network.nodes[0].kill();
+    let said = network.nodes[0].restore(&network.admin.path("plain.backup"));
+    assert!(said.contains("Import at least 2 keys"), "{said}");
+    network.nodes[0].start();
+    network.problems("radio-keys-lost", 1).await;
+    let forged = |meter: RadioMeter, hours| heard(&meter.clear(&[Record::kwh(99_999)]), network.ago(hours, 0), "roof");
+    assert_eq!(
+        network.post(0, &[known, later, open].map(|meter| forged(meter, 3))).await,
+        "1|0|0|2|0 clear-text clear-text"
+    );
+    assert_eq!(network.admin.list("radio key list", "scopes", "keys"), ["0", "0"]);
+
+    network.add_key("1", &KEY);
+    network.admin.run("radio key remove 2 --manufacturer XYZ");
+    network.problems("radio-keys-lost", 0).await;
+    assert_eq!(network.post(0, &[known, later].map(|meter| forged(meter, 2))).await, "1|0|0|1|0 clear-text");
 }

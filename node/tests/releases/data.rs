@@ -84,6 +84,20 @@ fn a_database_of_format_1_alone_is_enough_to_recover_its_meters() {
     assert!(site.fixture.succeeds("recover --config n1.toml --from-database --yes").contains("12 meters"));
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_backup_of_release_0_3_is_restored_and_assumes_that_life_went_on() {
+    let mut site = Site::of("7681cb03");
+    let backups = site.fixture.path("n1/backups").read_dir().expect("its backups").flatten();
+    fs::rename(backups.last().expect("a backup").path(), site.fixture.path("old.backup")).expect("moved");
+    fs::remove_dir_all(site.fixture.path("n1")).expect("removed");
+    site.fixture.succeeds("backup restore old.backup --config n1.toml --yes");
+    site.start_first(1, "");
+    let has_meters = async || site.answer("meter list -o csv").await.lines().count() > 10;
+    eventually("the meters are adopted", async || has_meters().await.then_some(())).await;
+    let is_told = || String::from_utf8_lossy(&site.fixture.run("status -o json").stdout).contains("cluster-restored");
+    eventually("the status tells of the restore", async || is_told().then_some(())).await;
+}
+
 struct Site {
     nodes: Vec<Node>,
     server: Server,
@@ -123,7 +137,11 @@ impl Site {
     }
 
     fn start(&mut self, flags: &str) {
-        for (name, port) in ["n1", "n2", "n3"].into_iter().zip(PORTS) {
+        self.start_first(3, flags);
+    }
+
+    fn start_first(&mut self, nodes: usize, flags: &str) {
+        for (name, port) in ["n1", "n2", "n3"].into_iter().zip(PORTS).take(nodes) {
             // The harness keeps the log, and ends the process.
             let mut node = Node::new(&self.fixture.path("logs"), name, "");
             (node.port, node.data_dir) = (port, self.fixture.path(name));

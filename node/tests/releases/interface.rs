@@ -41,7 +41,7 @@ fn every_field_that_an_answer_has_gained_is_appended_in_csv() {
     let released = fields(&std::fs::read(Fixture::of("efceca59").path("descriptors.bin")).expect("descriptors"));
     assert!(released.len() > 100);
     for (message, now) in fields(protocol::api::DESCRIPTORS) {
-        let Some(then) = released.get(&message) else { continue };
+        let Some(then) = released.get(&message).filter(|fields| !fields.is_empty()) else { continue };
         let appended = client::csv::ADDED_FIELDS
             .into_iter()
             .filter(|(older, added)| then.contains(*older) && now.contains(*added));

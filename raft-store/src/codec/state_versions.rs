@@ -11,6 +11,7 @@
 //!   version 8   the same, and the rules for closing valves
 //!   version 9   the same, the inventory, the codes of the record, and what meters that push need; a line may listen,
 //!               or have two stop bits
+//!   version 10  the same, what is in doubt after a restore, and the scopes of lost keys
 //! ```
 //!
 //! A state is written in the first version that has everything it has: one state has one sequence of bytes, and an older
@@ -22,7 +23,7 @@ use bincode::error::EncodeError;
 use imbl::OrdMap;
 use protocol::meter::CommandId;
 
-use super::layout::{HasLayout, List, layout_struct};
+use super::layout::{HasLayout, List, layout_struct, unique};
 use super::v1_entry::Action;
 use super::v3_access::{Access, Record};
 use super::v4_alarms::Alarms;
@@ -34,10 +35,11 @@ use super::v7_identities::Identities;
 use super::v8_valve_rules::ValveRules;
 use super::v9_codes::{Codes, codes_of, give_codes};
 use super::v9_inventory::Inventory;
-use super::v9_radio::Radio;
+use super::v9_radio::{KeyScope, Radio};
+use super::v10_restores::Restores;
 use super::{CodecError, Kind, Versioned, from_bytes, v1_raft, v1_state, write_layout};
 use crate::state::level::FeatureLevel;
-use crate::state::{State, access, alarms, batch, fleet, record};
+use crate::state::{State, access, alarms, batch, fleet, radio, record, restores};
 use crate::types::SnapshotContent;
 
 layout_struct!(Batch = batch::Batch {
@@ -57,6 +59,7 @@ type Batches = List<(u64, Batch)>;
 type Version6 = (u32, Recovery, Database, Servers);
 
 type Version9 = (Inventory, Codes, Radio);
+type Version10 = (Restores, List<KeyScope>);
 
 /// What version 6 and each later one add.
 type Added = (Version6, Option<Identities>, Option<ValveRules>, Option<Version9>);
@@ -70,8 +73,31 @@ fn version_9(state: &State) -> Version9 {
     (state.inventory.to_layout(), codes, state.radio.to_layout())
 }
 
+fn version_10(state: &State) -> Version10 {
+    (state.restores.to_layout(), List(state.radio.lost_keys.iter().map(HasLayout::to_layout).collect()))
+}
+
+/// Comes after [`complete`].
+fn complete_version_10(state: &mut State, (restores, lost_keys): Version10) -> Result<(), CodecError> {
+    state.restores = HasLayout::from_layout(restores)?;
+    let scopes: Vec<radio::KeyScope> = HasLayout::from_layout(lost_keys)?;
+    let scopes = scopes.into_iter().map(|scope| (scope, ())).collect();
+    let scopes: Vec<_> = unique("lost key", scopes, |scope| format!("{scope:?}"))?;
+    state.radio.lost_keys = scopes.into_iter().map(|(scope, ())| scope).collect();
+    Ok(())
+}
+
+fn check_version(state: &State, written: u16) -> Result<(), CodecError> {
+    if version(state) == written {
+        return Ok(());
+    }
+    Err(CodecError::impossible("state", format!("of version {written} that has nothing of that version")))
+}
+
 fn version(state: &State) -> u16 {
+    let has_doubts = state.restores != restores::Restores::default() || !state.radio.lost_keys.is_empty();
     match () {
+        () if state.level >= FeatureLevel::RESTORES && has_doubts => 10,
         () if state.level >= FeatureLevel::INVENTORY => 9,
         () if state.level >= FeatureLevel::VALVE_RULES => 8,
         () if state.level >= FeatureLevel::FIELD_DEVICES => 7,
@@ -87,7 +113,6 @@ fn version(state: &State) -> u16 {
 /// Puts into `state` what came after version 1.
 fn complete(
     state: &mut State,
-    written: u16,
     batches: Batches,
     access: Option<(Access, Record)>,
     alarms: Option<Alarms>,
@@ -117,17 +142,14 @@ fn complete(
             state.record.acts = acts.into_iter().collect();
         }
     }
-    if version(state) == written {
-        return Ok(());
-    }
-    Err(CodecError::impossible("state", format!("of version {written} that has nothing of that version")))
+    Ok(())
 }
 
 macro_rules! versions {
     ($($kind:ident: $type:ty = $layout:ty, $value:ident => $state:expr;)+) => {$(
         impl Versioned for $type {
             const KIND: Kind = Kind::$kind;
-            const NEWEST: u16 = 9;
+            const NEWEST: u16 = 10;
 
             fn version(&self) -> u16 {
                 let $value = self;
@@ -153,7 +175,11 @@ macro_rules! versions {
                                 match version {
                                     7 => write_layout(out, version_7),
                                     8 => write_layout(out, (version_7, $state.valve_rules.to_layout())),
-                                    _ => write_layout(out, (version_7, $state.valve_rules.to_layout(), version_9(&$state))),
+                                    9 => write_layout(out, (version_7, $state.valve_rules.to_layout(), version_9(&$state))),
+                                    _ => {
+                                        let valve_rules = $state.valve_rules.to_layout();
+                                        write_layout(out, (version_7, valve_rules, version_9(&$state), version_10(&$state)))
+                                    }
                                 }
                             }
                         }
@@ -164,6 +190,7 @@ macro_rules! versions {
             fn from_payload(version: u16, payload: &[u8]) -> Result<Self, CodecError> {
                 type Version5 = ($layout, Batches, (Access, Record), Alarms, Fleet);
                 type Version7 = (Version5, Version6, Identities);
+                let mut of_version_10 = None;
                 let (first, batches, access, alarms, fleet, added) = match version {
                     1 => return HasLayout::from_layout(from_bytes::<$layout>(Self::KIND, payload)?),
                     2 => {
@@ -196,13 +223,24 @@ macro_rules! versions {
                         (read.0, read.1, Some(read.2), Some(read.3), Some(read.4), Some(added))
                     }
                     _ => {
-                        let ((read, added, users), rules, inventory) = from_bytes::<(Version7, ValveRules, Version9)>(Self::KIND, payload)?;
+                        type Whole9 = (Version7, ValveRules, Version9);
+                        let ((read, added, users), rules, inventory) = if version == 9 {
+                            from_bytes::<Whole9>(Self::KIND, payload)?
+                        } else {
+                            let (earlier, later) = from_bytes::<(Whole9, Version10)>(Self::KIND, payload)?;
+                            of_version_10 = Some(later);
+                            earlier
+                        };
                         let added = (added, Some(users), Some(rules), Some(inventory));
                         (read.0, read.1, Some(read.2), Some(read.3), Some(read.4), Some(added))
                     }
                 };
                 let mut $value = Self::from_layout(first)?;
-                complete(&mut $state, version, batches, access, alarms, fleet, added)?;
+                complete(&mut $state, batches, access, alarms, fleet, added)?;
+                if let Some(later) = of_version_10 {
+                    complete_version_10(&mut $state, later)?;
+                }
+                check_version(&$state, version)?;
                 Ok($value)
             }
         }

@@ -53,6 +53,7 @@ impl HasLayout for state::State {
             valve_rules: _,
             inventory: _,
             radio: _,
+            restores: _,
         } = self;
         State {
             membership: membership.to_layout(),

@@ -45,4 +45,7 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] InventoryChange 
     AcceptLoss(missing: List<Missing>),
     SwitchMail { is_on: bool, information_from: String },
     MailSent { mailing: String, sent: u64 },
+    SuspendLinks { at: u64 },
+    DecideLinks { keeps: bool },
+    AcknowledgeRestore,
 });

@@ -10,14 +10,44 @@ use crate::state::radio;
 
 type Gateways = List<((u64, String), Option<u64>)>;
 
-layout_struct!(Radio = radio::Radio {
+#[derive(Debug, Clone, PartialEq, Encode, Decode)]
+pub(super) struct Radio {
     keys: List<(KeyScope, List<StoredKey>)>,
     last_key: u32,
     formats: List<(u64, List<u8>)>,
     tokens: List<(u64, DeliveryToken)>,
     passwords: List<(u64, Password)>,
     gateways: Gateways,
-});
+}
+
+impl HasLayout for radio::Radio {
+    type Layout = Radio;
+
+    /// The lost keys came with version 10.
+    fn to_layout(&self) -> Radio {
+        let Self { keys, lost_keys: _, last_key, formats, tokens, passwords, gateways } = self;
+        Radio {
+            keys: keys.to_layout(),
+            last_key: *last_key,
+            formats: formats.to_layout(),
+            tokens: tokens.to_layout(),
+            passwords: passwords.to_layout(),
+            gateways: gateways.to_layout(),
+        }
+    }
+
+    fn from_layout(layout: Radio) -> Result<Self, CodecError> {
+        Ok(Self {
+            keys: HasLayout::from_layout(layout.keys)?,
+            last_key: layout.last_key,
+            formats: HasLayout::from_layout(layout.formats)?,
+            tokens: HasLayout::from_layout(layout.tokens)?,
+            passwords: HasLayout::from_layout(layout.passwords)?,
+            gateways: HasLayout::from_layout(layout.gateways)?,
+            ..Self::default()
+        })
+    }
+}
 
 layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] KeyScope = radio::KeyScope {
     Source(line: u64),

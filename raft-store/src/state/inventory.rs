@@ -1,7 +1,7 @@
 //! What has to be in the database, the archive and the spools, whatever they say of themselves (docs/develop/decisions/inventory.md).
 //!
 //! ```text
-//!   journal       each change of billing data, numbered; a file on one node has its rows
+//!   journal       each change of billing data, numbered; a file on several nodes has its rows
 //!   runs          every issued run, for ever
 //!   counts        how many rows each kind of data had when it was last compared
 //!   undelivered   records that have waited long in a spool
@@ -51,7 +51,7 @@ pub struct Inventory {
 pub struct JournalEntry {
     /// When it was made.
     pub at: UnixMillis,
-    /// It has the file.
+    /// It has written the file.
     pub node: NodeId,
     /// The name of the file.
     pub file: u64,
@@ -170,12 +170,30 @@ pub enum InventoryChange {
         /// The count of that in the database.
         sent: u64,
     },
+    /// A change is lost that may have ended any link to a resident's page.
+    SuspendLinks {
+        /// When that was found.
+        at: UnixMillis,
+    },
+    /// An administrator decides on the suspended links.
+    DecideLinks {
+        /// They work again. Otherwise they are revoked.
+        keeps: bool,
+    },
+    /// An administrator has taken note of the last restore.
+    AcknowledgeRestore,
 }
 
 impl Inventory {
     /// The next change that a database with change `last` has to get.
     pub fn next_change(&self, last: u64) -> Option<(u64, &JournalEntry)> {
         self.journal.range(last + 1..).find(|(_, entry)| !entry.is_lost).map(|(number, entry)| (*number, entry))
+    }
+
+    /// Whether the journal has every change that follows change `last`.
+    pub fn reaches_back_to(&self, last: u64) -> bool {
+        let kept = self.journal.range(last + 1..).filter(|(_, entry)| !entry.is_lost).count();
+        kept as u64 >= self.last_change.saturating_sub(last)
     }
 
     /// What is missing, in one line.
@@ -237,7 +255,10 @@ impl State {
         }
         let inventory = &mut self.inventory;
         match change {
-            InventoryChange::Journal { number, entry, run } => inventory.add(*number, entry, run.as_ref())?,
+            InventoryChange::Journal { number, entry, run } => {
+                inventory.add(*number, entry, run.as_ref())?;
+                self.restores.update(|restore| restore.has_issued |= run.is_some());
+            }
             InventoryChange::NumberRun { above } => {
                 let next = u32::try_from(inventory.last_run.max(*above).saturating_add(1));
                 let next = next.map_err(|_| Refused::Conflict(coded!(error::RunNumberUsed { run: above })))?;
@@ -265,7 +286,13 @@ impl State {
                 };
             }
             InventoryChange::SwitchMail { is_on, information_from } => inventory.mail.switch(*is_on, information_from),
-            InventoryChange::MailSent { mailing, sent } => inventory.mail.count(mailing, *sent),
+            InventoryChange::MailSent { mailing, sent } => {
+                inventory.mail.count(mailing, *sent);
+                self.restores.update(|restore| restore.has_mailed = true);
+            }
+            InventoryChange::SuspendLinks { at } => self.restores.links.suspend(*at),
+            InventoryChange::DecideLinks { keeps } => self.restores.links.decide(*keeps),
+            InventoryChange::AcknowledgeRestore => self.restores.update(|restore| restore.is_acknowledged = true),
             InventoryChange::AcceptLoss(missing) if *missing == inventory.missing => inventory.accept_loss(),
             InventoryChange::AcceptLoss(_) => return Err(Refused::Stale("the list of what is missing".to_owned())),
         }

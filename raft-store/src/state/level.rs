@@ -7,6 +7,7 @@ use protocol::coded;
 use protocol::meter::{Action, Address, NodeId};
 
 use super::access::{AccessChange, Role};
+use super::inventory::InventoryChange;
 use super::record::{RecordedAct, drop_code};
 use super::registry::{Endpoint, LineSpec, MeterSpec, RowFault, StopBits};
 use super::{Entry, Refused, Reply, State};
@@ -28,6 +29,8 @@ impl FeatureLevel {
     pub const INVENTORY: Self = Self(6);
     /// Meters behind optical heads, and further options of lines that listen.
     pub const OPTICAL_HEADS: Self = Self(7);
+    /// State version 10: what is in doubt after a restore. Copies of the journal.
+    pub const RESTORES: Self = Self::OPTICAL_HEADS;
     /// The highest level that this release reads.
     pub const NEWEST: Self = Self::OPTICAL_HEADS;
 
@@ -183,8 +186,16 @@ impl Entry {
 
     fn level_of_kind(&self) -> FeatureLevel {
         match self {
-            _ if self.has_codes() => FeatureLevel::INVENTORY,
+            Self::Recorded { entry, .. } if self.has_codes() => entry.level_of_kind().max(FeatureLevel::INVENTORY),
             Self::Recorded { entry, .. } => entry.level_of_kind(),
+            _ if self.has_codes() => FeatureLevel::INVENTORY,
+            Self::ChangeInventory {
+                change:
+                    InventoryChange::SuspendLinks { .. }
+                    | InventoryChange::DecideLinks { .. }
+                    | InventoryChange::AcknowledgeRestore,
+                ..
+            } => FeatureLevel::RESTORES,
             Self::ChangeInventory { .. } | Self::ChangeRadio { .. } => FeatureLevel::INVENTORY,
             Self::SetValveRules { .. } => FeatureLevel::VALVE_RULES,
             Self::ChangeAccess { change: AccessChange::SetOpenIdUser { .. }, .. } => FeatureLevel::FIELD_DEVICES,

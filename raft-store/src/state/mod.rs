@@ -20,6 +20,7 @@
 //!                  +-- inventory    what has to be in the database, the archive and the spools
 //!                  +-- radio        keys, formats, tokens and gateways of meters that push
 //!                  +-- recovery     whether this state may be older than the database
+//!                  +-- restores     what is in doubt after a restore, until a person has decided
 //! ```
 //!
 //! The same entries in the same order give the same state, byte for byte, on every node and in every release. An entry that
@@ -53,6 +54,7 @@ pub mod radio;
 pub mod record;
 pub mod recovery;
 pub mod registry;
+pub mod restores;
 pub mod servers;
 pub mod sources;
 pub mod valve_rules;
@@ -79,6 +81,7 @@ use radio::Radio;
 use record::{Act, Record, RecordedAct};
 use recovery::Recovery;
 use registry::{LineSpec, LineUpdate, Meter, MeterSpec, MeterUpdate, Registry};
+use restores::Restores;
 use servers::Servers;
 use valve_rules::ValveRules;
 
@@ -148,6 +151,8 @@ pub struct State {
     pub inventory: Inventory,
     /// Keys, formats, tokens and gateways of meters that push.
     pub radio: Radio,
+    /// What is in doubt after a restore.
+    pub restores: Restores,
 }
 
 /// Carries out one entry.

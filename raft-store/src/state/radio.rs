@@ -3,11 +3,11 @@
 
 use std::fmt;
 
-use imbl::OrdMap;
+use imbl::{OrdMap, OrdSet};
 use protocol::coded;
 use protocol::heard::Content;
 use protocol::mbus::header::manufacturer_letters;
-use protocol::meter::LineId;
+use protocol::meter::{Address, LineId};
 use protocol::pushed;
 use protocol::wmbus::Key;
 
@@ -30,6 +30,8 @@ pub const ANY_MANUFACTURER: u16 = 0xFFFF;
 pub struct Radio {
     /// The keys of each scope, oldest first.
     pub keys: OrdMap<KeyScope, Vec<StoredKey>>,
+    /// Scopes whose keys a restore has lost. Their clear text stays refused.
+    pub lost_keys: OrdSet<KeyScope>,
     /// The number of the last key; none is used again.
     pub last_key: u32,
     /// DIFs and VIFs of compact frames, numbered as they were learned.
@@ -130,6 +132,23 @@ impl Radio {
         owners.flat_map(|owner| self.keys_of(source, owner.id, owner.manufacturer)).copied().collect()
     }
 
+    /// Whether the meter with this id and manufacturer has a key, or had one that is lost.
+    pub fn protects(&self, source: LineId, id: u32, manufacturer: u16) -> bool {
+        let scopes = [
+            KeyScope::Meter { id, manufacturer },
+            KeyScope::Meter { id, manufacturer: ANY_MANUFACTURER },
+            KeyScope::Manufacturer(manufacturer),
+            KeyScope::Source(source),
+        ];
+        self.keys_of(source, id, manufacturer).next().is_some() || scopes.iter().any(|it| self.lost_keys.contains(it))
+    }
+
+    /// Forgets the keys of `scope`, but not that it had some.
+    pub fn lose_keys(&mut self, scope: KeyScope) {
+        self.keys.remove(&scope);
+        self.lost_keys.insert(scope);
+    }
+
     /// Whether it has what only an encrypted backup may hold.
     pub fn has_secrets(&self) -> bool {
         !self.keys.is_empty() || !self.passwords.is_empty()
@@ -145,6 +164,7 @@ impl Radio {
         let listener = |line: LineId| registry.listener(line).ok_or_else(|| Refused::missing("line", line));
         match change {
             RadioChange::AddKeys(keys) => return self.add_keys(keys, registry),
+            RadioChange::RemoveKeys(scope) if self.lost_keys.remove(scope).is_some() => return Ok(Reply::Applied(0)),
             RadioChange::RemoveKeys(scope) => {
                 let removed = self.keys.remove(scope).ok_or_else(|| Refused::missing("key", scope.text(registry)))?;
                 return Ok(Reply::Applied(removed.len() as u32));
@@ -198,7 +218,27 @@ impl Radio {
             own.push(StoredKey { number, key: *key });
         }
         self.keys = all;
+        self.lost_keys = self.lost_keys.iter().copied().filter(|lost| !self.has_keys_for(*lost, registry)).collect();
         Ok(Reply::Applied(number - std::mem::replace(&mut self.last_key, number)))
+    }
+
+    /// A meter also has those of its manufacturer and its source.
+    fn has_keys_for(&self, scope: KeyScope, registry: &Registry) -> bool {
+        let KeyScope::Meter { id, manufacturer } = scope else { return self.keys.contains_key(&scope) };
+        let has_own = self
+            .keys
+            .range(KeyScope::Meter { id, manufacturer: 0 }..=scope)
+            .next_back()
+            .is_some_and(|(found, _)| *found == scope || manufacturer == ANY_MANUFACTURER);
+        let wider = [KeyScope::Meter { id, manufacturer: ANY_MANUFACTURER }, KeyScope::Manufacturer(manufacturer)];
+        let sender = Address::MbusSecondary { id, manufacturer, version: 0xFF, medium: 0xFF };
+        let mut sources = self.keys.keys().map_while(|scope| match scope {
+            KeyScope::Source(line) => Some(*line),
+            KeyScope::Manufacturer(_) | KeyScope::Meter { .. } => None,
+        });
+        has_own
+            || wider.iter().any(|scope| self.keys.contains_key(scope))
+            || sources.any(|source| registry.meter_heard(source, sender).is_some())
     }
 
     fn learn(&mut self, format: &[u8]) {
@@ -220,6 +260,7 @@ impl Radio {
         }
         if is.is_none() {
             self.keys.remove(&KeyScope::Source(line));
+            self.lost_keys.remove(&KeyScope::Source(line));
             self.tokens = self.tokens.clone().into_iter().filter(|(_, token)| token.line != line).collect();
         }
         if is.is_none_or(|is| is.source.is_some()) {

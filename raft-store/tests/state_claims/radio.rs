@@ -84,3 +84,23 @@ fn a_password_stays_with_its_broker_and_nothing_outlives_its_line() {
     assert_eq!(["second", "town"].map(|name| remove(&mut state, name)), [Reply::Done, Reply::Done]);
     assert_eq!(state.radio, Radio::default());
 }
+
+#[test]
+fn a_meter_stays_protected_without_its_key_until_one_for_it_is_added_or_a_person_removes_the_mark() {
+    const MAKER: u16 = 0x2C2D;
+    let key = Key::aes([1; 16]);
+    let others = KeyScope::Meter { id: 8, manufacturer: MAKER };
+    let lost = KeyScope::Meter { id: 7, manufacturer: MAKER };
+    for (added, is_still_lost) in
+        [(others, true), (lost, false), (METER, false), (KeyScope::Manufacturer(MAKER), false)]
+    {
+        let mut state = town("push://");
+        state.radio.lose_keys(lost);
+        assert!(state.radio.protects(TOWN, 7, MAKER) && !state.radio.protects(TOWN, 9, MAKER));
+        change(&mut state, RadioChange::AddKeys(vec![(added, key)]));
+        assert_eq!(state.radio.lost_keys.contains(&lost), is_still_lost, "{added:?}");
+        change(&mut state, RadioChange::RemoveKeys(added));
+        change(&mut state, RadioChange::RemoveKeys(lost));
+        assert!(!state.radio.protects(TOWN, 7, MAKER));
+    }
+}

@@ -14,8 +14,10 @@ pub fn whole(evidence: &Evidence, findings: &mut Findings) {
             around.has(archived) && around.meets(export)
         })
     };
+    // The suite stores these days moments before they are archived, so the dump of a whole plant may lack them. Real ones are a week old.
+    let is_kept = |archived: Ms| !evidence.may_be_lost_with_journal(Span::at(archived));
     for export in &archive.exports {
-        for (day, archived) in archive.days.iter().filter(|(_, archived)| **archived < export.span.from) {
+        for (day, archived) in archive.days.iter().filter(|(_, at)| **at < export.span.from && is_kept(**at)) {
             let rows = export.rows.get(day).copied().unwrap_or(0);
             let is_right = rows == READINGS_A_DAY || rows == 0 && is_unnoticed(*archived, export.span);
             findings.expect(is_right, export.span.from, || {

@@ -150,15 +150,14 @@ impl<'a> Evidence<'a> {
         replacements.any(|injected| self.episode_until(injected.episode, injected.span.to).meets(span))
     }
 
-    /// The same for what a node also keeps: only if its disk may have gone in the same episode, or it was of an earlier release.
+    /// The same for what the nodes also keep: only if they went back too, or some are of an earlier release.
     pub(super) fn may_be_lost_with_journal(&self, span: Span) -> bool {
-        let of =
-            |kinds: &'static [Fault]| self.history.faults.iter().filter(|injected| kinds.contains(&injected.fault));
-        let takes_disk = |episode| {
-            of(&[Fault::Remove, Fault::FlipLog, Fault::Restore, Fault::Recover]).any(|other| other.episode == episode)
-        };
-        let mut replacements = of(&[Fault::DatabaseReplica, Fault::DatabaseDump])
-            .filter(|injected| self.history.has_mixed_versions || takes_disk(injected.episode));
+        let faults = &self.history.faults;
+        let reverts_state =
+            |episode| faults.iter().any(|other| other.episode == episode && other.fault.reverts_state());
+        let mut replacements = faults.iter().filter(|injected| {
+            injected.fault.reverts_database() && (self.history.has_mixed_versions || reverts_state(injected.episode))
+        });
         replacements.any(|injected| self.episode_until(injected.episode, injected.span.to).meets(span))
     }
 

@@ -12,6 +12,7 @@ mod radio_tests;
 mod readings;
 mod reasons;
 mod records;
+mod residents;
 mod sender;
 mod state;
 mod status;
@@ -45,7 +46,7 @@ const fn timed(name: &'static str, claim: &'static str, check: fn(&Evidence, &mu
 }
 
 /// Those of the guarantees page, in its order, and then the others.
-pub const PROMISES: [Promise; 19] = [
+pub const PROMISES: [Promise; 20] = [
     safety("one-sender", "Only one node transmits on a line at a time", sender::check),
     safety("stored-once", "Every accepted reading is stored exactly once", readings::stored_once),
     safety("pushed-once", "The slot of an acknowledged message has one reading, and no later one", pushed::check),
@@ -60,7 +61,8 @@ pub const PROMISES: [Promise; 19] = [
     safety("whole-archive", "An export has every archived day, or fails", archive::whole),
     safety("same-state", "Nodes that have applied the same entry hold the same state", state::check),
     safety("linearizable", "Reads are linearizable, and a resubmitted command is queued once", linearizability::check),
-    safety("restore", "A restored cluster reuses no id and repeats no old command", records::restore),
+    safety("restore", "A restored cluster reuses no id or run number, and repeats no old command", records::restore),
+    safety("taken-back", "A revoked link never works again, and an erased name stays erased", residents::taken_back),
     safety("nothing-deleted", "No command, audit record or node disappears without proof", records::nothing_deleted),
     timed("revocation", "A revoked token is refused within a second", records::revocation),
     safety("true-bill", "The bill equals what the simulated homes used", bills::amounts),

@@ -103,7 +103,11 @@ pub fn slots_accounted(evidence: &Evidence, findings: &mut Findings) {
         let longest = Ms::from(2 * INTERVAL_MAX_S + INTERVAL_S) * 1_000;
         for (before, next) in slots.iter().zip(slots.iter().skip(1)).filter(|(before, next)| *next - *before > longest)
         {
-            if tables.schedules.due(meter, before + 1, *next).is_none_or(|mut due| due.next().is_none()) {
+            // One that a backup lacks is no meter of the restored cluster until that adopts it from the database.
+            let is_imported = history.imports.iter().any(|import| import.meter == *meter);
+            let was_unknown = is_imported && history.reversions().any(|at| (*before..*next).contains(&at));
+            if !was_unknown && tables.schedules.due(meter, before + 1, *next).is_none_or(|mut due| due.next().is_none())
+            {
                 findings.violation(
                     *before,
                     format!("meter {meter}: no slot is due from here until {}", evidence.time(*next)),

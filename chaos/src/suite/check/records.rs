@@ -15,6 +15,13 @@ pub fn restore(evidence: &Evidence, findings: &mut Findings) {
     unique(findings, "meter", history.meter_rows.iter().map(|(id, name)| (*id, name, first)).chain(meters));
     let commands = history.commands.iter().flat_map(|call| call.ids.iter().map(|id| (*id, &call.key, call.span.to)));
     unique(findings, "command", history.command_rows.iter().map(|(id, key)| (*id, key, first)).chain(commands));
+    let drafts: Vec<(u64, String, Ms)> = history
+        .bills
+        .drafted
+        .iter()
+        .map(|(run, at)| (*run, format!("the draft of {}", evidence.time(*at)), *at))
+        .collect();
+    unique(findings, "run", drafts.iter().map(|(run, name, at)| (*run, name, *at)));
     for (call, at) in history.commands.iter().flat_map(|call| history.reversions().map(move |at| (call, at))) {
         // One that got no answer was retried, which makes a new command.
         if call.span.to < at && !call.ids.is_empty() {

@@ -43,7 +43,7 @@ pub async fn inject(injection: &Injection<'_>) -> Result<()> {
             hearth(bed, &["authority", "replace", "--yes"]).await?;
             hearth(bed, &["authority", "remove-old", "--yes"]).await
         }
-        Fault::Restore | Fault::Recover => revert(injection).await,
+        Fault::Restore | Fault::RestorePlant | Fault::Recover => revert(injection).await,
         Fault::SwitchVersion => switch_version(injection).await,
         other => bail!("{other} is no action of an operator"),
     }
@@ -136,12 +136,17 @@ pub async fn join(bed: &Testbed, server: &Server, machine: &mut Machine, keeps_s
 async fn revert(injection: &Injection<'_>) -> Result<()> {
     let (bed, survivor) = (injection.bed, injection.server()?);
     let backup = bed.dir.join(format!("{}.backup", now())).display().to_string();
-    let is_restore = injection.step.fault == Fault::Restore;
+    let is_restore = injection.step.fault != Fault::Recover;
+    let dump = (injection.step.fault == Fault::RestorePlant).then(|| format!("{backup}.dump"));
     // Only an encrypted backup has the keys of the radio meters.
     let passphrase = bed.dir.join("passphrase").display().to_string();
     if is_restore {
         std::fs::write(&passphrase, secret()?).with_context(|| passphrase.clone())?;
         hearth(bed, &["backup", "create", &backup, "--passphrase-file", &passphrase]).await?;
+    }
+    if let Some(dump) = &dump {
+        let machine = survivor.machine.lock().await;
+        retry("the dump", async || machine.node.command("database dump", &[dump]).await).await?;
     }
     injection.last().await;
     let mut machines = Vec::new();
@@ -155,6 +160,10 @@ async fn revert(injection: &Injection<'_>) -> Result<()> {
     injection.reverted_at.set(Some(now()));
     machines.sort_by_key(|(server, _)| server.number != survivor.number);
     let ((_, first), others) = machines.split_first_mut().context("a cluster without nodes")?;
+    if let Some(dump) = &dump {
+        let _servers = bed.database.servers.lock().await;
+        retry("the restore", async || first.node.command("database restore", &[dump, "--yes"]).await).await?;
+    }
     if is_restore {
         first.wipe(true)?;
         first.node.command("backup restore", &[&backup, "--passphrase-file", &passphrase, "--yes"]).await?;
@@ -167,7 +176,19 @@ async fn revert(injection: &Injection<'_>) -> Result<()> {
     for (server, machine) in others {
         join(bed, server, machine, true).await?;
     }
-    Ok(())
+    acknowledge_restore(bed).await
+}
+
+/// This operator does not know which links were revoked since, and so revokes all.
+async fn acknowledge_restore(bed: &Testbed) -> Result<()> {
+    retry("the acknowledgement", async || {
+        let answer = bed.api.hearth(&["database", "acknowledge", "--revoke-links"]).await;
+        // An attempt that got no answer may have done it.
+        let status = until(bed, "a status", |_| true).await?;
+        ensure!(status.problems.iter().all(|(code, _)| code != "cluster-restored"), "{answer:?}");
+        Ok(())
+    })
+    .await
 }
 
 /// The first server stays on the last release: once no node does, the feature level rises, and there is no way back.

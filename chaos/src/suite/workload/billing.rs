@@ -11,6 +11,7 @@ use protocol::api::admin::reports_client::ReportsClient;
 use protocol::api::admin::{
     BillRequest, BillRow, DraftRunRequest, ListRunRowsRequest, ListRunsRequest, Run, RunRequest, SetMeterEnabledRequest,
 };
+use protocol::codes::{Message, error};
 use tonic::{Code, Response, Status};
 
 use super::Client;
@@ -77,9 +78,8 @@ async fn bill_day(bed: &Testbed, midnight: Ms) -> Result<()> {
         }
         let request = draft_request(period);
         let run = api.call_patiently(&node, async |console| draft(console, request).await).await?;
-        let request = RunRequest { run, ..Default::default() };
-        let run =
-            api.call_patiently(&node, async |console| BillingClient::new(console).issue_run(request).await).await?;
+        bed.recorder.with(|history| history.bills.drafted.push((run, now())));
+        let run = api.call_patiently(&node, async |console| issue(console, run).await).await?;
         Ok(api.call(&node, async |console| with_amounts(console, &run).await).await?)
     });
     let run = run.await?;
@@ -108,9 +108,9 @@ pub async fn run(mut client: Client<'_>, length: Duration) {
 async fn bill(client: &mut Client<'_>, period: Span) -> Result<(), Status> {
     let (api, request) = (&client.bed.api, draft_request(period));
     let run = api.call(&client.any_node(), async |console| draft(console, request).await).await?;
+    client.bed.recorder.with(|history| history.bills.drafted.push((run, now())));
     let request = RunRequest { run, ..Default::default() };
-    let run =
-        api.call(&client.any_node(), async |console| BillingClient::new(console).issue_run(request).await).await?;
+    let run = api.call(&client.any_node(), async |console| issue(console, run).await).await?;
     let run = api.call(&client.any_node(), async |console| with_amounts(console, &run).await).await?;
     client.bed.recorder.with(|history| history.bills.issued.push(run));
     // Neither may change an issued run.
@@ -131,6 +131,18 @@ async fn draft(console: Console, request: DraftRunRequest) -> Result<Response<u6
         }
     }
     Err(Status::aborted("the draft ended without a run"))
+}
+
+/// After a restore, the clerk confirms that nobody was billed twice. The checker sees whether that is so in the database.
+async fn issue(console: Console, run: u64) -> Result<Response<Run>, Status> {
+    let mut billing = BillingClient::new(console);
+    let request = RunRequest { run, ..Default::default() };
+    match billing.issue_run(request).await {
+        Err(refusal) if Message::from(&refusal).code == error::LaterRunsMayExist::CODE => {
+            billing.issue_run(RunRequest { bill_again: true, ..request }).await
+        }
+        answer => answer,
+    }
 }
 
 async fn with_amounts(console: Console, run: &Run) -> Result<Response<BillingRun>, Status> {

@@ -6,6 +6,7 @@ mod commands;
 mod imports;
 mod radio;
 mod registers;
+mod residents;
 mod tokens;
 
 use std::time::Duration;
@@ -20,6 +21,7 @@ pub use billing::{bill_first_day, bill_last_day, bill_the_run, issued_runs};
 pub use commands::ask_for_outcomes;
 pub use radio::read_broker_log;
 pub use registers::USER_REGISTER;
+pub use residents::names_at_end;
 
 use super::testbed::Testbed;
 use crate::field::Field;
@@ -59,6 +61,7 @@ pub async fn prepare(bed: &Testbed, field: &Field, has_mixed_versions: bool) -> 
         return Ok(None);
     }
     billing::prepare(bed, field).await?;
+    residents::prepare(bed).await?;
     archive::prepare(bed).await?;
     radio::prepare(bed).await.map(Some)
 }
@@ -81,5 +84,6 @@ pub async fn run(bed: &Testbed, length: Duration, token: Option<&str>, stop: &Ca
         join_all((0..BILLING_CLIENTS).map(|number| billing::run(client(7, number), length))),
         archive::run(client(8, 0), length),
         OptionFuture::from(token.map(|token| radio::run(|number| client(9, number), token))),
+        OptionFuture::from(token.map(|_| residents::run(client(10, 0), length))),
     );
 }

@@ -96,10 +96,9 @@ async fn read(console: Console, register: &str) -> Result<Response<u32>, Status>
     let value = match register {
         USER_REGISTER => {
             let users = AccessClient::new(console).list_users(ListUsersRequest {}).await?.into_inner().users;
-            users
-                .iter()
-                .find(|user| user.name == NAME)
-                .and_then(|user| user.area.strip_prefix("station=v")?.parse().ok())
+            let area = users.iter().find(|user| user.name == NAME).map(|user| user.area.as_str());
+            // A restore narrows the area of the backup by those that were set since.
+            area.and_then(|area| area.split(',').next()?.strip_prefix("station=v")?.parse().ok())
         }
         "line" => {
             let line = LinesClient::new(console).get(GetLineRequest { name: LINE.to_owned() }).await?.into_inner();

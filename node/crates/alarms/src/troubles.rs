@@ -46,7 +46,8 @@ fn identifying(code: &str) -> &'static [&'static str] {
 }
 
 /// Problems that are no news: they say what somebody is doing, or how the cluster was set up.
-const NO_ALARM: [&str; 4] = ["feature-level-held", "node-draining", "one-voter", "database-none"];
+const NO_ALARM: [&str; 5] =
+    ["feature-level-held", "node-draining", "one-voter", "database-none", "backups-on-own-disk"];
 
 /// Everything that is wrong.
 pub fn find(view: &ClusterView<'_>, status: &api::StatusReply, marked: &[MarkedGroup]) -> Vec<FoundTrouble> {

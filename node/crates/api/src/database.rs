@@ -14,6 +14,8 @@ use tonic::Status;
 
 use super::Admin;
 
+const KEEPS_LINKS: [(&str, Option<bool>); 3] = [("", None), ("keep", Some(true)), ("revoke", Some(false))];
+
 impl Database for Admin {
     calls! {
         resume(api::ResumeDatabaseRequest) -> api::ResumeDatabaseReply = resume_database;
@@ -30,14 +32,42 @@ impl Admin {
 
     async fn acknowledge_rollback(
         &self,
-        _: api::AcknowledgeRollbackRequest,
+        request: api::AcknowledgeRollbackRequest,
     ) -> Result<api::AcknowledgeRollbackReply, Status> {
+        let chosen = ::billing::choice("links", &request.links, &KEEPS_LINKS).map_err(Message::invalid_argument)?;
         let state = self.read().await?.state;
-        let Some(rollback) = state.database.unacknowledged_rollback() else {
+        let rollback = state.database.unacknowledged_rollback();
+        let is_restored = state.restores.unacknowledged().is_some();
+        let are_suspended = state.restores.links.are_suspended();
+        if rollback.is_none() && !is_restored && !are_suspended {
             return Err(coded!(error::NoRollback).failed_precondition());
-        };
+        }
         self.require_replayed()?;
-        self.change_database(DatabaseChange::Acknowledge { rollback: rollback.number }).await
+        let keeps = match chosen {
+            _ if !are_suspended => None,
+            None if self.has_no_links().await => Some(false),
+            None if rollback.is_none() && !is_restored => {
+                return Err(coded!(error::LinksUndecided).failed_precondition());
+            }
+            chosen => chosen,
+        };
+        let changes = [
+            keeps.map(|keeps| InventoryChange::DecideLinks { keeps }),
+            is_restored.then_some(InventoryChange::AcknowledgeRestore),
+        ];
+        for change in changes.into_iter().flatten() {
+            self.propose(Entry::ChangeInventory { term: None, change }).await?;
+        }
+        if let Some(rollback) = rollback {
+            self.change_database::<()>(DatabaseChange::Acknowledge { rollback: rollback.number }).await?;
+        }
+        Ok(api::AcknowledgeRollbackReply { are_links_suspended: are_suspended && keeps.is_none() })
+    }
+
+    /// `false` if the database does not tell.
+    async fn has_no_links(&self) -> bool {
+        let Ok(mut store) = self.billing_store().await else { return self.config.mysql.endpoints.is_empty() };
+        store.has_links().await.is_ok_and(|has_links| !has_links)
     }
 
     async fn approve_deletion(

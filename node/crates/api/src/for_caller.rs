@@ -6,6 +6,7 @@ use std::pin::Pin;
 use std::task::{Context, Poll};
 
 use axum::http::{Request, Response};
+use protocol::api::names::has_names;
 use protocol::api::{Caller as Needed, caller_of};
 use protocol::codes::Message;
 use security::caller::Caller;
@@ -15,7 +16,9 @@ use tonic::server::NamedService;
 use tonic::{Code, Status};
 
 use super::Admin;
+use super::lists::UPLOAD_BYTES_MAX;
 use super::names::{find_line, find_meter};
+use super::request_names::FRAME_HEAD_BYTES;
 
 /// These calls write their own audit entry, which has the action.
 const SUBMITS: &str = "/hearth.admin.v1.Commands/Submit";
@@ -34,7 +37,7 @@ impl<S> ForCaller<S> {
 
 impl<S> Service<Request<Body>> for ForCaller<S>
 where
-    S: Service<Request<Body>, Response = Response<Body>, Error = Infallible>,
+    S: Service<Request<Body>, Response = Response<Body>, Error = Infallible> + 'static,
     S::Future: Send + 'static,
 {
     type Response = Response<Body>;
@@ -49,12 +52,20 @@ where
     fn call(&mut self, request: Request<Body>) -> Self::Future {
         let caller = request.extensions().get::<Caller>().cloned().unwrap_or_default();
         let admin = self.admin.for_caller(caller);
-        let restricted = admin.area().map(|_| (admin.clone(), request.uri().path().to_owned()));
-        let answer = (self.service)(admin).call(request);
+        let service = self.service;
+        if admin.area().is_none() {
+            return Box::pin(service(admin).call(request));
+        }
         Box::pin(async move {
-            let answer = answer.await?;
-            if let Some((admin, path)) = restricted
-                && let Some(status) = Status::from_header_map(answer.headers())
+            let path = request.uri().path().to_owned();
+            let answer = match admin.with_checked_names(request).await {
+                Ok(request) => {
+                    let answer = service(admin.clone()).call(request);
+                    answer.await?
+                }
+                Err(refusal) => refusal.into_http(),
+            };
+            if let Some(status) = Status::from_header_map(answer.headers())
                 && !path.starts_with(SUBMITS)
                 && (caller_of(&path) != Some(Needed::Viewer) || admin.names_hidden(&status))
             {
@@ -66,6 +77,18 @@ where
 }
 
 impl Admin {
+    /// The same request, unless it names something outside the area.
+    async fn with_checked_names(&self, request: Request<Body>) -> Result<Request<Body>, Status> {
+        if !has_names(request.uri().path()) {
+            return Ok(request);
+        }
+        let (head, body) = request.into_parts();
+        let bytes = axum::body::to_bytes(axum::body::Body::new(body), FRAME_HEAD_BYTES + UPLOAD_BYTES_MAX).await;
+        let bytes = bytes.map_err(|error| Status::out_of_range(format!("the request cannot be read: {error}")))?;
+        self.check_names(head.uri.path(), &bytes).await?;
+        Ok(Request::from_parts(head, Body::new(axum::body::Body::from(bytes))))
+    }
+
     /// A user is told that what is outside the area does not exist. For the audit log that is a refusal.
     pub(super) fn audit_not_found(&self, what: &Message, status: &Status) {
         if let Some(area) = self.area().filter(|_| status.code() == Code::NotFound) {

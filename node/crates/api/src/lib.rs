@@ -62,6 +62,7 @@ mod recent_slots;
 mod record;
 mod redecode;
 mod reports;
+mod request_names;
 mod scanned;
 mod search;
 mod selection;

@@ -121,6 +121,14 @@ fn describe(state: &State, entry: &Entry) -> Audited<Message> {
             let month = if information_from.is_empty() { "no month" } else { information_from };
             if *is_on { coded!(act::MailTurnedOn { month }) } else { coded!(act::MailTurnedOff) }
         }
+        Entry::ChangeInventory { change: InventoryChange::DecideLinks { keeps }, .. } => {
+            if *keeps {
+                coded!(act::SuspendedLinksKept)
+            } else {
+                coded!(act::SuspendedLinksRevoked)
+            }
+        }
+        Entry::ChangeInventory { change: InventoryChange::AcknowledgeRestore, .. } => coded!(act::RestoreAcknowledged),
         // The first step of drafting a run.
         Entry::ChangeInventory { change: InventoryChange::NumberRun { .. }, .. } => return Audited::Elsewhere,
         // The first step of removing a line, and the audit log itself.

@@ -5,6 +5,7 @@ mod kinds;
 pub mod page;
 
 use std::collections::VecDeque;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
@@ -45,6 +46,7 @@ impl Default for Metrics {
 struct Values {
     backup_at: Gauge,
     backup_error: Mutex<String>,
+    has_backups_on_own_disk: AtomicBool,
     disk_free_bytes: Mutex<Option<u64>>,
     log_stalled_ms: Gauge,
     exchanges: Counter,
@@ -99,6 +101,10 @@ impl Metrics {
     pub fn backed_up(&self, newest: u64, error: String) {
         self.values.backup_at.set(signed(newest));
         *self.values.backup_error.lock().unwrap_or_else(PoisonError::into_inner) = error;
+    }
+
+    pub fn set_backups_on_own_disk(&self, are_on_own_disk: bool) {
+        self.values.has_backups_on_own_disk.store(are_on_own_disk, Ordering::Relaxed);
     }
 
     pub fn self_checked(&self, disk_free_bytes: Option<u64>, log_stalled: Duration) {
@@ -306,6 +312,7 @@ impl Metrics {
             clocks_alike,
             backup_at: value(&n.backup_at),
             backup_error: n.backup_error.lock().unwrap_or_else(PoisonError::into_inner).clone(),
+            has_backups_on_own_disk: n.has_backups_on_own_disk.load(Ordering::Relaxed),
             disk_free_bytes: *n.disk_free_bytes.lock().unwrap_or_else(PoisonError::into_inner),
             log_stalled_ms: value(&n.log_stalled_ms),
             exchanges: n.exchanges.get(),

@@ -4,6 +4,7 @@ use jiff::civil::Date;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
+use raft_store::state::plant::Selector;
 
 use crate::days::Days;
 use crate::households::Households;
@@ -41,6 +42,14 @@ pub struct Account {
     pub entered: Vec<Place>,
     pub residences: Vec<Residence>,
     pub contact: Contact,
+}
+
+/// Where the homes of an account are, seen from an area.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Reach {
+    Inside,
+    Spanning,
+    Outside,
 }
 
 impl Contact {
@@ -112,6 +121,17 @@ impl Account {
     /// Each once.
     pub fn homes(&self) -> impl Iterator<Item = &Place> {
         self.residences.chunk_by(|one, next| one.place == next.place).filter_map(<[_]>::first).map(|it| &it.place)
+    }
+
+    /// Entries that were taken back count only if it has no others.
+    pub fn reach(&self, area: &Selector) -> Reach {
+        let homes: Vec<&Place> =
+            if self.residences.is_empty() { self.entered.iter().collect() } else { self.homes().collect() };
+        match homes.iter().filter(|home| home.is_selected_by(area)).count() {
+            0 => Reach::Outside,
+            inside if inside == homes.len() => Reach::Inside,
+            _ => Reach::Spanning,
+        }
     }
 
     /// That of its last tenancy.

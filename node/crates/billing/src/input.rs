@@ -61,7 +61,7 @@ pub(crate) fn signed(text: &str, decimals: u32) -> Result<Decimal, Message> {
 }
 
 /// In capitals.
-pub(crate) fn currency(text: &str) -> Result<String, Message> {
+pub fn currency(text: &str) -> Result<String, Message> {
     let is_code = text.len() == 3 && text.bytes().all(|letter| letter.is_ascii_alphabetic());
     is_code.then(|| text.to_ascii_uppercase()).ok_or_else(|| coded!(error::CurrencyWrong { text }))
 }

@@ -43,7 +43,7 @@ mod tests;
 mod units;
 mod usage;
 
-pub use accounts::{Account, Contact};
+pub use accounts::{Account, Contact, Reach};
 pub use advances::Advance;
 pub use assignments::{Assignments, is_move};
 pub use averages::{Averages, ComparisonGroup, Tallies};
@@ -55,7 +55,7 @@ pub use days::Days;
 pub use devices::{Device, DueDate};
 pub use groups::{Groups, ROW_FIELDS};
 pub use households::{Household, HouseholdEntry, Households, households};
-pub use input::{choice, day, decimal, optional_day, text};
+pub use input::{choice, currency, day, decimal, optional_day, text};
 pub use issuers::{Issuer, IssuerHistory, Issuers};
 pub use mailing::{Mailing, MessageState, month};
 pub use messages::remark;

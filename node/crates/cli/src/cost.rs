@@ -6,6 +6,7 @@ use client::failure::Failure;
 use client::json;
 use client::output::{List, Out, table};
 use client::session::{PAGE_ROWS, Session, all_offsets};
+use jiff::civil::Date;
 use protocol::api::admin as api;
 
 use super::billing::text::with_unit;
@@ -16,8 +17,8 @@ A run shares the costs of a building whose tariff has a --preset. It takes a cos
 day is replaced. For many costs, use `hearth billing import costs`.
 
 Examples:
-  hearth cost set maintenance community=Elm building=3 --from 2026-01-01 --to 2027-01-01 --amount 600 --currency EUR
-  hearth cost set 'meter rent' community=Elm building=3 --from 2026-01-01 --to 2027-01-01 --amount 84 --currency EUR --part hot-water";
+  hearth cost set maintenance community=Elm building=3 --from 2026-01-01 --last-day 2026-12-31 --amount 600 --currency EUR
+  hearth cost set 'meter rent' community=Elm building=3 --from 2026-01-01 --last-day 2026-12-31 --amount 84 --currency EUR --part hot-water";
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
@@ -27,8 +28,11 @@ pub enum Command {
         #[command(flatten)]
         which: Which,
         /// The day after the last one
-        #[arg(long, value_name = "DATE")]
-        to: String,
+        #[arg(long, value_name = "DATE", required_unless_present = "last_day")]
+        to: Option<String>,
+        /// The last day, as an invoice and a file of costs have it
+        #[arg(long, value_name = "DATE", conflicts_with = "to")]
+        last_day: Option<Date>,
         /// Negative for a credit
         #[arg(long, allow_negative_numbers = true)]
         amount: String,
@@ -72,7 +76,8 @@ pub struct Which {
 
 pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Failure> {
     match command {
-        Command::Set { which: Which { name, place, from }, to, amount, currency, part } => {
+        Command::Set { which: Which { name, place, from }, to, last_day, amount, currency, part } => {
+            let to = to.or_else(|| Some(last_day?.tomorrow().ok()?.to_string())).unwrap_or_default();
             let (place, path) = (args::labels(&place)?, String::new());
             let cost =
                 session.billing().set_cost(api::Cost { place, path, name, from, to, part, currency, amount }).await;
@@ -104,7 +109,8 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
 fn costs_table(costs: &[api::Cost]) -> String {
     let cells = |cost: &api::Cost| {
         let api::Cost { path, name, from, to, part, currency, amount, .. } = cost.clone();
-        [path, name, from, to, part, with_unit(&amount, &currency)]
+        let last = to.parse::<Date>().and_then(Date::yesterday).map_or(to, |last| last.to_string());
+        [path, name, from, last, part, with_unit(&amount, &currency)]
     };
-    table(["BUILDING", "NAME", "FROM", "TO", "PART", "AMOUNT"], &["AMOUNT"], costs.iter().map(cells))
+    table(["BUILDING", "NAME", "FIRST DAY", "LAST DAY", "PART", "AMOUNT"], &["AMOUNT"], costs.iter().map(cells))
 }

@@ -21,8 +21,15 @@ pub enum Decision {
         #[arg(long, short)]
         yes: bool,
     },
-    /// Clear a database rollback from the status, after its replay
-    Acknowledge,
+    /// Clear a database rollback or a restore from the status, after its replay
+    Acknowledge {
+        /// Let the residents' links that the restore has suspended work again; first repeat the revocations that it has lost
+        #[arg(long, conflicts_with = "revoke_links")]
+        keep_links: bool,
+        /// Revoke those links
+        #[arg(long)]
+        revoke_links: bool,
+    },
     /// Give up the issued runs and other data that the status reports as missing, so that billing and exports go on
     AcceptLoss {
         /// Give them up without asking
@@ -51,10 +58,22 @@ pub async fn run(decision: Decision, session: &Session, out: Out) -> Result<(), 
             let reply = client.resume(api::ResumeDatabaseRequest {}).await.map_err(Failure::of_change)?;
             (json::message(reply.get_ref()), "writing resumes within seconds: `hearth status` shows the replay")
         }
-        Decision::Acknowledge => {
-            let reply =
-                client.acknowledge_rollback(api::AcknowledgeRollbackRequest {}).await.map_err(Failure::of_change)?;
-            (json::message(reply.get_ref()), "the rollback is acknowledged")
+        Decision::Acknowledge { keep_links, revoke_links } => {
+            let links = if keep_links {
+                "keep"
+            } else if revoke_links {
+                "revoke"
+            } else {
+                ""
+            };
+            let request = api::AcknowledgeRollbackRequest { links: links.to_owned() };
+            let reply = client.acknowledge_rollback(request).await.map_err(Failure::of_change)?.into_inner();
+            if reply.are_links_suspended {
+                eprintln!(
+                    "hearth: warning: residents' links stay suspended until you add --keep-links or --revoke-links"
+                );
+            }
+            (json::message(&reply), "the rollback is acknowledged")
         }
         Decision::AcceptLoss { yes } => {
             let missing = problems.into_iter().find(|problem| problem.code == "data-missing");

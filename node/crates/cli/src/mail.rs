@@ -66,6 +66,9 @@ pub enum Command {
     Send {
         #[command(flatten)]
         chosen: Chosen,
+        /// Send them although a restore may have lost that they were sent
+        #[arg(long)]
+        send_again: bool,
         /// Send them without asking
         #[arg(long, short)]
         yes: bool,
@@ -102,7 +105,7 @@ pub struct Chosen {
 
 impl From<Chosen> for api::MailingRequest {
     fn from(Chosen { which, account, states }: Chosen) -> Self {
-        Self { mailing: which.mailing, account: account.unwrap_or_default(), states }
+        Self { mailing: which.mailing, account: account.unwrap_or_default(), states, send_again: false }
     }
 }
 
@@ -137,13 +140,16 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             out.list(&List::of("messages", &messages), || messages_table(&messages))
         }
         Command::Preview { which: Which { mailing }, account } => {
-            let preview = delivery.preview_message(api::MailingRequest { mailing, account, states: Vec::new() }).await;
+            let preview =
+                delivery.preview_message(api::MailingRequest { mailing, account, ..Default::default() }).await;
             let preview = preview.map_err(Failure::of_read)?.into_inner();
             let api::MessagePreview { email, subject, text, attachment } = preview.clone();
             let head = fields(&[("to", email), ("subject", subject), ("attachment", attachment)]);
             out.show(|| json::message(&preview), || format!("{head}\n\n{}", text.trim_end()))
         }
-        Command::Send { chosen, yes } => send(chosen.into(), yes, session, out).await,
+        Command::Send { chosen, send_again, yes } => {
+            send(api::MailingRequest { send_again, ..chosen.into() }, yes, session, out).await
+        }
         Command::Print { chosen, file, force } => {
             format_of(&file, &["pdf"])?;
             let target = Target::open(&file, force)?;
@@ -186,7 +192,7 @@ async fn counts(mailing: &str, session: &Session) -> Result<HashMap<String, u64>
 }
 
 async fn send(request: api::MailingRequest, yes: bool, session: &Session, out: Out) -> Result<(), Failure> {
-    let api::MailingRequest { mailing, account, states } = request.clone();
+    let api::MailingRequest { mailing, account, states, .. } = request.clone();
     let counts = counts(&mailing, session).await?;
     let states = if states.is_empty() { vec!["unsent".to_owned()] } else { states };
     let subject = match account.as_str() {

@@ -25,7 +25,7 @@ pub const FIRST_COLUMNS: &[&str] = &[
 ];
 /// Fields that a message has gained since its columns were released, each with an older field that tells that message from others.
 /// Their columns come last, in this order. Only append.
-pub const ADDED_FIELDS: [(&str, &str); 55] = [
+pub const ADDED_FIELDS: [(&str, &str); 56] = [
     ("baud", "stop_bits"),
     ("read_at", "booked_at"),
     ("begin_at", "expected_by"),
@@ -81,6 +81,7 @@ pub const ADDED_FIELDS: [(&str, &str); 55] = [
     ("load_permille", "messages"),
     ("silent_since", "clock_ahead_ms"),
     ("silent_since", "is_occasional"),
+    ("spool_records", "has_backups_on_own_disk"),
 ];
 /// Objects that are written as one cell, name=value;name=value.
 const LABELS: [&str; 4] = ["labels", "requires", "parameters", "place"];

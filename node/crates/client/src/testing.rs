@@ -104,6 +104,7 @@ fn node(id: u64, name: &str, role: api::NodeRole, health: api::NodeHealth, lines
         feature_level: 3,
         backup_at: 22,
         backup_error: String::new(),
+        has_backups_on_own_disk: false,
         disk_free_bytes: Some(23),
         log_stalled_ms: 24,
     };
@@ -429,6 +430,7 @@ fn full_node() -> api::Node {
         feature_level: 3,
         backup_at: 22,
         backup_error: String::new(),
+        has_backups_on_own_disk: false,
         disk_free_bytes: Some(23),
         log_stalled_ms: 24,
     };

@@ -12,7 +12,7 @@ use mysql::{BillingStore, PlantZone};
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::planted::Bug;
-use raft_store::state::State;
+use raft_store::state::{State, UnixMillis};
 
 use crate::bills::{Calculated, Draft, PAGE_METERS, is_as_reviewed};
 use crate::error::RunError;
@@ -163,17 +163,31 @@ pub async fn check_issue(
     }))
 }
 
+/// Refuses a draft from before the last restore: the history that is lost may have issued it.
+pub fn check_number(state: &State, run: &Run) -> Result<(), Message> {
+    let Some(restore) = state.restores.last.filter(|restore| run.id <= restore.last_old_run) else { return Ok(()) };
+    let day = PlantZone::new(&state.plant.calendar.zone).day_of(restore.at);
+    Err(coded!(error::RunDraftedBeforeRestore { run: run.id, day }))
+}
+
 /// What the database cannot know against issuing `run`.
-fn check_inventory(State { inventory, plant, .. }: &State, run: &Run, bills_again: bool) -> Result<(), Message> {
+fn check_inventory(state: &State, run: &Run, bills_again: bool) -> Result<(), Message> {
+    let inventory = &state.inventory;
+    let zone = PlantZone::new(&state.plant.calendar.zone);
     if inventory.runs.contains_key(&run.id) {
         return Err(coded!(error::RunNumberUsed { run: run.id }));
+    }
+    check_number(state, run)?;
+    let begin = UnixMillis(zone.bounds(run.period.from).0);
+    if let Some(restore) = state.restores.hiding_runs(begin).filter(|_| !bills_again) {
+        return Err(coded!(error::LaterRunsMayExist { day: zone.day_of(restore.at) }));
     }
     for (other, lost) in inventory.runs.iter().filter(|(_, other)| other.is_lost && !bills_again) {
         if billing::Days::parse(&lost.from, &lost.to)?.meets(run.period) {
             return Err(coded!(error::RunDaysWereBilled { other, from: lost.from, to: lost.to }));
         }
     }
-    let end = PlantZone::new(&plant.calendar.zone).bounds(run.period.to).0;
+    let end = zone.bounds(run.period.to).0;
     let waiting = inventory.undelivered.iter().find(|(_, records)| records.since.0 < end + BOUNDARY_MS);
     waiting.map_or(Ok(()), |(node, _)| Err(coded!(error::RunReadingsUndelivered { node })))
 }

@@ -49,6 +49,7 @@ pub struct LetterFile {
     /// How many letters have such a fault, and what the first of them is.
     unprintable: Option<(u64, String, char)>,
     without_issuer: Option<(u64, String)>,
+    without_address: Option<(u64, String)>,
 }
 
 impl LetterFile {
@@ -63,12 +64,15 @@ impl LetterFile {
             Format::Pdf => Writer::Pdf(Pdf::new(title, language)),
             Format::Zip => Writer::Zip(Box::new(ZipWriter::new_stream(pipe.clone())), entry_options(now)),
         };
-        Ok(Self { writer, pipe, written, unprintable: None, without_issuer: None })
+        Ok(Self { writer, pipe, written, unprintable: None, without_issuer: None, without_address: None })
     }
 
     /// Returns the next bytes of the file.
     pub fn add(&mut self, letters: &[Letter]) -> io::Result<Vec<u8>> {
         for letter @ Letter { account, document, .. } in letters {
+            if letter.is_contact_withheld {
+                self.without_address.get_or_insert_with(|| (0, account.clone())).0 += 1;
+            }
             let lacking = match &mut self.writer {
                 Writer::Html => {
                     self.pipe.write_all(html::article(document).as_bytes())?;
@@ -106,6 +110,7 @@ impl LetterFile {
                 coded!(file::CharactersUnprintable { letters, character, account })
             }),
             self.without_issuer.map(|(letters, account)| coded!(file::LettersWithoutIssuer { letters, account })),
+            self.without_address.map(|(letters, account)| coded!(file::LettersWithoutAddress { letters, account })),
         ];
         Ok((self.written.try_iter().flatten().collect(), warnings.into_iter().flatten().collect()))
     }

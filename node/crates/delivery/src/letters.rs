@@ -3,7 +3,8 @@
 use std::collections::{BTreeSet, HashMap};
 
 use billing::{
-    Contact, Counter, Days, Decimal, Issuers, Item, Mailing, MonthlyUse, Place, Run, RunRow, RunState, Statement, Unit,
+    Contact, Counter, Days, Decimal, Issuers, Item, Mailing, MonthlyUse, Place, Reach, Run, RunRow, RunState,
+    Statement, Unit,
 };
 use consumption::bills::{Calculator, Comparison, comparisons};
 use documents::information::{self, Informed};
@@ -13,6 +14,7 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use mysql::{BillingStore, DatabaseError};
 use protocol::api::admin as api;
+use raft_store::state::plant::Selector;
 
 use crate::plant::Plant;
 
@@ -26,6 +28,8 @@ pub struct Letter {
     pub account: String,
     /// Empty: it has none.
     pub email: String,
+    /// It has no addresses, because its reader may not see the account.
+    pub is_contact_withheld: bool,
     /// The number of a statement, or the month.
     pub number: String,
     pub document: Document,
@@ -37,6 +41,8 @@ pub struct Letters {
     pub mailing: Mailing,
     /// `None`: that of each account.
     pub language: Option<Language>,
+    /// That of the user who reads them.
+    pub area: Option<Selector>,
     issuers: Issuers,
     subject: Subject,
 }
@@ -86,12 +92,12 @@ impl Letters {
         let issuers = store.issuers().await?.at((run.state == RunState::Issued).then_some(run.issued_at));
         let subject =
             Subject::Run(Box::new(OfRun { run: run.clone().into(), zone: plant.time_zone(), calculator, daily }));
-        Ok(Self { mailing: Mailing::Run(run.id), language: None, issuers, subject })
+        Ok(Self { mailing: Mailing::Run(run.id), language: None, area: None, issuers, subject })
     }
 
     pub async fn of_month(store: &mut BillingStore, month: Date) -> Result<Self, DatabaseError> {
         let issuers = store.issuers().await?.at(None);
-        Ok(Self { mailing: Mailing::Month(month), language: None, issuers, subject: Subject::Month(month) })
+        Ok(Self { mailing: Mailing::Month(month), language: None, area: None, issuers, subject: Subject::Month(month) })
     }
 
     /// In the order of `keys`, without those that have no letter.
@@ -102,6 +108,13 @@ impl Letters {
         };
         let mut letters: HashMap<_, _> = letters.into_iter().map(|letter| (letter.key.clone(), letter)).collect();
         Ok(keys.iter().filter_map(|key| letters.remove(key)).collect())
+    }
+
+    /// Those of `numbers` whose addresses the reader may not see.
+    async fn withheld(&self, store: &mut BillingStore, numbers: &[&str]) -> Result<BTreeSet<String>, DatabaseError> {
+        let Some(area) = &self.area else { return Ok(BTreeSet::new()) };
+        let accounts = store.accounts(numbers).await?.into_values();
+        Ok(accounts.filter(|account| account.reach(area) != Reach::Inside).map(|account| account.number).collect())
     }
 
     async fn statements(
@@ -118,7 +131,10 @@ impl Letters {
             by_meter.entry(row.row.meter_id).or_default().push(row);
         }
         let compared = comparisons(store, calculator, &statements, *daily).await?;
-        let contacts = store.contacts(&Vec::from_iter(statements.iter().map(|it| it.account.as_str()))).await?;
+        let numbers = Vec::from_iter(statements.iter().map(|it| it.account.as_str()));
+        let withheld = self.withheld(store, &numbers).await?;
+        let mut contacts = store.contacts(&numbers).await?;
+        contacts.retain(|number, _| !withheld.contains(number));
         let letter = |(statement, compared): (Statement, Comparison)| {
             let rows = statement.meter_ids.iter().filter_map(|meter| by_meter.get(meter)).flatten();
             let (rows, breaks) =
@@ -140,6 +156,7 @@ impl Letters {
             );
             Letter {
                 key: statement.key,
+                is_contact_withheld: withheld.contains(&statement.account),
                 account: statement.account,
                 email: contact.email,
                 number: printed.statement.number,
@@ -158,7 +175,10 @@ impl Letters {
         let months @ [_, month_before, year_before] = compared_months(month);
         let uses = store.monthly_uses(keys, &months).await?;
         let numbers: BTreeSet<&str> = uses.iter().map(|used| used.account.as_str()).collect();
-        let accounts = store.accounts(&Vec::from_iter(numbers)).await?;
+        let numbers = Vec::from_iter(numbers);
+        let withheld = self.withheld(store, &numbers).await?;
+        let mut accounts = store.accounts(&numbers).await?;
+        accounts.values_mut().filter(|it| withheld.contains(&it.number)).for_each(|it| it.contact = Contact::default());
         // A move that was entered after the calculation makes some of these days another tenant's.
         let own =
             uses.iter().filter(|used| accounts.get(&used.account).is_some_and(|it| it.had(&used.place, used.days)));
@@ -179,6 +199,7 @@ impl Letters {
             Some(Letter {
                 key,
                 account: used.account.clone(),
+                is_contact_withheld: withheld.contains(&used.account),
                 email: contact.email.clone(),
                 number: self.mailing.to_string(),
                 document,

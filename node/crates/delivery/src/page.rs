@@ -75,12 +75,14 @@ impl Pages {
     }
 
     async fn find(&self, token: &str, file: Option<&str>) -> anyhow::Result<Option<Response>> {
-        let Some(hash) = links::hash(token).filter(|_| !self.plant.config.mysql.endpoints.is_empty()) else {
+        if !links::is_token(token) || self.plant.config.mysql.endpoints.is_empty() {
             return Ok(None);
-        };
+        }
         let _permit = self.permits.acquire().await?;
+        // A node that is cut off would not know of a revocation that the database has lost.
+        let hashes = links::hashes(token, &self.plant.cluster.read().await?.state.restores.links);
         let mut store = self.plant.whole_store(None).await?;
-        let Some(account) = store.account_of_link(hash).await? else { return Ok(None) };
+        let Some(account) = store.account_of_link(&hashes).await? else { return Ok(None) };
         let places: Vec<&Place> = account.homes_on(self.plant.today()).collect();
         let Some(first) = places.first() else { return Ok(None) };
         let statements = statements(&mut store, &account).await?;

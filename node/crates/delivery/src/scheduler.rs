@@ -60,6 +60,11 @@ impl InformationScheduler {
         (first <= month.from).then_some(month.from)
     }
 
+    fn was_due_before_restore(&self, month: Date) -> bool {
+        let delay = self.plant.config.mail.information_delay.as_millis() as u64;
+        self.plant.zone().bounds(Days::month(month).to).0 + delay < self.plant.state().inventory.mail.restored_at.0
+    }
+
     fn require_readings(&self, month: Date) -> anyhow::Result<()> {
         let end = self.plant.zone().bounds(Days::month(month).to).0;
         if let Some((node, _)) = self.plant.state().inventory.undelivered.iter().find(|(_, it)| it.since.0 <= end) {
@@ -82,6 +87,10 @@ impl InformationScheduler {
         }
         let unsent = Messages { states: vec![MessageState::Unsent], ..Messages::of(mailing) };
         let (keys, row) = outbox::queue(&mut store, &self.plant.state().inventory.mail, unsent).await?;
+        if self.was_due_before_restore(month) {
+            tracing::warn!(%mailing, "the cluster was restored since this information was due: it may have been sent, and is not sent again");
+            store.put_messages(mailing, &keys, MessageState::Unknown).await?;
+        }
         store.update_mailing(mailing, MailingRow { is_queued: true, ..row }).await?;
         store.commit().await?;
         tracing::info!(%mailing, messages = keys.len(), "the monthly information is in the outbox");

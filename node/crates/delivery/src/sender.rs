@@ -255,7 +255,7 @@ impl Sender {
         if !links::is_mailed(&self.plant.config, &account, self.plant.today()) {
             return Ok(None);
         }
-        Ok(Some(links::create(store, &self.plant.config, &account).await?.url))
+        Ok(Some(links::create(store, &self.plant, &account).await?.url))
     }
 
     async fn record(&mut self, store: &mut BillingStore) -> anyhow::Result<()> {

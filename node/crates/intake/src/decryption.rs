@@ -4,7 +4,7 @@ use protocol::heard::Content;
 use protocol::mbus::compact::Formats;
 use protocol::meter::{Address, LineId};
 use protocol::pushed::{self, Plain, Unread};
-use protocol::wmbus::{Access, MessageCounter, Protection, Values};
+use protocol::wmbus::{Access, MessageCounter, Protection, Sender, Values};
 use raft_store::state::UnixMillis;
 use raft_store::state::radio::Radio;
 
@@ -22,7 +22,7 @@ pub(crate) struct Decryptor<'a> {
 #[derive(Debug)]
 pub(crate) struct Decrypted<'a> {
     pub(crate) plain: Result<Plain<'a>, Unread>,
-    /// Whether there is a key for its sender.
+    /// Whether there is a key for its sender, or was one before a restore.
     has_key: bool,
     /// Of a telegram whose MAC fits.
     pub(crate) counter: Option<MessageCounter>,
@@ -38,8 +38,9 @@ impl Decryptor<'_> {
         );
         let (mut has_key, mut counter) = (!keys.is_empty(), None);
         if let Ok(Plain::Wireless(message)) = &plain {
-            has_key = has_key
-                || self.radio.keys_of(self.source, message.sender.id, message.sender.manufacturer).next().is_some();
+            let protects = |owner: &Sender| self.radio.protects(self.source, owner.id, owner.manufacturer);
+            let has_lost_key = || !self.radio.lost_keys.is_empty() && pushed::key_owners(content).iter().any(protects);
+            has_key = has_key || protects(&message.sender) || has_lost_key();
             let key =
                 message.key.and_then(|nth| stored.get(nth)).filter(|_| message.protection == Protection::Authenticated);
             counter = key.zip(message.counter).map(|(key, value)| MessageCounter { key: key.number, value });

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use mysql_async::{Row, Value};
-use protocol::meter::MeterId;
+use protocol::meter::{LineId, MeterId};
 use raft_store::Applied;
 use raft_store::codec::{decode_state, encode_state};
 use raft_store::state::plant::Plant;
@@ -20,8 +20,8 @@ use sql::connection::{DatabaseError, Session, cell, millis, only, table_names};
 pub const MARKS_EVERY: Duration = Duration::from_secs(3);
 /// Rows in one answer. So many of the largest lines still fit one entry of the log.
 const PAGE_ROWS: usize = 100;
-/// Meters whose duties are read at once.
-const DUTY_PAGE_ROWS: usize = 10_000;
+/// Small rows in one answer.
+const LONG_PAGE_ROWS: usize = 10_000;
 const ID_COLUMNS: [&str; 7] =
     ["last_node", "last_line", "last_meter", "last_command", "last_act", "last_alarm", "last_alarm_event"];
 
@@ -104,10 +104,44 @@ pub async fn act_times(
     Ok(session.select(&sql, vec![first.into(), last.into()], id_and_time).await?.into_iter().collect())
 }
 
+/// The next acts after number `after` that were done, with their numbers and texts.
+pub async fn acts_after(session: &mut Session, after: u64) -> Result<Vec<(u64, String)>, DatabaseError> {
+    let sql = format!(
+        "SELECT act_id, what FROM audit WHERE act_id > ? AND is_done = 1 ORDER BY act_id LIMIT {LONG_PAGE_ROWS}"
+    );
+    session.select(&sql, vec![after.into()], |row| cell(row, "act_id").zip(cell(row, "what"))).await
+}
+
+/// The bytes of the last reading that a meter has pushed.
+#[derive(Debug)]
+pub struct LastTelegram {
+    pub meter: u64,
+    pub line: LineId,
+    pub raw: Vec<u8>,
+}
+
+/// Of the next meters after `after`. A pushed reading has no epoch.
+pub async fn last_telegrams_after(session: &mut Session, after: u64) -> Result<Vec<LastTelegram>, DatabaseError> {
+    let sql = format!(
+        "SELECT l.meter_id, m.line_id, r.raw FROM reading_latest l STRAIGHT_JOIN meter m ON m.meter_id = l.meter_id \
+         STRAIGHT_JOIN reading r ON r.meter_id = l.meter_id AND r.slot = l.slot AND r.kind = l.kind \
+         WHERE l.meter_id > ? AND m.removed_at IS NULL AND r.epoch = 0 AND r.raw IS NOT NULL ORDER BY l.meter_id LIMIT {LONG_PAGE_ROWS}"
+    );
+    let read = |row: &Row| {
+        Some(LastTelegram {
+            meter: cell(row, "meter_id")?,
+            line: LineId(cell(row, "line_id")?),
+            raw: cell(row, "raw")?,
+        })
+    };
+    let rows = session.query_within(session.settings.migrate_timeout, &sql, (after,)).await?;
+    session.read_all("reading", &rows, read)
+}
+
 /// When the duties of the next meters after `after` last began or ended.
 pub async fn duty_changes(session: &mut Session, after: MeterId) -> Result<Vec<(MeterId, UnixMillis)>, DatabaseError> {
     let sql = format!(
-        "SELECT meter_id AS id, {} AS at_ms FROM duty WHERE meter_id > ? GROUP BY meter_id ORDER BY meter_id LIMIT {DUTY_PAGE_ROWS}",
+        "SELECT meter_id AS id, {} AS at_ms FROM duty WHERE meter_id > ? GROUP BY meter_id ORDER BY meter_id LIMIT {LONG_PAGE_ROWS}",
         millis("MAX(COALESCE(due_until, due_from))")
     );
     Ok(session

@@ -86,6 +86,19 @@ impl Caller {
         }
     }
 
+    /// As [`Self::check`], for a call that clerks may make too. A viewer is told of that role, which is the least that would do.
+    pub fn check_or_clerk(&self, needed: Needed) -> Result<(), Status> {
+        match self.user() {
+            Some(user) if user.role == Role::Viewer && self.check(needed).is_err() => {
+                let refusal =
+                    coded!(error::RoleTooLow { needed: Role::Clerk.name(), user: user.name, role: user.role.name() });
+                Err(refusal.permission_denied())
+            }
+            _ if self.is_clerk() => Ok(()),
+            _ => self.check(needed),
+        }
+    }
+
     /// Refuses a caller who may not do what `needed` may. A node may do everything: it has the whole state, and with it the
     /// authority's key.
     pub fn check(&self, needed: Needed) -> Result<(), Status> {

@@ -12,6 +12,7 @@ mod excerpt;
 mod file;
 mod layout;
 mod mirror;
+mod own_tables;
 mod requirements;
 mod rows;
 mod snapshot;
@@ -29,6 +30,8 @@ pub struct Contents {
     pub rows: u64,
     /// For each view of the user's own that the target refused: its name and the error.
     pub refused_views: Vec<String>,
+    /// What became of tables of the user's own that do not suit the target, one sentence each.
+    pub warnings: Vec<String>,
 }
 
 /// Is told the table and the number of rows of each batch.
@@ -36,6 +39,8 @@ pub type Progress<'p> = &'p (dyn Fn(&str, u64) + Sync);
 
 /// The table that marks a database as a copy that no cluster has used yet.
 const MARKER: &str = "hearth_copy";
+/// Exists for a moment, while a definition is tried out.
+const PROBE: &str = "hearth_probe";
 
 fn quoted(name: &str) -> String {
     format!("`{}`", name.replace('`', "``"))

@@ -12,6 +12,7 @@ mod mail;
 mod meter_clocks;
 mod nodes;
 mod radio;
+mod restores;
 #[cfg(test)]
 mod tests;
 
@@ -50,6 +51,7 @@ pub fn find(view: &ClusterView<'_>, reply: &StatusReply) -> Vec<Problem> {
     problems.extend(voters_alive(reply));
     problems.extend(database(view, reply));
     problems.extend(database_recovery::find(view, reply));
+    problems.extend(restores::find(view, reply));
     problems.extend(rejected_rows(reply));
     problems.extend(unaccounted_slots(reply));
     problems.extend(ledger_behind(view, reply));
@@ -135,11 +137,22 @@ fn database(view: &ClusterView<'_>, reply: &StatusReply) -> Option<Problem> {
             "no database is configured: readings stay in the spools",
             "set mysql.endpoints in the configuration of every node and restart them one by one",
         )),
-        Database::Unreachable => Some(critical(
-            coded!(problem::DatabaseUnreachable { endpoint: status.endpoint, error: status.error }),
-            format!("the database {} cannot be reached{why}", status.endpoint),
-            format!("start it or repair the network to it; {kept}"),
-        )),
+        Database::Unreachable => {
+            let remedy = if view.config.mysql.uses_builtin() {
+                "if its files are damaged, stop hearth and run `hearth backup restore FILE --database-only`"
+            } else {
+                "start it or repair the network to it"
+            };
+            Some(critical(
+                coded!(problem::DatabaseUnreachable { endpoint: status.endpoint, error: status.error }),
+                format!(
+                    "the database {} cannot be reached{}",
+                    status.endpoint,
+                    why.trim_start_matches(": cannot be reached")
+                ),
+                format!("{remedy}; {kept}"),
+            ))
+        }
         Database::Refused if !status.other_cluster.is_empty() => Some(critical(
             coded!(problem::DatabaseOfAnotherCluster { endpoint: status.endpoint, owner: status.other_cluster }),
             format!(

@@ -136,7 +136,15 @@ fn next_ids(state: &State, stored: LastIds) -> LastIds {
         return state.last_ids();
     }
     let (ids, gap) = (state.last_ids().max(stored), if is_restored(state) { SKIPPED_IDS } else { 0 });
-    LastIds { line: ids.line + gap, meter: ids.meter + gap, command: ids.command + gap, act: ids.act + gap, ..ids }
+    LastIds {
+        node: ids.node,
+        line: ids.line + gap,
+        meter: ids.meter + gap,
+        command: ids.command + gap,
+        act: ids.act + gap,
+        alarm: ids.alarm + gap,
+        alarm_event: ids.alarm_event + gap,
+    }
 }
 
 async fn await_level(cluster: &Cluster, session: &mut Session, level: FeatureLevel) -> Result<(), DatabaseError> {

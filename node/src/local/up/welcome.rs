@@ -10,6 +10,7 @@ use base::config::Config;
 use cli::login;
 use client::failure::Failure;
 use client::session::Session;
+use control::backup::rotation;
 use protocol::api::admin as api;
 use protocol::api::admin::database_status::State;
 use security::tls::credentials::write_secret;
@@ -63,6 +64,9 @@ pub(super) async fn run(config: &Config, state: &str) -> Result<(), Failure> {
     // Nobody may be reading, and the node goes on.
     let _ = writeln!(std::io::stdout(), "https://{address}/{fragment}");
     eprintln!("\nThe browser warns of the certificate, because the cluster has signed it itself.\n{commands}");
+    if config.mysql.builtin && rotation::are_on_own_disk(config) {
+        eprintln!("The automatic backups are on the same disk as the data: set backup.dir, or copy them elsewhere.");
+    }
     if login.is_none() {
         eprintln!("If you have no password, set one with `hearth user set {ADMIN} --password`.");
     }

@@ -67,7 +67,7 @@ function IssueDialog({ run, onClose }: { run: Run; onClose: () => void }) {
       leave={w.keepDraft}
       act={w.issueAct}
       onAct={issue(false)}
-      anyway={[{ after: "run-days-were-billed", consent: () => w.billAgain, act: w.billAgainAct, onAct: issue(true) }]}
+      anyway={["run-days-were-billed", "later-runs-may-exist"].map((after) => ({ after, consent: () => w.billAgain, act: w.billAgainAct, onAct: issue(true) }))}
       onClose={onClose}
     />
   );

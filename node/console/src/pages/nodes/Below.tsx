@@ -1,6 +1,7 @@
 import { DatabaseStatus_State as State, type StatusReply } from "../../api/generated/admin_pb";
 import { at } from "../../browser/places";
 import { eventText } from "../../codes/events";
+import { problemText } from "../../codes/problems";
 import { ago, when } from "../../format/time";
 import { Facts } from "../../parts/Facts";
 import { w } from "./words";
@@ -42,7 +43,8 @@ function Units({ status }: { status: StatusReply }) {
   );
 }
 
-function Way({ status: { database, nodes } }: { status: StatusReply }) {
+function Way({ status: { database, nodes, problems } }: { status: StatusReply }) {
+  const backups = problems.find((problem) => problem.code === "backups-on-own-disk");
   const waiting = nodes.reduce((sum, node) => sum + (node.report?.spoolRecords ?? 0), 0);
   const takes = database?.state === State.OK ? w.takes : <b class="bad">{w.takesNot}</b>;
   return (
@@ -57,6 +59,7 @@ function Way({ status: { database, nodes } }: { status: StatusReply }) {
           [w.aside, w.rows(database?.rowsRejected ?? 0)],
         ]}
       />
+      {backups && problemText(backups).map((text) => <p key={text} class="small dim">{text}</p>)}
     </section>
   );
 }

@@ -7,13 +7,17 @@ import { Act } from "../../parts/Act";
 import { Say } from "../../parts/Mark";
 import { Sentence } from "../../parts/Sentence";
 import { AcceptLoss } from "./AcceptLoss";
+import { Acknowledge, type LinksDecision } from "./Acknowledge";
 import { w } from "./words";
+
+const OF_ONE_NODE = ["one-voter", "backups-on-own-disk"];
+const OF_RESTORE = ["cluster-restored", "links-suspended"];
 
 const isCritical = (problem: Problem): boolean => problem.severity === Problem_Severity.CRITICAL;
 
 /** Causes of silent meters have their own rows. A plant on one node is built that way, which the Nodes page says. */
 export const problemsOf = (status: StatusReply, onlyCritical: boolean): Problem[] =>
-  status.problems.filter((problem) => !isCause(problem) && problem.code !== "one-voter" && (!onlyCritical || isCritical(problem)));
+  status.problems.filter((problem) => !isCause(problem) && !OF_ONE_NODE.includes(problem.code) && (!onlyCritical || isCritical(problem)));
 
 /** The others are about gateways and radio meters, which no event of the cluster explains. */
 export const isOfCluster = (problem: Problem): boolean => !problem.code.startsWith("radio-");
@@ -21,6 +25,7 @@ export const isOfCluster = (problem: Problem): boolean => !problem.code.startsWi
 export function ClusterLine({ status, problems }: { status: StatusReply; problems: readonly Problem[] }) {
   // What was missing when the dialog opened: that is what is shown and given up.
   const [missing, setMissing] = useState<string>();
+  const [links, setLinks] = useState<LinksDecision>();
   const leader = status.nodes.find((node) => node.id === status.leader)?.name ?? "";
   const alive = status.nodes.filter((node) => node.health === NodeHealth.ALIVE).length;
   const waiting = status.nodes.reduce((sum, node) => sum + (node.report?.spoolRecords ?? 0), 0);
@@ -55,11 +60,22 @@ export function ClusterLine({ status, problems }: { status: StatusReply; problem
                     {w.loss}
                   </Act>
                 )}
+                {OF_RESTORE.includes(problem.code) && (
+                  <span class="row wrap">
+                    <Act call={Database.method.acknowledgeRollback} onClick={() => setLinks("keep")}>
+                      {w.keepLinks}
+                    </Act>
+                    <Act call={Database.method.acknowledgeRollback} onClick={() => setLinks("revoke")}>
+                      {w.revokeLinks}
+                    </Act>
+                  </span>
+                )}
               </li>
             );
           })}
         </ul>
       )}
+      {links && <Acknowledge links={links} onClose={() => setLinks(undefined)} />}
       {missing && <AcceptLoss what={missing} onClose={() => setMissing(undefined)} />}
     </>
   );

@@ -103,6 +103,23 @@ export const w = words({
   ],
 
   // what the database lacks
+  keepLinks: ["Done, keep the links…", "已处理，保留链接…", "Erledigt, Links behalten…"],
+  keepLinksTitle: ["Let the older links work again?", "让较早的链接恢复可用？", "Ältere Links wieder gelten lassen?"],
+  keepLinksText: [
+    "This also clears the restore from the status. First repeat the revocations, move-outs and erasures that it has lost, or those links work again too.",
+    "此操作同时从状态中清除该恢复记录。请先重做恢复所丢失的撤销、迁出和清除操作，否则这些链接也会恢复可用。",
+    "Das nimmt auch die Wiederherstellung aus dem Status. Wiederholen Sie zuerst die verlorenen Widerrufe, Auszüge und Löschungen, sonst gelten auch diese Links wieder.",
+  ],
+  keepLinksAct: ["Keep the links", "保留链接", "Links behalten"],
+  revokeLinks: ["Done, revoke the links…", "已处理，撤销链接…", "Erledigt, Links widerrufen…"],
+  revokeLinksTitle: ["Revoke all older links?", "撤销所有较早的链接？", "Alle älteren Links widerrufen?"],
+  revokeLinksText: [
+    "This also clears the restore from the status. Residents get a new link with their next message.",
+    "此操作同时从状态中清除该恢复记录。住户将随下一封邮件收到新链接。",
+    "Das nimmt auch die Wiederherstellung aus dem Status. Bewohner erhalten mit ihrer nächsten Nachricht einen neuen Link.",
+  ],
+  revokeLinksAct: ["Revoke the links", "撤销链接", "Links widerrufen"],
+  linksLeave: ["Cancel", "取消", "Abbrechen"],
   loss: ["Accept the loss…", "确认数据丢失…", "Verlust hinnehmen…"],
   lossTitle: ["Give up what the database lacks?", "放弃数据库缺少的数据？", "Aufgeben, was der Datenbank fehlt?"],
   lossText: [

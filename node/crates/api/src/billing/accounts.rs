@@ -1,13 +1,11 @@
 //! The contacts, links and advances of accounts. A user with an area has the accounts whose homes are all within it.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
-use billing::{Account, Advance, Contact, Place, Run, RunState};
-use mysql::BillingStore;
+use billing::{Account, Advance, Contact, Place, Reach, Run, RunState};
 use protocol::api::admin as api;
 use protocol::coded;
-use protocol::codes::{Message, escaped};
+use protocol::codes::Message;
 use tonic::Status;
 
 use super::shared::{PAGE_MAX, Store, failed, page};
@@ -15,23 +13,6 @@ use crate::Admin;
 use crate::sorting::order;
 
 impl Admin {
-    pub(super) async fn visible_accounts(
-        &self,
-        store: &mut BillingStore,
-        numbers: &[&str],
-    ) -> Result<BTreeMap<String, Account>, Status> {
-        let mut accounts = store.accounts(numbers).await.map_err(failed)?;
-        if let Some(area) = self.area() {
-            accounts.retain(|_, it| it.entered.iter().all(|home| home.is_selected_by(area)));
-        }
-        Ok(accounts)
-    }
-
-    async fn visible_account(&self, store: &mut BillingStore, number: &str) -> Result<Account, Status> {
-        let account = self.visible_accounts(store, &[number.trim()]).await?.into_values().next();
-        account.ok_or_else(|| coded!(error::AccountMissing { account: escaped(number) }).not_found())
-    }
-
     pub(super) async fn account_history(&self, request: api::AccountRequest) -> Result<api::AccountHistory, Status> {
         let mut store = self.delivery_store().await?;
         let account = self.visible_account(&mut store, &request.account).await?;
@@ -103,7 +84,7 @@ impl Admin {
         if account.homes_on(self.today()).next().is_none() {
             return Err(coded!(error::AccountHasLeft { account: account.number }).failed_precondition());
         }
-        let link = delivery::links::create(&mut store, &self.config, &account).await.map_err(failed)?;
+        let link = delivery::links::create(&mut store, &self.delivery_plant(), &account).await.map_err(failed)?;
         self.record_and_commit(&mut store, coded!(act::ResidentLinkCreated { account: account.number })).await?;
         Ok(link)
     }
@@ -115,7 +96,9 @@ impl Admin {
                 coded!(error::AccountHasHome { account: account.number, path: home.path() }).failed_precondition()
             );
         }
-        store.erase(&account).await.map_err(failed)?;
+        // With the entries outside the area that were taken back: they have the name, too.
+        let whole = store.account(&account.number).await.map_err(failed)?.unwrap_or_default();
+        store.erase(&whole).await.map_err(failed)?;
         self.record_and_commit(&mut store, coded!(act::AccountErased { account: account.number })).await?;
         Ok(api::Account {
             name: String::new(),
@@ -134,14 +117,21 @@ impl Admin {
             )
             .await;
         let (numbers, total) = found.map_err(failed)?;
-        let mut visible =
-            self.visible_accounts(&mut store, &Vec::from_iter(numbers.iter().map(String::as_str))).await?;
-        // Of one that also has a home outside the area, the number alone.
-        let shown = |account: String| match visible.remove(&account) {
-            Some(found) => found.message(self.today()),
-            None => api::Account { account, ..Default::default() },
+        let mut stored = store.accounts(&Vec::from_iter(numbers.iter().map(String::as_str))).await.map_err(failed)?;
+        let search = request.search.trim().to_lowercase();
+        let is_found_in = |text: &str| !search.is_empty() && text.to_lowercase().contains(&search);
+        // Of one that has a home outside the area, the number alone. A search does not tell its e-mail address either.
+        let shown = |number: &String| {
+            let account = stored.remove(number)?;
+            if self.reach(&account) == Reach::Inside {
+                return Some(account.message(self.today()));
+            }
+            let is_found_by_email = is_found_in(&account.contact.email) && !is_found_in(number);
+            (!is_found_by_email).then(|| api::Account { account: account.number, ..Default::default() })
         };
-        Ok(api::ListAccountsReply { accounts: numbers.into_iter().map(shown).collect(), total })
+        let accounts: Vec<api::Account> = numbers.iter().filter_map(shown).collect();
+        let total = total.saturating_sub((numbers.len() - accounts.len()) as u64);
+        Ok(api::ListAccountsReply { accounts, total })
     }
 
     pub(super) async fn add_advance(&self, request: api::Advance) -> Result<api::Advance, Status> {

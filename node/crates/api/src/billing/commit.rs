@@ -2,11 +2,11 @@
 
 use base::clock::cluster_now;
 use billing::Run;
-use control::journal::JournalFiles;
+use control::journal::{JournalFiles, copy_to_another_node};
 use mysql::BillingStore;
 use mysql::dump::DumpError;
 use protocol::coded;
-use protocol::codes::Message;
+use protocol::codes::{Message, act};
 use raft_store::state::inventory::{InventoryChange, IssuedRun, JournalEntry};
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::{Entry, Reply};
@@ -17,7 +17,7 @@ use crate::Admin;
 use crate::errors::unexpected_reply;
 
 /// Of the text by which the inventory names a change.
-const WHAT_CHARACTERS: usize = 160;
+const WHAT_CHARACTERS: usize = 200;
 
 impl Admin {
     fn has_inventory(&self) -> bool {
@@ -68,9 +68,10 @@ impl Admin {
         act: &Message,
         issued: Option<&Run>,
     ) -> Result<(), Status> {
-        let file = JournalFiles::of(&self.config).add(change).await;
-        let file = file.map_err(|error| coded!(error::JournalNotWritten { error }).failed_precondition())?;
-        let (at, node, what) = (cluster_now(), self.cluster.node(), act.text.chars().take(WHAT_CHARACTERS).collect());
+        let file = self.write_on_two_nodes(change).await?;
+        let at = cluster_now();
+        let node = self.cluster.node();
+        let what = without_name(act).chars().take(WHAT_CHARACTERS).collect();
         let entry = JournalEntry { at, node, file, what, run: issued.map_or(0, |run| run.id), is_lost: false };
         let run = issued.map(|run| {
             let (from, to) = (run.period.from.to_string(), run.period.to.to_string());
@@ -80,6 +81,26 @@ impl Admin {
         let entry = Box::new(Entry::ChangeInventory { term: None, change });
         self.propose(Entry::Recorded { at, act: self.act(act.clone()), entry }).await.map(drop)
     }
+
+    /// Returns the name of the file. A node of an earlier release takes no copy, so one is required only once there is no such node.
+    async fn write_on_two_nodes(&self, change: Vec<u8>) -> Result<u64, Status> {
+        let length = change.len();
+        let file = JournalFiles::of(&self.config).add(change).await;
+        let file = file.map_err(|error| coded!(error::JournalNotWritten { error }).failed_precondition())?;
+        match copy_to_another_node(&self.cluster, file, length).await {
+            Err(error) if self.cluster.state().state.level >= FeatureLevel::RESTORES => {
+                Err(coded!(error::JournalNotCopied { error: error.message() }).unavailable())
+            }
+            _ => Ok(file),
+        }
+    }
+}
+
+/// The inventory is in every backup, where no erasure reaches.
+fn without_name(act: &Message) -> &str {
+    let values = act.parameter("values").filter(|_| act.code == act::HouseholdSet::CODE).unwrap_or_default();
+    let from_name = values.find("name=").and_then(|at| values.get(at..)).unwrap_or_default();
+    act.text.strip_suffix(from_name).unwrap_or(&act.text).trim_end_matches(", ")
 }
 
 fn not_kept(error: DumpError) -> Status {

@@ -46,6 +46,7 @@ impl Admin {
         let id = self.run_to_draft(&mut store, &request).await?;
         let run = self.visible_run(&mut store, id).await?;
         run.check_open().map_err(Message::failed_precondition)?;
+        runs::check_number(&self.cluster.state().state, &run).map_err(Message::failed_precondition)?;
         let (drafted_by, drafted_at) = (self.caller.name(), store.now().await.map_err(failed)?);
         let (state, version, totals) = (RunState::Drafting, run.version + 1, Default::default());
         let run = Run { state, version, drafted_by, drafted_at, totals, ..run };
@@ -69,6 +70,10 @@ impl Admin {
         let (period, selector) = match (names_period, request.run, request.corrects) {
             (true, 0, 0) => {
                 let selector = self.billed_meters(&self.read().await?.state, &request.selector)?;
+                if self.excludes(&selector) {
+                    return Err(coded!(error::OutsideArea { what: request.selector, area: self.area_text() })
+                        .permission_denied());
+                }
                 (Days::parse(&request.from, &request.to), selector.to_string())
             }
             (false, 0, corrects @ 1..) => {

@@ -213,8 +213,7 @@ impl Admin {
             }
         }
         if matches!(change, Change::Import | Change::Assignment { .. })
-            && !self.caller.is_clerk()
-            && self.caller.check(Needed::Engineer).is_err()
+            && self.caller.check_or_clerk(Needed::Engineer).is_err()
         {
             return Err(coded!(error::EditNeedsEngineer { edit: id }).permission_denied());
         }

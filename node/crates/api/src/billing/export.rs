@@ -189,6 +189,7 @@ impl Export {
         let mut letters =
             Letters::of_run(&self.admin.delivery_plant(), &mut self.store, &self.run).await.map_err(failed)?;
         letters.language = language;
+        letters.area = self.admin.area().cloned();
         let keys = match self.named.take() {
             Some(named) => named.into_iter().map(|statement| statement.key).collect(),
             None => self.store.statement_keys(self.run.id).await.map_err(failed)?,

@@ -102,6 +102,12 @@ impl Admin {
         self.place_fault(&entry.place, (!entry.cancels).then_some(metered))
     }
 
+    /// For a caller with an area it depends on what it reads: who has the accounts.
+    pub(super) async fn begin_household_change(&self, store: &mut BillingStore) -> Result<(), Status> {
+        let is_checked = self.area().is_some() && self.require_delivery().is_ok();
+        if is_checked { store.begin_change().await } else { store.begin().await }.map_err(failed)
+    }
+
     pub(super) fn check_in_area(&self, place: &Place, act: &Message) -> Result<(), Status> {
         let is_within = self.area().is_none_or(|area| place.is_selected_by(area));
         if is_within { Ok(()) } else { Err(self.outside_area(act, &place.path())) }
@@ -148,8 +154,10 @@ impl Admin {
             return Err(coded!(error::HouseholdBilled { path, run }).failed_precondition());
         }
         let removal = stored.filter(|_| request.remove).map(|household| household.cancellations(&place));
-        store.begin().await.map_err(failed)?;
-        store.add_household_entries(&removal.unwrap_or_else(|| vec![entry]), &self.author()).await.map_err(failed)?;
+        let entries = removal.unwrap_or_else(|| vec![entry]);
+        self.begin_household_change(&mut store).await?;
+        self.check_accounts_of(&mut store, &entries, &act).await?;
+        store.add_household_entries(&entries, &self.author()).await.map_err(failed)?;
         let household = store.households_at(&[place.key()]).await.map_err(failed)?.remove(&place);
         self.record_and_commit(&mut store, act).await?;
         Ok(household.unwrap_or_default().message(&place))

@@ -3,7 +3,7 @@
 use std::cell::{Cell, OnceCell};
 
 use base::clock::cluster_now;
-use billing::{Cost, Counter, Households, Place};
+use billing::{Cost, Counter, HouseholdEntry, Households, Place};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use lists::billing_import::readings::{Defaults, History};
@@ -184,7 +184,14 @@ impl Admin {
                     .unwrap_or_default()
             };
             let plant = households::Plant { fault: &|entry| admin.household_fault(entry, &metered), stored: &stored };
-            let import = households::read(bytes, options, &plant);
+            let mut import = households::read(bytes, options, &plant);
+            let accounts = async { admin.accounts_of_entries(&mut *admin.billing_store().await?, &import.items).await };
+            let accounts = runtime.block_on(accounts)?;
+            let fault = |entry: &HouseholdEntry| (plant.fault)(entry).or_else(|| admin.account_fault(entry, &accounts));
+            // Only the reader knows the rows of the entries.
+            if import.items.iter().any(|entry| admin.account_fault(entry, &accounts).is_some()) {
+                import = households::read(bytes, options, &households::Plant { fault: &fault, stored: &stored });
+            }
             failure.into_inner().map_or(Ok(import), Err)
         };
         let (Import { items, report }, _permit) = upload.read(read).await?;
@@ -193,11 +200,13 @@ impl Admin {
             return Ok(reply);
         }
         let mut store = self.billing_store().await?;
-        store.begin().await.map_err(failed)?;
+        let act = act(request, reply.rows);
+        self.begin_household_change(&mut store).await?;
+        self.check_accounts_of(&mut store, &items, &act).await?;
         for batch in items.chunks(BATCH_ROWS) {
             store.add_household_entries(batch, &self.author()).await.map_err(failed)?;
         }
-        self.record_and_commit(&mut store, act(request, reply.rows)).await?;
+        self.record_and_commit(&mut store, act).await?;
         Ok(reply)
     }
 

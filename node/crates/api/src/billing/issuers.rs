@@ -1,4 +1,4 @@
-//! Setting and listing issuers. Everybody sees all of them; a user with an area changes only those within it.
+//! Setting and listing issuers. A user with an area sees those that may apply to it, and changes only those within it.
 
 use billing::Issuer;
 use mysql::BillingStore;
@@ -46,8 +46,9 @@ impl Admin {
     }
 
     pub(super) async fn issuers(&self, _: api::ListIssuersRequest) -> Result<api::ListIssuersReply, Status> {
+        let all = in_force(&mut *self.billing_store().await?).await?;
         let mut issuers =
-            Vec::from_iter(in_force(&mut *self.billing_store().await?).await?.into_iter().map(|it| it.message));
+            Vec::from_iter(all.into_iter().filter(|it| !self.excludes(&it.selector)).map(|it| it.message));
         issuers.sort_by(|one, other| one.name.cmp(&other.name));
         Ok(api::ListIssuersReply { issuers })
     }

@@ -1,14 +1,14 @@
 //! The outbox, and the messages of one mailing: listed, previewed, sent or printed.
 
-use billing::{Days, Mailing, MessageState, Run};
+use billing::{Days, Mailing, MessageState, Reach, Run};
 use delivery::files::Format;
 use delivery::letters::{Letters, compared_months};
 use mysql::{BillingStore, Messages};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::{Message, escaped};
-use raft_store::state::Entry;
 use raft_store::state::inventory::InventoryChange;
+use raft_store::state::{Entry, State, UnixMillis};
 use tonic::Status;
 
 use super::export::send_letters;
@@ -130,13 +130,39 @@ impl Admin {
     }
 
     async fn letters(&self, store: &mut BillingStore, mailing: Mailing) -> Result<Letters, Status> {
-        match mailing {
-            Mailing::Month(month) => Letters::of_month(store, month).await.map_err(failed),
+        let mut letters = match mailing {
+            Mailing::Month(month) => Letters::of_month(store, month).await.map_err(failed)?,
             Mailing::Run(run) => {
                 let run = self.complete_run(store, run).await?;
-                Letters::of_run(&self.delivery_plant(), store, &run).await.map_err(failed)
+                Letters::of_run(&self.delivery_plant(), store, &run).await.map_err(failed)?
+            }
+        };
+        letters.area = self.area().cloned();
+        Ok(letters)
+    }
+
+    /// Takes the addresses out of the messages to accounts that the caller may not see. A mail server's answer may quote one.
+    async fn withhold_addresses(
+        &self,
+        store: &mut BillingStore,
+        messages: &mut [api::MailMessage],
+    ) -> Result<(), Status> {
+        let numbers = messages.iter().map(|message| message.account.as_str()).filter(|_| self.area().is_some());
+        let accounts = store.accounts(&Vec::from_iter(numbers)).await.map_err(failed)?;
+        for message in messages {
+            if accounts.get(&message.account).is_some_and(|account| self.reach(account) != Reach::Inside) {
+                message.email.clear();
+                message.answer.clear();
             }
         }
+        Ok(())
+    }
+
+    /// Refuses a mailing about `period` if a restore may have lost that it was sent.
+    fn refuse_lost_mail(&self, state: &State, period: Days) -> Result<(), Status> {
+        let zone = self.zone();
+        let Some(restore) = state.restores.hiding_mail(UnixMillis(zone.bounds(period.from).0)) else { return Ok(()) };
+        Err(coded!(error::LaterMailMayExist { day: zone.day_of(restore.at) }).failed_precondition())
     }
 
     pub(super) async fn mail_messages(
@@ -147,10 +173,11 @@ impl Admin {
         let (all, _) = self.mailing(&mut store, &request.mailing).await?;
         let counts = store.count_messages(&all).await.map_err(failed)?;
         let asked = Messages { states: states(&[request.state])?, search: request.search, ..all };
-        let (messages, total) = store
+        let (mut messages, total) = store
             .find_messages(&asked, (order(&request.sort, mysql::MESSAGE_COLUMNS)?, page(request.offset, request.limit)))
             .await
             .map_err(failed)?;
+        self.withhold_addresses(&mut store, &mut messages).await?;
         Ok(api::ListMessagesReply { messages, total, counts })
     }
 
@@ -182,6 +209,11 @@ impl Admin {
             return Err(none_of(&asked));
         }
         let (mailing, state) = (asked.mailing, self.read().await?.state);
+        let period = match mailing {
+            Mailing::Month(month) => Some(Days::month(month)),
+            Mailing::Run(_) => run.as_ref().map(|run| run.period),
+        };
+        period.filter(|_| !request.send_again).map_or(Ok(()), |period| self.refuse_lost_mail(&state, period))?;
         let (keys, _) = delivery::outbox::queue(&mut store, &state.inventory.mail, asked).await.map_err(failed)?;
         if let Some(run) = run {
             require_issuers(&mut store, &run, &keys).await?;

@@ -18,6 +18,7 @@ mod households;
 mod import;
 mod issuers;
 mod mailings;
+mod named;
 mod runs;
 mod shared;
 mod tariffs;

@@ -149,11 +149,11 @@ impl Admin {
         let is_implied = |(name, wanted): (&str, &str)| {
             selector.terms().any(|(other, value)| other == name && allows(wanted, value))
         };
-        self.area().is_none_or(|area| area.terms().all(is_implied))
+        self.area().is_none_or(|area| area.terms().all(is_implied)) && !self.excludes(selector)
     }
 
     /// Whether nothing that `selector` selects can be in the caller's area.
-    pub(super) fn excludes(&self, selector: &Selector) -> bool {
+    pub(crate) fn excludes(&self, selector: &Selector) -> bool {
         let contradicts = |(name, wanted): (&str, &str)| {
             selector.terms().any(|(other, value)| other == name && !allows(wanted, value) && !allows(value, wanted))
         };
@@ -161,7 +161,7 @@ impl Admin {
     }
 
     /// Records that the caller may not do `act` to `what`, and says so.
-    pub(super) fn outside_area(&self, act: &Message, what: &str) -> Status {
+    pub(crate) fn outside_area(&self, act: &Message, what: &str) -> Status {
         let why = coded!(error::OutsideArea { what, area: self.area_text() });
         self.cluster.refusals().note(&self.caller, act, &why);
         why.permission_denied()

@@ -1,4 +1,4 @@
-//! Setting and listing tariffs. Everybody sees all of them; a user with an area changes only those within it.
+//! Setting and listing tariffs. A user with an area sees those that may apply to it, and changes only those within it.
 
 use std::collections::BTreeMap;
 
@@ -18,15 +18,20 @@ async fn stored(store: &mut BillingStore, name: &str, from: &str) -> Result<Opti
     Ok(tariffs.0.into_iter().find(|tariff| tariff.message.name == name && tariff.message.from == from))
 }
 
-async fn with_homes(store: &mut BillingStore, tariffs: Vec<Tariff>) -> Result<Vec<api::Tariff>, Status> {
-    let selections = BTreeMap::from_iter(tariffs.iter().map(|it| (it.message.selector.clone(), &it.selector)));
-    let conditions = Vec::from_iter(selections.values().map(|selector| MeterCondition::all_of(selector)));
-    let homes = BTreeMap::from_iter(selections.into_keys().zip(store.count_homes(&conditions).await.map_err(failed)?));
-    let counted = |Tariff { message, .. }| api::Tariff { homes: homes.get(&message.selector).copied(), ..message };
-    Ok(tariffs.into_iter().map(counted).collect())
-}
-
 impl Admin {
+    /// Only homes in the caller's area are counted.
+    async fn with_homes(&self, store: &mut BillingStore, tariffs: Vec<Tariff>) -> Result<Vec<api::Tariff>, Status> {
+        let Some(area) = self.place_conditions("")? else {
+            return Ok(tariffs.into_iter().map(|it| it.message).collect());
+        };
+        let selections = BTreeMap::from_iter(tariffs.iter().map(|it| (it.message.selector.clone(), &it.selector)));
+        let conditions = selections.values().map(|selector| [MeterCondition::all_of(selector), area.clone()].concat());
+        let counts = store.count_homes(&Vec::from_iter(conditions)).await.map_err(failed)?;
+        let homes = BTreeMap::from_iter(selections.into_keys().zip(counts));
+        let counted = |Tariff { message, .. }| api::Tariff { homes: homes.get(&message.selector).copied(), ..message };
+        Ok(tariffs.into_iter().map(counted).collect())
+    }
+
     pub(super) async fn add_tariff(&self, request: api::Tariff) -> Result<api::Tariff, Status> {
         let tariff = Tariff::parse(&request).map_err(Message::invalid_argument)?;
         let api::Tariff {
@@ -103,14 +108,14 @@ impl Admin {
         store.begin().await.map_err(failed)?;
         store.add_tariff_entry(&tariff, removes, &self.author()).await.map_err(failed)?;
         self.record_and_commit(store, act).await?;
-        Ok(with_homes(store, vec![tariff]).await?.pop().unwrap_or_default())
+        Ok(self.with_homes(store, vec![tariff]).await?.pop().unwrap_or_default())
     }
 
     pub(super) async fn tariffs(&self, _: api::ListTariffsRequest) -> Result<api::ListTariffsReply, Status> {
         let mut store = self.billing_store().await?;
         let mut tariffs = store.tariffs().await.map_err(failed)?.0;
         tariffs.retain(|tariff| !self.excludes(&tariff.selector));
-        let mut tariffs = with_homes(&mut store, tariffs).await?;
+        let mut tariffs = self.with_homes(&mut store, tariffs).await?;
         tariffs.sort_by(|one, other| (&one.name, &one.from).cmp(&(&other.name, &other.from)));
         Ok(api::ListTariffsReply { tariffs })
     }

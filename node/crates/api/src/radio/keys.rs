@@ -48,11 +48,11 @@ impl Admin {
             let is_asked = |scope: &KeyScope| {
                 asked.is_none_or(|asked| matches!(scope, KeyScope::Meter { id, .. } if *id == asked))
             };
-            let mut found = state.radio.keys.iter().filter(|(scope, _)| is_asked(scope)).skip(offset);
-            let count = |(scope, keys): (&KeyScope, &Vec<_>)| api::KeyCount {
-                scope: Some(scope_message(&state, *scope)),
-                keys: keys.len() as u32,
-            };
+            let lost = state.radio.lost_keys.iter().map(|scope| (scope, 0));
+            let all = lost.chain(state.radio.keys.iter().map(|(scope, keys)| (scope, keys.len() as u32)));
+            let mut found = all.filter(|(scope, _)| is_asked(scope)).skip(offset);
+            let count =
+                |(scope, keys): (&KeyScope, u32)| api::KeyCount { scope: Some(scope_message(&state, *scope)), keys };
             let scopes = found.by_ref().take(limit).map(count).collect();
             let next_page_token = found.next().map(|_| (offset + limit).to_string()).unwrap_or_default();
             Ok(api::ListKeysReply {

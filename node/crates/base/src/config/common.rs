@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::io::Write as _;
-use std::os::unix::fs::OpenOptionsExt as _;
+use std::os::unix::fs::{OpenOptionsExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
 
 use toml::{Table, Value};
@@ -106,7 +106,11 @@ fn parse(text: &str, path: &Path) -> Result<Table, ConfigError> {
 fn write_private(path: &Path, content: &[u8]) -> Result<(), ConfigError> {
     let mut options = std::fs::OpenOptions::new();
     let file = options.write(true).create(true).truncate(true).mode(PRIVATE).open(path);
-    let written = file.and_then(|mut file| file.write_all(content));
+    let written = file.and_then(|mut file| {
+        // One that existed may have been open to others.
+        file.set_permissions(std::fs::Permissions::from_mode(PRIVATE))?;
+        file.write_all(content)
+    });
     written.map_err(|error| {
         let wrong = WrongSetting::new("--config", path.display(), format!("cannot be written: {error}"));
         ConfigError::Wrong { path: path.to_owned(), wrong }

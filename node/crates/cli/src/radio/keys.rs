@@ -80,7 +80,11 @@ pub(super) async fn run(command: Command, session: &Session, out: Out) -> Result
                 password: password.unwrap_or_default(),
                 dry_run,
             };
-            add(request, session, out).await
+            add(request, session, out).await.map_err(|failure| match failure {
+                Failure::Refused(why) => Failure::Refused(format!("{}: {why}", file.display())),
+                Failure::Usage(why) => Failure::Usage(format!("{}: {why}", file.display())),
+                other => other,
+            })
         }
         Command::List { serial_number } => {
             let scopes = all_pages(async |page_token| {

@@ -21,6 +21,7 @@ use bytes::Buf as _;
 use mysql::dump::{self, Contents, Dump, DumpError};
 use raft_store::Applied;
 use raft_store::codec::{self, CodecError, STATE_LIMIT};
+use raft_store::state::level::FeatureLevel;
 use raft_store::state::{LogPosition, State, UnixMillis};
 use sha2::{Digest as _, Sha256};
 
@@ -75,11 +76,15 @@ impl Backup {
         Self { created_at, position, state: State::clone(&applied.state) }
     }
 
-    /// The meters' keys and the brokers' passwords go only into a backup that `is_encrypted`.
+    /// The meters' keys and the brokers' passwords go only into a backup that `is_encrypted`. Another one says who had keys.
     #[must_use]
     pub fn for_file(mut self, is_encrypted: bool) -> Self {
         if !is_encrypted {
-            self.state.radio.remove_secrets();
+            let radio = &mut self.state.radio;
+            if self.state.level >= FeatureLevel::RESTORES {
+                radio.lost_keys.extend(radio.keys.keys().copied());
+            }
+            radio.remove_secrets();
         }
         self
     }

@@ -4,14 +4,14 @@
 
 use std::fs::{self, DirBuilder};
 use std::io::{self, BufWriter, Write};
-use std::os::unix::fs::DirBuilderExt as _;
+use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
 use archive::{Store, StoreError};
 use base::clock::cluster_now;
-use base::config::{self, Config};
+use base::config::{self, ArchivePlace, Config};
 use base::metrics::Metrics;
 use bytesize::ByteSize;
 use cluster::Cluster;
@@ -68,8 +68,21 @@ pub async fn run(cluster: Cluster, config: Arc<Config>, metrics: Metrics) {
         }
         let error = error.inspect(|error| tracing::warn!(error, "the automatic backup failed"));
         metrics.backed_up(newest.unwrap_or(0), error.unwrap_or_default());
+        metrics.set_backups_on_own_disk(are_on_own_disk(&config));
         sleep(if is_current { CHECK_EVERY.min(config.backup.every) } else { RETRY_EVERY }).await;
     }
+}
+
+/// Whether every automatic backup would be lost with the file system of the data directory.
+pub fn are_on_own_disk(config: &Config) -> bool {
+    let device = |dir: &Path| dir.ancestors().find_map(|dir| dir.metadata().ok()).map(|dir| dir.dev());
+    let is_own = |dir: &Path| device(dir) == device(&config.node.data_dir);
+    let is_archived_elsewhere = match config.archive.place().filter(|_| config.archive.backups) {
+        Some(ArchivePlace::Folder(dir)) => !is_own(dir),
+        Some(ArchivePlace::Bucket { .. }) => true,
+        None => false,
+    };
+    config.backup.keep > 0 && is_own(&config.node.data_dir.join(&config.backup.dir)) && !is_archived_elsewhere
 }
 
 /// Keeps as many there as here. Old ones go by count, so a node with a new disk does not delete what it has lost.

@@ -7,6 +7,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::clock::cluster_now;
 use base::config::Config;
 use cluster::Cluster;
 use mysql::inventory::{COUNTED, issued_runs, last_change, skip_changes};
@@ -23,7 +24,7 @@ use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 use writer::reading_archiver;
 
-use crate::journal::JournalFiles;
+use crate::journal::is_awaited;
 
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// A dump makes its views after its last table, and fails if one is there by then.
@@ -129,20 +130,20 @@ impl Comparison {
     ) -> anyhow::Result<Option<InventoryChange>> {
         let inventory = &state.inventory;
         mysql::require_checkpoint(session, state.database.checkpoint.number).await?;
+        // What the journal has forgotten may have revoked any link. Once changes are awaited, this was looked at.
+        if !is_awaited(state) && !inventory.reaches_back_to(last) && state.level >= FeatureLevel::RESTORES {
+            let change = InventoryChange::SuspendLinks { at: cluster_now() };
+            self.cluster.propose(Entry::ChangeInventory { term: Some(self.term), change }).await?;
+        }
         let Some((number, next)) = inventory.next_change(last) else {
             skip_changes(session, last, inventory.last_change).await?;
             return Ok(None);
         };
-        if !state.membership.members.contains_key(&next.node) && !JournalFiles::of(&self.config).has(next) {
-            return Ok(Some(InventoryChange::Lost { number }));
-        }
         let waiting = inventory.journal.range(number..).filter(|(_, entry)| !entry.is_lost).count() as u64;
-        let what = format!(
-            "{}, of which node {} has to put back the next: {}",
-            counted(waiting, "change"),
-            next.node,
-            named(next)
-        );
+        let is_member = state.membership.members.contains_key(&next.node);
+        let holder = if is_member { format!("node {}", next.node) } else { "a node with its copy".to_owned() };
+        let what =
+            format!("{}, of which {holder} has to put back the next: {}", counted(waiting, "change"), named(next));
         let missing = vec![Missing { what, run: 0, is_awaited: true }];
         let rollback = inventory.compared_rollback;
         Ok(Some(InventoryChange::Compared { rollback, missing, runs: Vec::new(), counts: Vec::new() }))

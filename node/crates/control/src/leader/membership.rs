@@ -75,10 +75,7 @@ fn remove_node(view: &MembershipView<'_>) -> Option<MembershipChange> {
 
 fn change_voters(view: &MembershipView<'_>) -> Option<MembershipChange> {
     let is_draining = |node: &NodeId| view.state.membership.members.get(node).is_some_and(|member| member.draining);
-    let only_reads = |node: &NodeId| {
-        let votes = view.state.membership.members.get(node).and_then(|member| member.labels.get(VOTES));
-        votes.is_some_and(|votes| votes == "no")
-    };
+    let only_reads = |node: &NodeId| only_reads(view.state, *node);
     let may_vote = |node: &&NodeId| {
         let is_going = is_draining(node) || is_retiring(view.state, **node);
         view.stable.contains(node) && !is_going && !only_reads(node) && !view.votes.voters.contains(node)
@@ -112,6 +109,12 @@ fn is_retiring(state: &State, node: NodeId) -> bool {
     let name = state.membership.members.get(&node).map(|member| &member.name);
     let machine = name.and_then(|name| state.fleet.machines.get(name));
     machine.is_some_and(|machine| machine.retiring_since.is_some())
+}
+
+/// Whether `node` has the label that keeps it from voting.
+pub(crate) fn only_reads(state: &State, node: NodeId) -> bool {
+    let votes = state.membership.members.get(&node).and_then(|member| member.labels.get(VOTES));
+    votes.is_some_and(|votes| votes == "no")
 }
 
 /// The label that keeps a node from voting, with the value `no`.

@@ -28,6 +28,7 @@ mod membership;
 mod reception;
 mod undelivered;
 
+pub(crate) use membership::only_reads;
 use std::sync::Arc;
 use std::time::Duration;
 

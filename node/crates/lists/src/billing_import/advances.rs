@@ -59,7 +59,7 @@ fn advance<'a>(
 ) -> Option<Advance> {
     let place = PLACES.map(|label| Some((label.to_owned(), report.check(row, label, row.cell(label).text())?)));
     let day = report.check(row, "day", day(days, row, "day"));
-    let (amount, currency) = report.check(row, "amount", amounts.read(row))?;
+    let (amount, currency) = amounts.read(row, report)?;
     let place = place
         .into_iter()
         .filter(|label| label.as_ref().is_none_or(|(_, text)| !text.is_empty()))

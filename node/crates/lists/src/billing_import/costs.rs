@@ -2,7 +2,8 @@
 
 use std::collections::HashMap;
 
-use billing::{Cost, CostPart};
+use billing::{Cost, CostPart, Place};
+use jiff::civil::Date;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
@@ -52,6 +53,7 @@ pub fn read(bytes: &[u8], options: &Options, fault: &dyn Fn(&Cost) -> Option<Mes
                 },
             }
         }
+        note_extra_day(&costs, &known, report);
         describe(&costs, report);
         Ok(costs)
     })
@@ -77,7 +79,7 @@ impl<'a> Reader<'a> {
         let (name, part) = (text("name"), text("part"));
         let from = report.check(row, "from", day(&self.first_days, row, "from"));
         let last = report.check(row, "to", day(&self.last_days, row, "to"));
-        let (amount, currency) = report.check(row, "amount", self.amounts.read(row))?;
+        let (amount, currency) = self.amounts.read(row, report)?;
         let part = part.map(|text| {
             let known = PARTS.iter().find(|(_, words)| words.contains(&key(&text).as_str()));
             known.map_or(text, |(part, _)| part.name().to_owned())
@@ -92,6 +94,26 @@ impl<'a> Reader<'a> {
             currency,
             amount: amount.normalize().to_string(),
         })
+    }
+}
+
+/// From the first of January to the next is mostly meant as a year. `rows` has the row of each cost.
+fn note_extra_day(costs: &[Cost], rows: &HashMap<(Place, String, Date), Row<'_>>, report: &mut Report) {
+    let with_extra_day = costs.iter().find_map(|cost| {
+        let last = cost
+            .days
+            .to
+            .yesterday()
+            .ok()
+            .filter(|last| *last > cost.days.from && last.day() == cost.days.from.day())?;
+        let row = rows.get(&(cost.building.clone(), cost.name.clone(), cost.days.from))?;
+        Some((
+            *row,
+            coded!(file::CostHasExtraDay { days: cost.days.count().unsigned_abs(), day: last.yesterday().ok()? }),
+        ))
+    });
+    if let Some((row, note)) = with_extra_day {
+        report.note(row, "to", note);
     }
 }
 

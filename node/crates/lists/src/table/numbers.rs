@@ -36,7 +36,11 @@ pub struct Numbers<'a> {
     column: &'a str,
     marks: Marks<'a>,
     mark: OnceCell<Option<Mark>>,
+    split: Split,
 }
+
+/// Takes the text of a cell apart into the number and its unit.
+pub type Split = fn(&str) -> (String, String);
 
 pub fn is_absent(text: &str) -> bool {
     ABSENT.contains(&fold_all(text).to_lowercase().as_str())
@@ -44,7 +48,13 @@ pub fn is_absent(text: &str) -> bool {
 
 impl<'a> Numbers<'a> {
     pub const fn new(table: &'a Table, column: &'a str, marks: Marks<'a>) -> Self {
-        Self { table, column, marks, mark: OnceCell::new() }
+        Self { table, column, marks, mark: OnceCell::new(), split: split_suffix }
+    }
+
+    /// For a column whose cells are not a number with a unit behind it.
+    #[must_use]
+    pub fn split_by(self, split: Split) -> Self {
+        Self { split, ..self }
     }
 
     /// The number, and what follows it, such as a unit. `None` where the cell has no value.
@@ -56,7 +66,8 @@ impl<'a> Numbers<'a> {
             }
             _ => folded(cell),
         };
-        let (digits, suffix) = split_suffix(&text);
+        let (digits, suffix) = (self.split)(&text);
+        let digits = digits.as_str();
         let number = match decimal::parse(digits) {
             _ if cell.kind == Kind::Number => cell.value.parse().ok(),
             None if is_absent(&text) => return Ok(None),
@@ -74,11 +85,11 @@ impl<'a> Numbers<'a> {
             None => with_exponent(digits),
         };
         let damaged = || Damage::of(cell.displayed).map_or_else(unreadable, |damage| damage.message(cell.displayed));
-        Ok(Some((number.ok_or_else(damaged)?, suffix.to_owned())))
+        Ok(Some((number.ok_or_else(damaged)?, suffix)))
     }
 
     fn mark(&self) -> Option<Mark> {
-        let marks = |column: &'a str| self.table.rows().filter_map(move |row| shown_mark(row.cell(column)));
+        let marks = |column: &'a str| self.table.rows().filter_map(move |row| self.shown_mark(row.cell(column)));
         *self.mark.get_or_init(|| match self.marks {
             Marks::Given(mark) => Some(mark),
             _ if marks(self.column).next().is_some() => unanimous(marks(self.column)),
@@ -88,16 +99,16 @@ impl<'a> Numbers<'a> {
             }
             Marks::Shown { is_measured, .. } => {
                 let measured: Vec<_> = self.table.unread().filter(|column| is_measured(column.heading)).collect();
-                unanimous(measured.iter().flat_map(Unread::cells).filter_map(shown_mark))
+                unanimous(measured.iter().flat_map(Unread::cells).filter_map(|cell| self.shown_mark(cell)))
             }
         })
     }
-}
 
-fn shown_mark(cell: Cell<'_>) -> Option<Mark> {
-    match decimal::parse(split_suffix(&folded(cell)).0)? {
-        Written::Sure(_, mark) if matches!(cell.kind, Kind::Untyped | Kind::Text) => mark,
-        _ => None,
+    fn shown_mark(&self, cell: Cell<'_>) -> Option<Mark> {
+        match decimal::parse(&(self.split)(&folded(cell)).0)? {
+            Written::Sure(_, mark) if matches!(cell.kind, Kind::Untyped | Kind::Text) => mark,
+            _ => None,
+        }
     }
 }
 
@@ -106,10 +117,10 @@ fn folded(cell: Cell<'_>) -> String {
 }
 
 /// `12,5 m3` is `12,5` and `m3`; `1e-3` has no suffix.
-fn split_suffix(text: &str) -> (&str, &str) {
+fn split_suffix(text: &str) -> (String, String) {
     let begins_suffix = |c: char| (c.is_alphabetic() || !c.is_ascii()) && !matches!(c, 'e' | 'E' | '’');
     let (digits, suffix) = text.split_at(text.find(begins_suffix).unwrap_or(text.len()));
-    (digits.trim_end(), suffix)
+    (digits.trim_end().to_owned(), suffix.to_owned())
 }
 
 /// `None` where digits before the point were rounded away, as in `1.23457E+08`.

@@ -150,12 +150,23 @@ impl BillingStore {
         LINKS.insert(&mut self.session, vec![row]).await
     }
 
-    /// Unless its link has expired or was revoked.
-    pub async fn account_of_link(&mut self, token_hash: [u8; 32]) -> Result<Option<Account>, DatabaseError> {
-        let sql = "SELECT account, link_generation FROM resident_link WHERE token_hash = ? AND expires_at > ?";
-        let values = vec![Value::from(token_hash), self.session.moment(cluster_now().0)?];
+    /// Of the link with one of these hashes, unless that has expired or was revoked.
+    pub async fn account_of_link(&mut self, token_hashes: &[[u8; 32]]) -> Result<Option<Account>, DatabaseError> {
+        let places = vec!["?"; token_hashes.len()].join(", ");
+        let sql = format!(
+            "SELECT account, link_generation FROM resident_link WHERE token_hash IN ({places}) AND expires_at > ?"
+        );
+        let mut values: Vec<Value> = token_hashes.iter().copied().map(Value::from).collect();
+        values.push(self.session.moment(cluster_now().0)?);
         let read = |row: &Row| cell::<String>(row, "account").zip(cell::<u32>(row, "link_generation"));
-        let Some((number, generation)) = self.select_if_there(sql, values, read).await?.pop() else { return Ok(None) };
+        let Some((number, generation)) = self.select_if_there(&sql, values, read).await?.pop() else { return Ok(None) };
         Ok(self.account(&number).await?.filter(|account| account.contact.link_generation == generation))
+    }
+
+    /// Whether any link has not expired.
+    pub async fn has_links(&mut self) -> Result<bool, DatabaseError> {
+        let now = self.session.moment(cluster_now().0)?;
+        let sql = "SELECT 1 FROM resident_link WHERE expires_at > ? LIMIT 1";
+        Ok(!self.select_if_there(sql, vec![now], |_| Some(())).await?.is_empty())
     }
 }

@@ -6,7 +6,7 @@ use billing::{Account, Days, Place, RunState, Statement};
 use jiff::civil::Date;
 use mysql_async::{Row, Value};
 use prost::Message as _;
-use sql::connection::{DatabaseError, cell, optional_day};
+use sql::connection::{DatabaseError, cell, only, optional_day};
 
 use super::{BillingStore, json_cell, key_list};
 use crate::read::places::list;
@@ -34,6 +34,14 @@ impl BillingStore {
         self.erase_columns("monthly_use", "name = ''", of_keys).await?;
         self.erase_columns("outbox", "email = '', answer = ''", of_outbox).await?;
         self.set_contacts(&[(&account.number, account.contact.erased())]).await
+    }
+
+    /// Erases the names of erased accounts from the statements of `run`.
+    pub(super) async fn erase_again(&mut self, run: u64) -> Result<(), DatabaseError> {
+        let sql = "SELECT s.statement_key FROM billing_statement s JOIN account_contact c ON c.account = s.account \
+                   WHERE s.run_id = ? AND c.is_erased";
+        let keys: Vec<String> = self.select(sql, vec![run.into()], only).await?;
+        if keys.is_empty() { Ok(()) } else { self.erase_statements(&keys).await }
     }
 
     async fn erase_columns(

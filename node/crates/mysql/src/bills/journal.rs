@@ -6,7 +6,7 @@ use sql::dump::{DumpError, excerpt, write_excerpt};
 
 use super::BillingStore;
 use crate::analysis::Request;
-use crate::inventory::{last_change, read_last_change};
+use crate::inventory::{last_change, read_last_change, skip_changes};
 
 /// With the column `run_id`.
 const RUN_TABLES: [&str; 4] = ["billing_run", "billing_row", "billing_statement", "billing_balance"];
@@ -52,6 +52,11 @@ impl BillingStore {
         last_change(&mut self.session, expected).await
     }
 
+    /// Goes from change `from` to change `to`, unless the database has another by now.
+    pub async fn pass_changes(&mut self, from: u64, to: u64) -> Result<(), DatabaseError> {
+        skip_changes(&mut self.session, from, to).await
+    }
+
     /// Writes `change` again and goes from change `from` to change `to`, unless the database has another by now. `run` is the one
     /// that it issues, or 0.
     pub async fn put_back(&mut self, (from, to): (u64, u64), run: u64, change: &[u8]) -> Result<(), DumpError> {
@@ -65,7 +70,11 @@ impl BillingStore {
                 self.session.execute_slow(&format!("DELETE FROM {table} WHERE run_id = {run}")).await?;
             }
             write_excerpt(&mut self.session, change).await?;
-            crate::inventory::skip_changes(&mut self.session, from, to).await?;
+            // No later change is repeated after it, so an erasure has to be.
+            if from == to {
+                self.erase_again(run).await?;
+            }
+            self.pass_changes(from, to).await?;
         }
         Ok(self.commit().await?)
     }

@@ -1,5 +1,9 @@
+use std::io::Read as _;
+
 use base::config;
-use sql::dump::{Dump, load};
+use flate2::Compression;
+use flate2::read::{DeflateDecoder, DeflateEncoder};
+use sql::dump::{Dump, load, restore};
 
 use super::rights::documented_grant;
 use super::{NINE, reading};
@@ -43,4 +47,57 @@ async fn a_dump_is_taken_and_loaded_with_the_documented_grants_and_counts_only_o
     assert_eq!((found.len(), found), (2, expected));
     let again = load(&mut bytes.as_slice(), &target, &|_, _| ()).await.unwrap_err();
     assert!(again.to_string().contains("not empty"), "{again}");
+}
+
+/// `dump` with `to` in place of `from` in its definitions, as another kind of server would have written it.
+fn rewritten(dump: &[u8], from: &str, to: &str) -> Vec<u8> {
+    let length = u32::from_le_bytes(dump[17..21].try_into().unwrap()) as usize;
+    let head = std::io::read_to_string(DeflateDecoder::new(&dump[21..21 + length])).unwrap();
+    assert!(head.contains(from));
+    let mut deflated = Vec::new();
+    DeflateEncoder::new(head.replace(from, to).as_bytes(), Compression::fast()).read_to_end(&mut deflated).unwrap();
+    let frame = [&dump[12..17], &(deflated.len() as u32).to_le_bytes(), &deflated].concat();
+    [&dump[..12], &frame, &crc32c::crc32c(&frame).to_le_bytes(), &dump[25 + length..]].concat()
+}
+
+#[tokio::test]
+async fn a_users_own_tables_do_not_stop_a_restore_and_nothing_is_dropped_before_they_are_checked() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let settings = settings(&db).await;
+    let mut writer = RecordWriter::connect(&settings).await.unwrap();
+    migrate(&mut writer.session).await.unwrap();
+    writer.write_all(&[reading(1, NINE, 3_600_000)]).await.unwrap();
+    let checkpoint = StoredCheckpoint { number: 7, at: NINE, ..StoredCheckpoint::default() };
+    first_checkpoint(&mut writer.session, None, &checkpoint).await.unwrap();
+    for statement in [
+        "CREATE TABLE notes (note VARCHAR(20) PRIMARY KEY) COLLATE utf8mb4_swedish_ci",
+        "CREATE TABLE odd (size MEDIUMINT)",
+        "INSERT INTO notes VALUES ('Müller')",
+        "INSERT INTO odd VALUES (1)",
+        "ALTER TABLE line ADD my_size DOUBLE",
+    ] {
+        db.sql(statement).await;
+    }
+    let bytes = dump(&settings, 7).await.unwrap();
+    db.sql("UPDATE odd SET size = 2").await;
+    let readings = db.sql("SELECT * FROM reading").await;
+
+    let unusable = rewritten(&bytes, "`my_size` double", "`my_size` no_such_type");
+    let refused = restore(&mut unusable.as_slice(), &settings, &|_, _| ()).await.unwrap_err();
+    assert!(refused.to_string().contains("a column of your own in table line"), "{refused}");
+    require_checkpoint(&mut writer.session, 7).await.unwrap();
+
+    let foreign = rewritten(
+        &rewritten(&bytes, "utf8mb4_swedish_ci", "utf8mb4_9999_ai_ci"),
+        "`size` mediumint",
+        "`size` no_such_type",
+    );
+    let warnings = restore(&mut foreign.as_slice(), &settings, &|_, _| ()).await.unwrap().warnings;
+    let [collation, skipped] = warnings.as_slice() else { panic!("{warnings:?}") };
+    assert!(
+        collation.contains("notes has the collation utf8mb4_unicode_520_ci")
+            && skipped.contains("table odd is not restored")
+    );
+    assert_eq!(db.sql("SELECT 1 FROM notes JOIN odd WHERE note = 'muller' AND size = 2").await.len(), 1);
+    assert_eq!(db.sql("SELECT * FROM reading").await, readings);
 }

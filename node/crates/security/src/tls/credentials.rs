@@ -156,6 +156,8 @@ fn server(
 pub fn write_secret(path: &Path, text: &str) -> std::io::Result<()> {
     let draft = path.with_extension("tmp");
     let mut file = fs::OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(&draft)?;
+    // One that existed may have been open to others.
+    file.set_permissions(std::os::unix::fs::PermissionsExt::from_mode(0o600))?;
     file.write_all(text.as_bytes())?;
     file.sync_all()?;
     fs::rename(&draft, path)?;

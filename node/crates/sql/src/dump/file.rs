@@ -17,6 +17,7 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::mpsc;
 
 use super::layout::{Layout, Table};
+use super::own_tables::{self, Fit, RefusedTable, Schema};
 use super::rows::{Batch, Digest, Part};
 use super::target::{LAST_TABLE, Target};
 use super::{Contents, Progress, remove_copy_marker, snapshot};
@@ -211,7 +212,7 @@ pub fn is_dump(input: &mut dyn Read) -> bool {
 pub fn verify(input: &mut dyn Read) -> Result<Contents, DumpError> {
     let (layout, mut rows) = (read_head(input)?.layout, 0);
     while read_batch(input, &layout, &mut rows)?.is_some() {}
-    Ok(Contents { tables: layout.tables.len() as u64, rows, refused_views: Vec::new() })
+    Ok(Contents { tables: layout.tables.len() as u64, rows, ..Contents::default() })
 }
 
 /// Loads a dump into a database that is empty, or has a load that was interrupted, and reads all rows back. It blocks its thread
@@ -222,8 +223,7 @@ pub async fn load(
     progress: Progress<'_>,
 ) -> Result<Contents, DumpError> {
     let head = read_head(input)?;
-    let mut target = Target::check(settings, &head.cluster, false).await?;
-    target.claim().await?;
+    let target = Target::check(settings, &head.cluster, false).await?;
     fill(target, head, input, progress).await
 }
 
@@ -241,45 +241,79 @@ pub async fn restore(
     if head.checkpoint == 0 {
         return Err(damaged("it has no checkpoint"));
     }
-    let mut target = Target::check(settings, &head.cluster, true).await?;
-    target.migrations(&head.layout)?;
-    target.claim().await?;
+    let target = Target::check(settings, &head.cluster, true).await?;
     fill(target, head, input, progress).await
 }
 
+/// The tables of the user's own that are not restored. They must not keep hearth's from it.
+struct Skipped {
+    schema: Schema,
+    tables: Vec<RefusedTable>,
+}
+
+impl Skipped {
+    fn has(&self, table: &Table) -> bool {
+        self.tables.iter().any(|skipped| skipped.name == table.name)
+    }
+
+    /// Takes note of an error in such a table, and returns any other.
+    fn absorb(&mut self, table: &Table, outcome: Result<(), DatabaseError>) -> Result<(), DatabaseError> {
+        match outcome {
+            Err(error) if !error.ends_connection() && !self.schema.has_table(&table.name) => {
+                self.tables.push(RefusedTable { name: table.name.clone(), error });
+                Ok(())
+            }
+            outcome => outcome,
+        }
+    }
+}
+
+/// Changes nothing before it has checked the whole layout against the target.
 async fn fill(
     mut target: Target,
-    Head { checkpoint, layout, .. }: Head,
+    Head { checkpoint, mut layout, .. }: Head,
     input: &mut dyn Read,
     progress: Progress<'_>,
 ) -> Result<Contents, DumpError> {
-    target.drop_tables(&layout).await?;
-    target.make_tables(&layout).await?;
-    let refused_views = target.make_views(&layout).await?;
+    target.migrations(&layout)?;
+    let Fit { mut warnings, refused } = own_tables::fit(&mut target.session, &mut layout).await?;
+    let mut skipped = Skipped { schema: Schema::of_migrations(), tables: refused };
+    let mut taken = layout.clone();
+    taken.tables.retain(|table| !skipped.has(table));
+    target.claim().await?;
+    target.drop_tables(&taken).await?;
+    target.make_tables(&taken).await?;
+    let refused_views = target.make_views(&taken).await?;
     let mut written = std::collections::BTreeMap::<&str, Digest>::new();
-    for table in &layout.tables {
+    for table in &taken.tables {
         target.clear(Part::whole(table)).await?;
     }
     let (mut rows, mut last) = (0, Vec::new());
     while let Some((table, batch)) = read_batch(input, &layout, &mut rows)? {
         if table.name == LAST_TABLE {
             last.push((table, batch));
-            continue;
+        } else if !skipped.has(table) {
+            skipped.absorb(table, target.write(table, &batch).await)?;
+            written.entry(&table.name).or_default().add(table, &batch);
+            progress(&table.name, batch.rows(table));
         }
-        target.write(table, &batch).await?;
-        written.entry(&table.name).or_default().add(table, &batch);
-        progress(&table.name, batch.rows(table));
     }
-    for table in &layout.tables {
-        target.verify(Part::whole(table), written.get(table.name.as_str()).copied().unwrap_or_default()).await?;
+    for table in &taken.tables {
+        if !skipped.has(table) {
+            let digest = written.get(table.name.as_str()).copied().unwrap_or_default();
+            skipped.absorb(table, target.verify(Part::whole(table), digest).await)?;
+        }
     }
-    target.continue_numbers(&layout).await?;
+    target.continue_numbers(&taken).await?;
     target.announce_checkpoint(checkpoint).await?;
     for (table, batch) in last {
         target.write(table, &batch).await?;
     }
     remove_copy_marker(&mut target.session).await?;
-    Ok(Contents { tables: layout.tables.len() as u64, rows, refused_views })
+    warnings.extend(skipped.tables.iter().map(|RefusedTable { name, error }| {
+        format!("your own table {name} is not restored, or only in part; keep the dump: {}", error.fault().text)
+    }));
+    Ok(Contents { tables: taken.tables.len() as u64, rows, refused_views, warnings })
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::{MARKER, quoted};
+use super::{MARKER, PROBE, quoted};
 use crate::connection::{DatabaseError, Session, cell, only};
 
 pub const MIGRATION_TABLE: &str = "hearth_migration";
@@ -140,10 +140,10 @@ impl Table {
     }
 }
 
-/// The names of all tables and views but the marker of a copy, each with whether it is a view.
+/// The names of all tables and views but those that a copy makes for itself, each with whether it is a view.
 pub async fn objects(session: &mut Session) -> Result<Vec<(String, bool)>, DatabaseError> {
     let sql = "SELECT table_name, table_type, '' FROM information_schema.tables WHERE table_schema = DATABASE()";
-    let objects = by_table(session, sql).await?.into_iter().filter(|(name, _)| name != MARKER);
+    let objects = by_table(session, sql).await?.into_iter().filter(|(name, _)| name != MARKER && name != PROBE);
     Ok(objects.map(|(name, kinds)| (name, kinds.iter().any(|(kind, _)| kind == "VIEW"))).collect())
 }
 

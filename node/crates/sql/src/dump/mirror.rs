@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use base::config;
 
+use super::own_tables::{self, Fit, RefusedTable};
 use super::rows::{Digest, Part};
 use super::target::{LAST_TABLE, Target};
 use super::{Contents, Progress, remove_copy_marker, snapshot};
@@ -52,7 +53,12 @@ impl Mirror {
     }
 
     async fn pass(&mut self, is_last: bool, progress: Progress<'_>) -> Result<Contents, DatabaseError> {
-        let (layout, checkpoint) = snapshot::begin(&mut self.source, 0).await?;
+        let (mut layout, checkpoint) = snapshot::begin(&mut self.source, 0).await?;
+        let Fit { warnings, refused } = own_tables::fit(&mut self.target.session, &mut layout).await?;
+        if let Some(RefusedTable { name, error }) = refused.first() {
+            let fault = self.target.session.fault(format!("it refuses your own table {name}: {}", error.fault().text));
+            return Err(DatabaseError::Refused { fault, remedy: "change or drop that table in the built-in database" });
+        }
         let changed = self.target.make_tables(&layout).await?;
         self.target.drop_surplus(&layout).await?;
         self.held.retain(|(table, _), _| !changed.contains(&table.as_str()));
@@ -70,7 +76,7 @@ impl Mirror {
             }
         }
         self.source.roll_back().await?;
-        Ok(Contents { tables: layout.tables.len() as u64, rows, refused_views })
+        Ok(Contents { tables: layout.tables.len() as u64, rows, refused_views, warnings })
     }
 
     /// Returns the number of its rows.

@@ -39,6 +39,8 @@ impl Target {
         }
         let mut session = connect(settings, SessionPurpose::Write).await?;
         requirements::check(&mut session).await?;
+        // A table of the user's may refer to any other, and they are dropped and filled one by one.
+        session.execute("SET SESSION foreign_key_checks = 0").await?;
         let is_resumed = refuse_other_data(&mut session, cluster, replaces_own).await?;
         Ok(Self { session, cluster: cluster.to_owned(), is_resumed, replaces_own })
     }

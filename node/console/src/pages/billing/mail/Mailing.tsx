@@ -46,8 +46,8 @@ export function Mailing({ mailing, state }: { mailing: string; state?: string })
   const again = ["refused", "unknown"].includes(request.state) && counts[request.state];
   // Without figures there is no letter.
   const states = ["", "no-figures"].includes(request.state) ? [] : [request.state];
-  const send = async (reason: string) => {
-    const { queued } = await api.delivery.sendMailing({ mailing, account: sending?.account, states: sending?.states }, because(reason));
+  const send = (sendAgain: boolean) => async (reason: string) => {
+    const { queued } = await api.delivery.sendMailing({ mailing, account: sending?.account, states: sending?.states, sendAgain }, because(reason));
     if (queued === 0) throw new Error(w.noneQueued);
   };
   const close = () => {
@@ -93,7 +93,17 @@ export function Mailing({ mailing, state }: { mailing: string; state?: string })
           )}
         </Answered>
       </section>
-      {sending && <Ask title={w.sendTitle(sending.count)} sub={w.sendText} leave={billing.cancel} act={w.sendAct} onAct={send} onClose={close} />}
+      {sending && (
+        <Ask
+          title={w.sendTitle(sending.count)}
+          sub={w.sendText}
+          leave={billing.cancel}
+          act={w.sendAct}
+          onAct={send(false)}
+          anyway={[{ after: "later-mail-may-exist", consent: () => w.notSentBefore, act: w.sendAnyway, onAct: send(true) }]}
+          onClose={close}
+        />
+      )}
       {previewed && (
         <Preview
           mailing={mailing}

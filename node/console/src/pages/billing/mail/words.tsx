@@ -80,6 +80,12 @@ export const w = words({
   sendTitle: (n: number) => [`Send ${counted(n, "message")}?`, `发送 ${number(n)} 封邮件？`, `${counted(n, "Nachricht", "Nachrichten")} senden?`],
   sendText: ["A message that was sent cannot be taken back.", "已发送的邮件无法撤回。", "Eine gesendete Nachricht lässt sich nicht zurückholen."],
   sendAct: ["Send", "发送", "Senden"],
+  notSentBefore: [
+    "I have checked that these messages were not sent before the restore",
+    "我已核实这些邮件在恢复之前未曾发送",
+    "Ich habe geprüft, dass diese Nachrichten vor der Wiederherstellung nicht gesendet wurden",
+  ],
+  sendAnyway: ["Send anyway", "仍然发送", "Trotzdem senden"],
   noneQueued: [
     "Nothing was sent: no such message has an address and figures.",
     "未发送任何邮件：没有既有邮箱又有数据的邮件。",

@@ -1,0 +1,63 @@
+//! What a person has to redo after a restore, and backups that no restore would find (docs/operate/backup.md).
+
+use protocol::api::admin::{Problem, StatusReply};
+use protocol::coded;
+use protocol::codes::counted;
+use raft_store::state::State;
+use raft_store::state::restores::Restores;
+
+use super::warning;
+use crate::ClusterView;
+use crate::names::utc_text;
+
+pub(super) fn find(view: &ClusterView<'_>, reply: &StatusReply) -> impl Iterator<Item = Problem> {
+    let state = &view.applied.state;
+    let of_restore = restored(&state.restores).or_else(|| links_suspended(&state.restores));
+    [of_restore, keys_lost(state).filter(|_| !view.has_area), backups_on_own_disk(reply)].into_iter().flatten()
+}
+
+fn restored(restores: &Restores) -> Option<Problem> {
+    let restore = restores.unacknowledged()?;
+    let state = match restore.saved_at.0 {
+        0 => "an earlier state".to_owned(),
+        saved => format!("its state of {}", utc_text(saved)),
+    };
+    Some(warning(
+        coded!(problem::ClusterRestored { at: restore.at.0, saved: restore.saved_at.0 }),
+        format!(
+            "the cluster was restored to {state} at {}: later changes may be lost, and older residents' links are suspended",
+            utc_text(restore.at.0)
+        ),
+        "redo what was done since: erasures; revocations of links, users, tokens and passwords; new radio keys; billing data. Find out \
+         which runs were issued and mailed. Then run `hearth database acknowledge` with --keep-links or --revoke-links",
+    ))
+}
+
+fn links_suspended(restores: &Restores) -> Option<Problem> {
+    let what = "residents' links from before a restore are suspended, because some may have been revoked since";
+    let remedy = "redo the revocations and move-outs that were lost, and run `hearth database acknowledge --keep-links`; \
+                  or end all of them with --revoke-links";
+    restores.links.are_suspended().then(|| warning(coded!(problem::LinksSuspended), what, remedy))
+}
+
+fn keys_lost(state: &State) -> Option<Problem> {
+    let example = state.radio.lost_keys.get_min()?.text(&state.registry);
+    let scopes = state.radio.lost_keys.len() as u64;
+    Some(warning(
+        coded!(problem::RadioKeysLost { scopes, example }),
+        format!(
+            "a restore has lost {}, such as that of {example}: their telegrams are not read, and clear text is refused",
+            counted(scopes, "radio key")
+        ),
+        "import the keys again; `hearth radio key list` shows them with 0 keys, and `hearth radio key remove` accepts clear text",
+    ))
+}
+
+/// The nodes of a larger cluster have one another's state.
+fn backups_on_own_disk(reply: &StatusReply) -> Option<Problem> {
+    let [node] = reply.nodes.as_slice() else { return None };
+    let what = "all automatic backups are on the same disk as the node's data, and would be lost with it";
+    let remedy = "set backup.dir to another disk or a network share, or copy the backups elsewhere every day";
+    let is_so = node.report.as_ref()?.has_backups_on_own_disk;
+    is_so.then(|| warning(coded!(problem::BackupsOnOwnDisk { node: node.id }), what, remedy))
+}

@@ -1,0 +1,90 @@
+//! Prepares a saved state for the time that it does not know, and tells the operator what to redo.
+
+use base::clock::wall_now;
+use base::config::Config;
+use client::format::utc_time;
+use control::backup::later_history;
+use mysql::{DatabaseError, SessionPurpose};
+use protocol::codes::counted;
+use raft_store::state::level::FeatureLevel;
+use raft_store::state::{State, UnixMillis};
+
+use super::builtin;
+
+/// Repeated acts that are printed.
+const NAMED: usize = 20;
+
+/// What a person has to do after a restore, one sentence each.
+#[must_use]
+pub struct RedoList {
+    saved_at: UnixMillis,
+    steps: Vec<String>,
+}
+
+/// `state` is of the moment `saved_at`; 0: unknown.
+pub async fn assume(config: &Config, state: &mut State, saved_at: UnixMillis) -> RedoList {
+    // The only member would raise it at its start, and by then a link or a number could have been used.
+    state.level = state.level.max(config.feature_level());
+    state.assume_lost_history(saved_at, wall_now());
+    let mut steps = Vec::new();
+    if state.level >= FeatureLevel::RESTORES {
+        match ask_database(config, state).await {
+            Ok(repeated) => say_repeated(&repeated),
+            Err(error) => eprintln!("warning: removals since then are not repeated from the audit log: {error:#}"),
+        }
+    }
+    steps.push("Remove users and tokens, and change passwords, as was done since.".to_owned());
+    if let lost @ 1.. = state.radio.lost_keys.len() as u64 {
+        let scopes = counted(lost, "key");
+        steps.push(format!("Import at least {scopes} of radio meters again. Until then their clear text is refused."));
+    }
+    if state.registry.sources().next().is_some() {
+        steps.push("Add newer keys of radio meters, and set the brokers' passwords that are missing.".to_owned());
+    }
+    steps.extend(
+        [
+            "If the database went back too, repeat erasures, revocations of links and move-outs, and enter billing data again.",
+            "Find out which runs were issued and mailed since. Hearth cannot tell, so it asks before the next issue and mailing.",
+            "Mail is off, and residents' links are suspended. Run `hearth database acknowledge` with --keep-links or --revoke-links.",
+        ]
+        .map(str::to_owned),
+    );
+    RedoList { saved_at, steps }
+}
+
+async fn ask_database(config: &Config, state: &mut State) -> anyhow::Result<Vec<String>> {
+    if config.mysql.endpoints.is_empty() || config.mysql.builtin && !config.builtin_dir().exists() {
+        return Ok(Vec::new());
+    }
+    let _server = builtin::ensure_running(config)?;
+    let mut session = mysql::connect(&config.mysql, SessionPurpose::Write).await?;
+    if mysql::owner(&mut session).await?.is_none_or(|owner| owner.cluster != state.membership.cluster_id) {
+        return Ok(Vec::new());
+    }
+    let asked: Result<_, DatabaseError> = async {
+        let repeated = later_history::repeat_withdrawals(state, &mut session).await?;
+        later_history::find_lost_keys(state, &mut session).await.map(|()| repeated)
+    }
+    .await;
+    Ok(asked?)
+}
+
+fn say_repeated(acts: &[String]) {
+    if !acts.is_empty() {
+        eprintln!("what these later changes took away stays removed; a changed password has to be set again:");
+    }
+    acts.iter().take(NAMED).for_each(|act| eprintln!("  {act}"));
+    if let more @ 1.. = acts.len().saturating_sub(NAMED) {
+        eprintln!("  and {more} more: see `hearth audit`");
+    }
+}
+
+impl RedoList {
+    pub fn print(self) {
+        match self.saved_at.0 {
+            0 => eprintln!("once the node runs:"),
+            at => eprintln!("changes after {} UTC may be lost. Once the node runs:", utc_time(at)),
+        }
+        (1..).zip(self.steps).for_each(|(number, step): (u32, String)| eprintln!("  {number}. {step}"));
+    }
+}
