@@ -196,11 +196,15 @@ conformance: needs-compiler ## the tests on telegrams of real meters, if their f
 test-mysql: needs-compiler ## the tests of the database, the writer, the ledger, billing runs, heat and a conversion on MySQL 8.4 (about 10 minutes)
 	@$(SKIP) install mysql
 	HEARTH_TEST_SERVER=mysql $(TEST) --lib -- --test-threads $(FEW_THREADS) $(DATABASE_TESTS) --skip galera
-	HEARTH_TEST_SERVER=mysql $(TEST) --test suite -- --test-threads $(FEW_THREADS) on_mysql releases::data::format_1_is_named command_history billing::runs billing::lists billing::restore billing::sharing billing::delivery heat::figures heat::labels heat::names heat::rooms
+	HEARTH_TEST_SERVER=mysql $(TEST) --test suite -- --test-threads $(FEW_THREADS) on_mysql releases::data::format_1_is_named command_history billing::runs billing::lists billing::restore billing::sharing billing::continuity billing::doubts billing::delivery heat::figures heat::labels heat::names heat::rooms
 
 .PHONY: test-long
 test-long: needs-compiler needs-mariadb ## the short forms of three benchmarks, and a demo with a long outage of the database (about 4 minutes)
 	$(TEST) --test chaos -- --test-threads 1 measurements:: demo:: --ignored
+
+.PHONY: test-years
+test-years: needs-compiler needs-mariadb ## SEEDS random years of a clerk's work from FIRST_SEED on, and the planted bugs of billing (about 5 minutes)
+	SEEDS="$(SEEDS)" FIRST_SEED="$(FIRST_SEED)" $(TEST) --test suite billing::years:: -- --ignored
 
 .PHONY: test-libreoffice
 test-libreoffice: needs-compiler needs-mariadb needs-libreoffice ## every kind of XLSX and CSV export, opened by LibreOffice (about 1 minute)

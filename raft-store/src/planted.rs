@@ -59,6 +59,14 @@ bugs! {
     RevocationCached = "revocation-cached",
     /// A billing run is issued although it shares days with an issued one.
     BillOverlap = "bill-overlap",
+    /// A run neither carries what an issued one has charged wrongly, nor asks for a correction.
+    DifferenceDropped = "difference-dropped",
+    /// A correction does not take back what later runs have carried for its days.
+    DifferenceTwice = "difference-twice",
+    /// An advance is deducted only by the run that has its day.
+    LateAdvanceLost = "late-advance-lost",
+    /// Days between two runs are not noticed.
+    GapUnnoticed = "gap-unnoticed",
     /// Changes of billing data are kept only in the database.
     JournalSkipped = "journal-skipped",
     /// A delivery is acknowledged while its records still wait in memory.

@@ -201,3 +201,41 @@ test("a clerk enters a reading card and assigns a meter for past days, and canno
   await page.goto(`${visitor.demo.address}/meters/${readings.find(({ valve }) => valve === "open")?.meter}`);
   await page.waitForSelector('button[aria-disabled=true][title^="Needs the role"]::-p-text(Close valve)');
 });
+
+test("an issued run says that it is out of date, and the next one carries that once its new price is confirmed", async () => {
+  visitor.demo.hearth("reading", "correct", "line-002-m001", "5335", "--time", "2024-12-01T00:00Z", "--reason", "photo");
+  const page = await logIn("/", 1440);
+  await reads(page, ".to-do", "is out of date: 1 statement · 0.50 EUR too little");
+  await press(page, "is out of date");
+  await reads(page, ".billing-note", "The next run carries that");
+  await looksRight(page);
+  await press(page, "Billing", ".crumbs");
+  await reads(page, "tbody", "Out of date: 1 statement");
+
+  await press(page, "Devices", ".billing-tabs");
+  await press(page, "Change…", 'tr:has(a[href$="line-002-m001"])');
+  await send(page, { due_date: "31.12.", reason: "as its label says" });
+  await reads(page, "dialog [role=alert]", "31.12.");
+  await answer(page, { due_date: "12-31", room: "hall" });
+  await reads(page, 'tr:has(a[href$="line-002-m001"])', "hall");
+  await looksRight(page);
+
+  await press(page, "Tariffs", ".billing-tabs");
+  await press(page, "New prices…", "tbody tr:nth-child(2)");
+  await answer(page, { from: "2024-12-01", heatPrice: "10" });
+  await press(page, "Runs", ".billing-tabs");
+  await draft(page, "Birch Court", { first: "2024-12-01", last: "2024-12-02" });
+  await reads(page, ".billing-doubts", "Tariff B charges 10 EUR per kWh, after 0.14 statements");
+  await reads(page, ".billing-to-do", "1 statement carries a difference");
+  await looksRight(page);
+  await press(page, "Confirm…");
+  await answer(page, { reason: "a new contract" });
+  await reads(page, ".billing-doubts", "confirmed by clara: a new contract");
+  await press(page, "Issue…");
+  await answer(page);
+  await reads(page, ".billing-state", "Issued by clara");
+  await press(page, "Statements", ".billing-tabs");
+  await press(page, "1-101", "tbody");
+  await reads(page, ".billing-statement", "Heat, difference to an earlier statement");
+  await looksRight(page);
+});

@@ -2,8 +2,10 @@
 
 mod archive;
 mod charges;
+mod continuity;
 mod corroboration;
 mod delivery;
+mod doubts;
 mod estimates;
 mod faults;
 mod galera;
@@ -17,3 +19,4 @@ mod restore;
 mod runs;
 mod sharing;
 pub mod workbooks;
+mod years;

@@ -31,6 +31,8 @@ impl FeatureLevel {
     pub const OPTICAL_HEADS: Self = Self(7);
     /// State version 10: what is in doubt after a restore. Copies of the journal.
     pub const RESTORES: Self = Self::OPTICAL_HEADS;
+    /// Statements that carry a difference of an earlier run, and costs with a kind.
+    pub const CARRIED_CHARGES: Self = Self::OPTICAL_HEADS;
     /// The highest level that this release reads.
     pub const NEWEST: Self = Self::OPTICAL_HEADS;
 

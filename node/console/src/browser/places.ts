@@ -33,7 +33,7 @@ export const at = {
   commands: () => "/commands",
   profiles: () => "/profiles",
   import: (what?: "lines" | "meters") => where("/import", { what }),
-  billing: (tab?: "mail" | "households" | "accounts" | "tariffs" | "costs" | "advances" | "issuers" | "edits" | "import") => where("/billing", { tab }),
+  billing: (tab?: "mail" | "households" | "devices" | "accounts" | "tariffs" | "costs" | "advances" | "issuers" | "edits" | "import") => where("/billing", { tab }),
   account: (account: string) => `/accounts/${name(account)}`,
   mailing: (mailing: string) => where("/billing", { tab: "mail", mailing }),
   run: (run: number, list: { show?: string; sort?: string } = {}) => where(`/billing/${run}`, list),

@@ -43,8 +43,12 @@ export const price = (text: string): string => decimal(text, 2);
 const TOTAL_DECIMALS: Readonly<Record<string, number>> = { Wh: 0, kWh: 0, MJ: 0, MWh: 3, GJ: 3, Gcal: 3 };
 
 /** A total of energy without the digits that estimates add, still as the cluster writes it. Other units keep theirs. */
-export function roundedTotal(text: string, unit: string): string {
-  const decimals = TOTAL_DECIMALS[unit];
+export const roundedTotal = (text: string, unit: string): string => rounded(text, TOTAL_DECIMALS[unit]);
+
+/** An estimate of allocator units has no decimals worth showing. */
+export const estimate = (text: string, unit: string): string => decimal(rounded(text, unit === "units" ? 0 : undefined));
+
+function rounded(text: string, decimals: number | undefined): string {
   const [, sign, whole, fraction = ""] = /^(-?)(\d+)\.(\d+)$/.exec(text) ?? [];
   if (decimals === undefined || fraction.length <= decimals) return text;
   const steps = (BigInt(whole + fraction.slice(0, decimals + 1)) + 5n) / 10n;
@@ -58,3 +62,9 @@ export const total = (text: string, unit: string): string => decimal(roundedTota
 
 /** A difference: `+12.50` */
 export const signed = (text: string): string => (Number(text) > 0 ? `+${decimal(text)}` : decimal(text));
+
+/** Amounts by currency. */
+export const money = (amounts: Readonly<Record<string, string>> = {}, written: (text: string) => string = decimal): string =>
+  Object.entries(amounts)
+    .map(([currency, amount]) => `${written(amount)}\u00a0${currency}`)
+    .join(", ") || "–";

@@ -1,5 +1,6 @@
 //! What accounts have paid in advance. Hearth is told these sums; it keeps no accounts.
 
+use jiff::ToSpan as _;
 use jiff::civil::Date;
 use protocol::api::admin as api;
 use protocol::coded;
@@ -7,11 +8,14 @@ use protocol::codes::Message;
 use rust_decimal::Decimal;
 
 use crate::accounts::Account;
+use crate::continuity::{Difference, Issued};
 use crate::days::Days;
 use crate::input;
 use crate::place::Place;
-use crate::statement::Statement;
+use crate::statement::{Money, Statement};
 use crate::tariffs::{money, parse_money};
+
+const MONTHS_MAX: u32 = 36;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Advance {
@@ -24,7 +28,31 @@ pub struct Advance {
     pub amount: Decimal,
 }
 
+/// What an account has paid for days that are issued, and no statement has deducted. Negative if one has deducted too much.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LateAdvance {
+    pub key: String,
+    pub place: Place,
+    /// Of its last issued statement.
+    pub run: u64,
+    pub period: Days,
+    pub amount: Money,
+}
+
 impl Advance {
+    /// One for each of the months of `given`.
+    pub fn parse_series(given: &api::Advance, account: &Account) -> Result<Vec<Self>, Message> {
+        if given.months > MONTHS_MAX {
+            return Err(coded!(error::AdvanceMonthsMany { months: given.months, most: MONTHS_MAX }));
+        }
+        let first = input::day("day", &given.day)?;
+        let on = |month: u32| api::Advance {
+            day: first.saturating_add(i64::from(month).months()).to_string(),
+            ..given.clone()
+        };
+        (0..given.months.max(1)).map(|month| Self::parse(&on(month), account)).collect()
+    }
+
     /// `account` is the one that `given` names.
     pub fn parse(given: &api::Advance, account: &Account) -> Result<Self, Message> {
         let (day, currency) = (input::day("day", &given.day)?, input::currency(&given.currency)?);
@@ -55,6 +83,7 @@ impl Advance {
             day: self.day.to_string(),
             currency: self.currency.clone(),
             amount: self.amount.to_string(),
+            months: 0,
         }
     }
 }
@@ -77,4 +106,42 @@ pub(crate) fn deduct(advances: &[Advance], period: Days, has_whole_building: boo
             _ => own.problems.push(coded!(remark::AdvanceCurrencyDiffers { day, currency })),
         }
     }
+}
+
+/// `advances` and `issued` are all of one home and account. An advance for a day between two runs is due with the later one; those for
+/// the days of the `draft` are its own.
+pub fn late_advances(advances: &[Advance], issued: &[Issued], draft: Option<Days>) -> Option<LateAdvance> {
+    let last = issued.iter().max_by_key(|it| it.period.to)?;
+    let currency = &last.statement.amount.as_ref()?.currency;
+    let from = issued.iter().map(|it| it.period.from).min()?;
+    let billed = Days { from, to: draft.map_or(last.period.to, |draft| draft.from.max(last.period.to)) };
+    let is_due =
+        |advance: &&Advance| billed.contains(advance.day) && draft.is_none_or(|draft| !draft.contains(advance.day));
+    let due: Decimal = advances.iter().filter(is_due).filter(|it| it.currency == *currency).map(|it| it.amount).sum();
+    let in_currency =
+        issued.iter().filter(|it| it.statement.amount.as_ref().is_some_and(|money| money.currency == *currency));
+    let left = due - in_currency.filter_map(|it| it.statement.advances).sum::<Decimal>();
+    (!left.is_zero()).then(|| LateAdvance {
+        key: last.statement.key.clone(),
+        place: last.statement.place.clone(),
+        run: last.run,
+        period: last.period,
+        amount: Money::new(left, currency),
+    })
+}
+
+/// Returns what only a correction can deduct, because its account has ended before `period`.
+pub fn deduct_late(late: Vec<LateAdvance>, period: Days, statements: &mut [Statement]) -> Vec<Difference> {
+    let mut left = Vec::new();
+    for LateAdvance { key, place, run, period: last, amount: Money { amount, currency } } in late {
+        let can_deduct =
+            |it: &&mut Statement| it.key == key && it.amount.as_ref().is_some_and(|money| money.currency == currency);
+        if let Some(own) = statements.iter_mut().find(can_deduct) {
+            own.advances = Some(money(own.advances.unwrap_or_default() + amount, &currency));
+            own.late_advances = Some(amount);
+        } else if last.to <= period.from {
+            left.push(Difference { run, key, place, stake: Some(Money::new(-amount, &currency)), charges: None });
+        }
+    }
+    left
 }

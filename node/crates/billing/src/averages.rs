@@ -40,6 +40,11 @@ struct Tally {
 #[derive(Debug, Default)]
 pub struct Tallies(BTreeMap<ComparisonGroup, Tally>);
 
+/// Whether the mean of a group tells nothing of a single home. `accounts` have used something, and `largest_two` is a part of `kwh`.
+pub fn hides_each_home(accounts: usize, largest_two: Decimal, kwh: Decimal) -> bool {
+    accounts >= ACCOUNTS_MIN && largest_two * Decimal::ONE_HUNDRED <= kwh * Decimal::from(DOMINANT_PERCENT)
+}
+
 impl MonthlyUse {
     /// Its building, its community, and the plant.
     pub fn groups(&self, part: CostPart) -> [ComparisonGroup; 3] {
@@ -85,10 +90,7 @@ impl Tallies {
     }
 
     pub fn averages(self) -> Averages {
-        let hides_all = |Tally { kwh, accounts, largest: [first, second], .. }: &Tally| {
-            accounts.len() == ACCOUNTS_MIN
-                && (first + second) * Decimal::ONE_HUNDRED <= kwh * Decimal::from(DOMINANT_PERCENT)
-        };
+        let hides_all = |tally: &Tally| hides_each_home(tally.accounts.len(), tally.largest.iter().sum(), tally.kwh);
         let safe = self.0.into_iter().filter(|(_, tally)| hides_all(tally));
         safe.map(|(group, tally)| (group, (tally.kwh / tally.size).round_dp(DECIMALS))).collect()
     }

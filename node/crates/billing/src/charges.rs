@@ -78,6 +78,9 @@ fn statement(terms: Terms<'_>, slices: &[Slice<'_>]) -> Option<Statement> {
         correction: None,
         number: String::new(),
         advances: None,
+        late_advances: None,
+        doubts: Vec::new(),
+        first_billed_meters: Vec::new(),
     })
 }
 
@@ -148,7 +151,10 @@ impl Capped {
     fn of(tariff: &Tariff, day: Date, issued: &[&Statement]) -> Self {
         let (term, mut capped) = (tariff.term_of(day), Self::default());
         for statement in issued {
-            let own = statement.charges.iter().filter(|charge| charge.tariff == tariff.name());
+            let own = statement
+                .charges
+                .iter()
+                .filter(|charge| charge.tariff == tariff.name() && !charge.item.is_difference());
             let own: Vec<_> = own.filter(|charge| tariff.days.contains(charge.days.from)).collect();
             // A cap that it shared with another term cannot be taken apart.
             if own.iter().any(|charge| charge.days.from < term.from || term.to < charge.days.to) {
@@ -177,16 +183,17 @@ impl Capped {
 
 /// Adds the differences to `corrected`, and an empty statement for each account that has none any more.
 pub fn compare(statements: &mut Vec<Statement>, corrected: Vec<Statement>) {
-    // A statement without days only took back an earlier one.
+    // A statement without days only took back an earlier one, unless it has carried something.
+    let counts = |old: &Statement| old.days > 0 || old.carries();
     let mut corrected: BTreeMap<_, _> =
-        corrected.into_iter().filter(|old| old.days > 0).map(|old| (old.key.clone(), old)).collect();
+        corrected.into_iter().filter(counts).map(|old| (old.key.clone(), old)).collect();
     for new in statements.iter_mut() {
         note_difference(new, corrected.remove(&new.key).as_ref());
     }
     for old in corrected.into_values() {
         let (days, heat_kwh, cooling_kwh, charges, amount, problems, shares, sharing) = Default::default();
-        let (number, taxes, advances) = Default::default();
-        let rest = Statement { number, taxes, advances, ..old.clone() };
+        let (number, taxes, advances, late_advances, doubts, first_billed_meters) = Default::default();
+        let rest = Statement { number, taxes, advances, late_advances, doubts, first_billed_meters, ..old.clone() };
         let mut new = Statement { days, heat_kwh, cooling_kwh, charges, amount, problems, shares, sharing, ..rest };
         note_difference(&mut new, Some(&old));
         statements.push(new);
@@ -198,6 +205,7 @@ fn note_difference(new: &mut Statement, old: Option<&Statement>) {
     let before = old.and_then(|old| old.amount.as_ref());
     if let Some(Money { currency, .. }) = before
         && new.amount.get_or_insert_with(|| Money::new(Decimal::ZERO, currency)).currency != *currency
+        && !new.problems.contains(&coded!(remark::CurrenciesDiffer))
     {
         new.problems.push(coded!(remark::CurrenciesDiffer));
     }

@@ -1,5 +1,8 @@
-//! The costs of a building beside those of its heat: maintenance, electricity, metering, or a credit.
+//! The costs of a building beside those of its heat: fuel, maintenance, electricity, metering, or a credit.
 
+use std::collections::BTreeMap;
+
+use jiff::civil::date;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
@@ -31,12 +34,67 @@ impl CostPart {
     }
 }
 
+/// What was bought.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum CostKind {
+    /// Its invoices cover each day once, and are divided over time by heat.
+    Fuel,
+    Electricity,
+    Maintenance,
+    Metering,
+    Other,
+}
+
+/// The parts of a name that tell its kind. The first that fits counts: the maintenance of a gas boiler is no fuel.
+#[rustfmt::skip]
+const KIND_WORDS: [(CostKind, &[&str]); 4] = [
+    (CostKind::Maintenance, &[
+        "maintenance", "repair", "service", "cleaning", "chimney", "inspection", "insurance", "wartung", "reparatur", "reinigung",
+        "schornstein", "kamin", "prüfung", "messung", "versicherung", "维护", "维修", "保养", "清洗",
+    ]),
+    (CostKind::Metering, &["meter", "billing", "allocator", "zähler", "messdienst", "abrechnung", "ablesung", "miete", "计量", "抄表"]),
+    (CostKind::Electricity, &["electric", "power", "strom", "电"]),
+    (CostKind::Fuel, &["fuel", "pellet", "district heat", "brennstoff", "erdgas", "heizöl", "flüssiggas", "fernwärme", "燃", "煤", "天然气"]),
+];
+/// These are also parts of other words.
+const FUEL_NAMES: [&str; 6] = ["gas", "oil", "öl", "coal", "wood", "gasrechnung"];
+
+impl CostKind {
+    pub const ALL: [Self; 5] = [Self::Fuel, Self::Electricity, Self::Maintenance, Self::Metering, Self::Other];
+
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Fuel => "fuel",
+            Self::Electricity => "electricity",
+            Self::Maintenance => "maintenance",
+            Self::Metering => "metering",
+            Self::Other => "other",
+        }
+    }
+
+    /// The kind that is given, or else the one that the `name` of the cost tells.
+    pub fn of(kind: &str, name: &str) -> Result<Self, Message> {
+        if kind.trim().is_empty() {
+            return Ok(Self::told_by(name));
+        }
+        input::choice("kind", kind, &Self::ALL.map(|kind| (kind.name(), kind)))
+    }
+
+    pub fn told_by(name: &str) -> Self {
+        let name = name.to_lowercase();
+        let told = KIND_WORDS.iter().find(|(_, words)| words.iter().any(|word| name.contains(word)));
+        let is_fuel = name.split(|sign: char| !sign.is_alphabetic()).any(|word| FUEL_NAMES.contains(&word));
+        told.map_or(if is_fuel { Self::Fuel } else { Self::Other }, |(kind, _)| *kind)
+    }
+}
+
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Cost {
     pub building: Place,
     pub name: String,
     pub days: Days,
     pub part: CostPart,
+    pub kind: CostKind,
     pub currency: String,
     /// Negative for a credit.
     pub amount: Decimal,
@@ -52,6 +110,7 @@ impl Cost {
         let amount = parse_money(&given.amount, &currency)?;
         Ok(Self {
             building: Self::building(&given.place)?,
+            kind: CostKind::of(&given.kind, &name)?,
             name,
             days: Days::parse(&given.from, &given.to)?,
             part: input::choice("part", &given.part, &CostPart::ALL.map(|part| (part.name(), part)))?,
@@ -78,6 +137,7 @@ impl Cost {
             part: self.part.name().to_owned(),
             currency: self.currency.clone(),
             amount: self.amount.to_string(),
+            kind: self.kind.name().to_owned(),
         }
     }
 
@@ -89,5 +149,75 @@ impl Cost {
             money(self.amount * past / Decimal::from(self.days.count()), &self.currency)
         };
         Some(Self { days, amount: until(days.to) - until(days.from), ..self.clone() })
+    }
+
+    /// Its part among the costs that an issued run has shared.
+    pub fn part_in(&self, sharing: &api::CostSharing) -> Option<Self> {
+        let part = |cost: &api::Cost| {
+            let days = Days::parse(&cost.from, &cost.to)
+                .ok()
+                .filter(|days| self.days.from <= days.from && days.to <= self.days.to)?;
+            Some(Self { days, amount: cost.amount.parse().ok()?, ..self.clone() })
+        };
+        sharing.costs.iter().filter(|cost| cost.name == self.name).find_map(part)
+    }
+
+    /// Its part for `period`: of what the `billed` parts have left, by the `weights` of its days. So the last part makes it whole.
+    #[must_use]
+    pub fn part_by(&self, period: Days, weights: &[(Days, Decimal)], billed: &[Self]) -> Self {
+        let open = || weights.iter().filter(|(days, _)| billed.iter().all(|part| !part.days.meets(*days)));
+        let has_weight = open().any(|(_, weight)| !weight.is_zero());
+        let weight = |(days, weight): &(Days, Decimal)| if has_weight { *weight } else { days.count().into() };
+        let own: Decimal = open().filter(|(days, _)| days.meets(period)).map(weight).sum();
+        let left = self.amount - billed.iter().map(|part| part.amount).sum::<Decimal>();
+        let amount = (left * own).checked_div(open().map(weight).sum()).unwrap_or_default();
+        let days = Days { from: self.days.from.max(period.from), to: self.days.to.min(period.to) };
+        Self { days, amount: money(amount, &self.currency), ..self.clone() }
+    }
+}
+
+/// For each building, calendar year and currency; the newest year of a building first.
+pub fn yearly_sums(costs: &[Cost]) -> Vec<api::CostSum> {
+    let mut sums = BTreeMap::<(Vec<u8>, String, &str), BTreeMap<i16, Decimal>>::new();
+    for cost in costs {
+        let years = sums.entry((cost.building.sort_key(), cost.building.path(), &cost.currency)).or_default();
+        for year in cost.days.from.year()..=cost.days.to.year() {
+            let first = date(year, 1, 1);
+            let days = Days { from: first, to: first.last_of_year().tomorrow().unwrap_or(first) };
+            cost.within(days).into_iter().for_each(|part| *years.entry(year).or_default() += part.amount);
+        }
+    }
+    let mut messages = Vec::new();
+    for ((_, path, currency), years) in sums {
+        let text = |amount: &Decimal| money(*amount, currency).to_string();
+        messages.extend(years.iter().rev().map(|(year, amount)| api::CostSum {
+            path: path.clone(),
+            year: year.unsigned_abs().into(),
+            currency: currency.to_owned(),
+            amount: text(amount),
+            earlier: years.get(&(year - 1)).map(text).unwrap_or_default(),
+        }));
+    }
+    messages
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_name_of_a_cost_tells_its_kind() {
+        let names = [
+            "Gas 2026",
+            "Heizöl",
+            "天然气",
+            "Wartung Gaskessel",
+            "gas meter rent",
+            "Betriebsstrom",
+            "boiler room",
+            "gasket",
+        ];
+        let kinds = ["fuel", "fuel", "fuel", "maintenance", "metering", "electricity", "other", "other"];
+        assert_eq!(names.map(|name| CostKind::told_by(name).name()), kinds);
     }
 }

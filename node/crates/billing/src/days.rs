@@ -1,7 +1,8 @@
 //! Periods of whole days.
 
-use jiff::ToSpan as _;
 use jiff::civil::Date;
+use jiff::tz::TimeZone;
+use jiff::{Timestamp, ToSpan as _};
 use protocol::coded;
 use protocol::codes::Message;
 
@@ -12,6 +13,11 @@ use crate::input;
 pub struct Days {
     pub from: Date,
     pub to: Date,
+}
+
+/// In UTC, so it may be a day off.
+pub(crate) fn day_of(at: u64) -> Date {
+    TimeZone::UTC.to_datetime(Timestamp::from_millisecond(at as i64).unwrap_or_default()).date()
 }
 
 impl Days {

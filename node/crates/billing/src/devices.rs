@@ -1,6 +1,8 @@
 //! What the labels of a meter say of it. Like all labels they have dates.
 
 use jiff::civil::Date;
+use protocol::coded;
+use protocol::codes::Message;
 use raft_store::state::sources::{HOT_WATER, MEASURES, RATING_FACTOR};
 use rust_decimal::Decimal;
 
@@ -31,6 +33,15 @@ impl Device {
             // Heat meters have due dates too.
             _ => labels.contains_key(RATING_FACTOR).then_some(Self::Allocator),
         }
+    }
+
+    /// Refuses a rating factor or a due date that is none.
+    pub fn check(labels: &Labels) -> Result<(), Message> {
+        let wrong = |field: &str, text: &str, choices: &str| coded!(error::BillingValueWrong { field, text, choices });
+        if let Some(text) = labels.get(RATING_FACTOR).filter(|_| rating_factor(labels).is_none()) {
+            return Err(wrong(RATING_FACTOR, text, "0.000001 … 1000"));
+        }
+        DueDate::of(labels).map(drop).map_err(|text| wrong(DUE_DATE, text, "MM-DD, none"))
     }
 
     /// Whether it measures the heat that a building puts into its hot water.

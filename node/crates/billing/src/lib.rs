@@ -6,6 +6,7 @@
 //!                            |--> monthly: the same heat without money, and averages of it
 //!                            |--> sharing: a share of the building's costs, by the rules of its tariff
 //!                            `--> reconciliation: one payer for each joule --> balance
+//!   statements, issued ones --> continuity: what one run carries for another; doubts: what a person has to confirm --> tally
 //! ```
 
 mod accounts;
@@ -16,9 +17,11 @@ mod averages;
 mod balance;
 mod charges;
 mod comparison;
+mod continuity;
 mod costs;
 mod days;
 mod devices;
+mod doubts;
 mod groups;
 mod households;
 mod input;
@@ -36,6 +39,8 @@ mod run;
 mod sharing;
 mod slice;
 mod statement;
+mod tally;
+mod tariff_changes;
 mod tariffs;
 mod taxes;
 #[cfg(test)]
@@ -44,15 +49,17 @@ mod units;
 mod usage;
 
 pub use accounts::{Account, Contact, Reach};
-pub use advances::Advance;
+pub use advances::{Advance, LateAdvance, deduct_late, late_advances};
 pub use assignments::{Assignments, is_move};
-pub use averages::{Averages, ComparisonGroup, Tallies};
+pub use averages::{Averages, ComparisonGroup, Tallies, hides_each_home};
 pub use balance::sum_balances;
 pub use charges::{compare, statements};
 pub use comparison::{Use, usual_change};
-pub use costs::{Cost, CostPart};
+pub use continuity::{Difference, Issued, carry, changed_places, differences};
+pub use costs::{Cost, CostKind, CostPart, yearly_sums};
 pub use days::Days;
 pub use devices::{Device, DueDate};
+pub use doubts::{Precedents, doubt, earlier_meters, main_rows};
 pub use groups::{Groups, ROW_FIELDS};
 pub use households::{Household, HouseholdEntry, Households, households};
 pub use input::{choice, currency, day, decimal, optional_day, text};
@@ -62,9 +69,12 @@ pub use messages::remark;
 pub use monthly::{MonthlyUse, monthly_uses};
 pub use place::{BUILDING, Labels, Place, PlaceKey, content_id, push_sort_key};
 pub use row::{Row, RunRow};
+pub use rules::presets;
 pub use run::{Run, RunState};
 pub use rust_decimal::Decimal;
 pub use slice::{CHARGED, Terms};
-pub use statement::{Balance, Item, Statement};
+pub use statement::{Balance, Item, Money, Statement};
+pub use tally::Tally;
+pub use tariff_changes::{tariff_changes, with_rest_of};
 pub use tariffs::{Tariff, Tariffs, money};
 pub use units::{Counter, Unit};

@@ -165,6 +165,9 @@ impl Statement {
             balance: text(self.balance()),
             previous_balance: corrected(|it| it.previous_balance),
             balance_difference: text(self.balance_difference()),
+            doubts: remarks(&self.doubts),
+            late_advances: text(self.late_advances),
+            first_billed_meters: self.first_billed_meters.clone(),
         }
     }
 
@@ -206,6 +209,9 @@ impl Statement {
             number: it.number,
             taxes: it.taxes.iter().map(Tax::read).collect::<Option<_>>()?,
             advances: optional(&it.advances)?,
+            late_advances: optional(&it.late_advances)?,
+            doubts: read_remarks(it.doubts),
+            first_billed_meters: it.first_billed_meters,
         })
     }
 }
@@ -231,7 +237,7 @@ impl Charge {
         }
     }
 
-    fn read(it: api::Charge) -> Option<Self> {
+    pub(crate) fn read(it: api::Charge) -> Option<Self> {
         Some(Self {
             item: Item::ALL.into_iter().find(|item| item.name() == it.item)?,
             tariff: it.tariff,
@@ -335,6 +341,7 @@ impl From<Run> for api::Run {
             issued_by,
             issued_at,
             totals: Some(run.totals),
+            outdated: None,
         }
     }
 }

@@ -10,6 +10,7 @@ use vee::Status;
 use crate::days::Days;
 use crate::households::Households;
 use crate::place::Place;
+use crate::reconciliation::names;
 use crate::row::Row;
 use crate::slice::{Slice, Terms};
 use crate::units::Counter;
@@ -34,12 +35,14 @@ pub struct MonthlyUse {
     /// They are a share of what the building took.
     pub is_shared: bool,
     pub is_estimated: bool,
+    /// Why it has no figures, or which devices are estimated. It is for the office.
     pub problem: String,
 }
 
 /// `rows` and `households` are of one building.
 pub fn monthly_uses(terms: Terms<'_>, rows: &[Row], households: &Households) -> Vec<MonthlyUse> {
-    let by_place = by_place(rows);
+    let rows: Vec<Row> = rows.iter().map(failed_if_held).collect();
+    let by_place = by_place(&rows);
     let mut by_account = BTreeMap::<(&Place, &str), Vec<Slice<'_>>>::new();
     for slice in usage(Terms { is_information: true, costs: &[], ..terms }, &by_place, households) {
         if slice.place.is_home() && !slice.account.is_empty() {
@@ -49,10 +52,24 @@ pub fn monthly_uses(terms: Terms<'_>, rows: &[Row], households: &Households) -> 
     by_account.values().filter_map(|slices| monthly_use(slices, &by_place)).collect()
 }
 
-fn problem(slice: &Slice<'_>) -> Option<Message> {
+/// One device must not keep its whole building from having figures.
+fn failed_if_held(row: &Row) -> Row {
+    let has_failed = row.status == Status::Held && row.takes_share && row.place().is_home();
+    if has_failed { Row { used: None, status: Status::Estimated, ..row.clone() } } else { row.clone() }
+}
+
+/// The held meters that `slices` rest on.
+fn held_meters(slices: &[Slice<'_>], by_place: &BTreeMap<Place, Vec<&Row>>) -> Option<String> {
+    let is_used = |row: &&Row| slices.iter().any(|it| it.meters.contains(&row.meter_id) && it.days.meets(row.days));
+    let held = by_place.values().flatten().copied().filter(|row| row.has_remark("held")).filter(is_used);
+    Some(names(held)).filter(|names| !names.is_empty())
+}
+
+fn problem(slice: &Slice<'_>, held_meters: Option<&str>) -> Option<Message> {
     let is_read = slice.rows_of(Counter::Energy).any(|row| row.used.is_some());
     let is_metered = is_read || slice.is_shared && slice.joules.contains_key(&Counter::Energy);
-    let held = (slice.status == Status::Held).then(|| coded!(remark::Held));
+    let named = || held_meters.map_or_else(|| coded!(remark::Held), |meters| coded!(remark::MetersHeld { meters }));
+    let held = (slice.status == Status::Held).then(named);
     // A stay has its share in its first slice.
     let is_told = is_metered || slice.is_shared && slice.sharing.is_none();
     slice.problems.first().cloned().or(held).or_else(|| (!is_told).then(|| coded!(remark::HeatUnmetered)))
@@ -76,7 +93,10 @@ fn unmetered(slices: &[Slice<'_>], rows: &[&Row]) -> Option<Message> {
 
 fn monthly_use(slices: &[Slice<'_>], by_place: &BTreeMap<Place, Vec<&Row>>) -> Option<MonthlyUse> {
     let (first, last) = (slices.first()?, slices.last()?);
-    let problem = slices.iter().find_map(problem).or_else(|| by_place.values().find_map(|it| unmetered(slices, it)));
+    let held = held_meters(slices, by_place);
+    let problem = slices.iter().find_map(|slice| problem(slice, held.as_deref()));
+    let problem = problem.or_else(|| by_place.values().find_map(|it| unmetered(slices, it)));
+    let estimated = held.map(|meters| coded!(remark::MetersEstimated { meters }));
     let heat: Decimal = slices.iter().map(|slice| slice.kwh(Counter::Energy)).sum();
     let hot_water = slices.iter().filter_map(|slice| slice.hot_water_kwh).reduce(|sum, kwh| sum + kwh);
     let is_partial = |row: &&Row| partial(row).is_some();
@@ -91,7 +111,7 @@ fn monthly_use(slices: &[Slice<'_>], by_place: &BTreeMap<Place, Vec<&Row>>) -> O
         hot_water_kwh: hot_water.filter(|_| problem.is_none()).map(|kwh| kwh.normalize()),
         is_shared: slices.iter().any(|slice| has_main(slice) || !slice.shares.is_empty()),
         is_estimated: slices.iter().any(|slice| slice.status == Status::Estimated || slice.rows.iter().any(is_partial)),
-        problem: problem.map(|problem| problem.text).unwrap_or_default(),
+        problem: problem.or(estimated).map(|problem| problem.text).unwrap_or_default(),
     })
 }
 

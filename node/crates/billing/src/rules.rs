@@ -59,10 +59,14 @@ pub(crate) struct HotWater {
     pub divisor: Decimal,
 }
 
+/// The rules of each, by its name.
+pub fn presets() -> BTreeMap<String, HashMap<String, String>> {
+    toml::from_str(include_str!("presets.toml")).expect("the presets are tested")
+}
+
 /// Every rule, with its value in `given` or else in the `preset`. So a later change of the preset changes no stored tariff.
 pub(crate) fn completed(preset: &str, given: &HashMap<String, String>) -> Result<HashMap<String, String>, Message> {
-    let presets: BTreeMap<String, HashMap<String, String>> =
-        toml::from_str(include_str!("presets.toml")).expect("the presets are tested");
+    let presets = presets();
     let names = [("", None)].into_iter().chain(presets.iter().map(|(name, rules)| (name.as_str(), Some(rules))));
     let preset = input::choice("preset", preset, &names.collect::<Vec<_>>())?;
     if let Some(text) = given.keys().find(|name| !NAMES.contains(&name.as_str())) {

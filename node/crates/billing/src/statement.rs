@@ -46,6 +46,10 @@ pub struct Statement {
     pub number: String,
     pub taxes: Vec<Tax>,
     pub advances: Option<Decimal>,
+    /// The part of `advances` that is for days of other runs.
+    pub late_advances: Option<Decimal>,
+    pub doubts: Vec<Message>,
+    pub first_billed_meters: Vec<String>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -67,7 +71,7 @@ pub struct Correction {
     pub previous_balance: Option<Decimal>,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Item {
     Fixed,
     Area,
@@ -78,6 +82,8 @@ pub enum Item {
     HeatingArea,
     HotWaterUse,
     HotWaterArea,
+    HeatDifference,
+    CoolingDifference,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -127,7 +133,7 @@ impl Money {
 }
 
 impl Item {
-    pub const ALL: [Self; 9] = [
+    pub const ALL: [Self; 11] = [
         Self::Fixed,
         Self::Area,
         Self::Heat,
@@ -137,6 +143,8 @@ impl Item {
         Self::HeatingArea,
         Self::HotWaterUse,
         Self::HotWaterArea,
+        Self::HeatDifference,
+        Self::CoolingDifference,
     ];
 
     pub const fn name(self) -> &'static str {
@@ -150,7 +158,22 @@ impl Item {
             Self::HeatingArea => "heating-area",
             Self::HotWaterUse => "hot-water-use",
             Self::HotWaterArea => "hot-water-area",
+            Self::HeatDifference => "heat-difference",
+            Self::CoolingDifference => "cooling-difference",
         }
+    }
+
+    /// The item by which a later statement amends this one.
+    pub(crate) const fn difference(self) -> Option<Self> {
+        match self {
+            Self::Heat => Some(Self::HeatDifference),
+            Self::Cooling => Some(Self::CoolingDifference),
+            _ => None,
+        }
+    }
+
+    pub(crate) const fn is_difference(self) -> bool {
+        matches!(self, Self::HeatDifference | Self::CoolingDifference)
     }
 }
 

@@ -123,6 +123,7 @@ impl Tariff {
                 unit: unit.name().to_owned(),
                 allocation: given.allocation.to_ascii_lowercase(),
                 homes: None,
+                changes: Vec::new(),
                 ..given.clone()
             },
             days,
@@ -225,6 +226,12 @@ impl Tariffs {
     /// Whether the costs of the building at `place` are shared on `day`.
     pub fn share_costs(&self, place: &Place, day: Date) -> bool {
         self.on(place, day).is_some_and(Tariff::shares_costs)
+    }
+
+    /// How much heating `days` stand for, by the rules that `place` has on `day`.
+    pub fn season(&self, place: &Place, day: Date, days: Days) -> Decimal {
+        let rules = self.on(place, day).and_then(|tariff| tariff.rules.as_ref());
+        rules.map_or(days.count().into(), |rules| rules.season(days))
     }
 
     /// What so many joules cost at a place on a day, with the currency. `None` where heat has no price.

@@ -63,6 +63,9 @@ pub enum Command {
         /// Currency, such as EUR or CNY
         #[arg(long, value_name = "CODE")]
         currency: String,
+        /// Set it for so many months, on the same day of each
+        #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u32).range(1..))]
+        months: Option<u32>,
     },
     /// List advances by account
     Advances {
@@ -109,9 +112,17 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             let accounts = accounts.await?;
             out.list(&List::of("accounts", &accounts), || accounts_table(&accounts))
         }
-        Command::Advance { which: Which { account }, place, day, amount, currency } => {
-            let advance =
-                api::Advance { account, place: args::labels(&place)?, path: String::new(), day, currency, amount };
+        Command::Advance { which: Which { account }, place, day, amount, currency, months } => {
+            let months = months.unwrap_or_default();
+            let advance = api::Advance {
+                account,
+                place: args::labels(&place)?,
+                path: String::new(),
+                day,
+                currency,
+                amount,
+                months,
+            };
             let advance = session.billing().set_advance(advance).await.map_err(Failure::of_change)?.into_inner();
             out.show(|| json::message(&advance), || advances_table(std::slice::from_ref(&advance)))?;
             eprintln!("{}", edits::NEXT);

@@ -13,8 +13,8 @@ use super::billing::text::with_unit;
 use super::billing::{args, edits};
 
 const SET_HELP: &str = "\
-A run shares the costs of a building whose tariff has a --preset. It takes a cost by its days. One with the same building, name and first
-day is replaced. For many costs, use `hearth billing import costs`.
+A run shares the costs of a building whose tariff has a --preset. It takes fuel by heat, and other costs by days. One with the same
+building, name and first day is replaced. For many costs, use `hearth billing import costs`.
 
 Examples:
   hearth cost set maintenance community=Elm building=3 --from 2026-01-01 --last-day 2026-12-31 --amount 600 --currency EUR
@@ -42,6 +42,9 @@ pub enum Command {
         /// What it is for; a joint cost is divided between the other two by their heat
         #[arg(long, default_value = "joint", value_parser = ["joint", "heating", "hot-water"])]
         part: String,
+        /// What was bought; its name tells if absent. Fuel has to cover each day once, and is divided over time by heat
+        #[arg(long, value_parser = ["fuel", "electricity", "maintenance", "metering", "other"])]
+        kind: Option<String>,
     },
     /// List costs by building
     List {
@@ -76,11 +79,14 @@ pub struct Which {
 
 pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Failure> {
     match command {
-        Command::Set { which: Which { name, place, from }, to, last_day, amount, currency, part } => {
+        Command::Set { which: Which { name, place, from }, to, last_day, amount, currency, part, kind } => {
             let to = to.or_else(|| Some(last_day?.tomorrow().ok()?.to_string())).unwrap_or_default();
             let (place, path) = (args::labels(&place)?, String::new());
-            let cost =
-                session.billing().set_cost(api::Cost { place, path, name, from, to, part, currency, amount }).await;
+            let kind = kind.unwrap_or_default();
+            let cost = session
+                .billing()
+                .set_cost(api::Cost { place, path, name, from, to, part, currency, amount, kind })
+                .await;
             let cost = cost.map_err(Failure::of_change)?.into_inner();
             out.show(|| json::message(&cost), || costs_table(std::slice::from_ref(&cost)))?;
         }
@@ -108,9 +114,9 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
 
 fn costs_table(costs: &[api::Cost]) -> String {
     let cells = |cost: &api::Cost| {
-        let api::Cost { path, name, from, to, part, currency, amount, .. } = cost.clone();
+        let api::Cost { path, name, from, to, part, currency, amount, kind, .. } = cost.clone();
         let last = to.parse::<Date>().and_then(Date::yesterday).map_or(to, |last| last.to_string());
-        [path, name, from, last, part, with_unit(&amount, &currency)]
+        [path, name, from, last, part, kind, with_unit(&amount, &currency)]
     };
-    table(["BUILDING", "NAME", "FIRST DAY", "LAST DAY", "PART", "AMOUNT"], &["AMOUNT"], costs.iter().map(cells))
+    table(["BUILDING", "NAME", "FIRST DAY", "LAST DAY", "PART", "KIND", "AMOUNT"], &["AMOUNT"], costs.iter().map(cells))
 }

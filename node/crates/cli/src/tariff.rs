@@ -14,11 +14,12 @@ use super::billing::text::{sparse_table, with_unit};
 use super::completion;
 
 const SET_HELP: &str = "\
-A tariff with the same name and first day is replaced as a whole. Prices that are not given are not charged. Of the tariffs that cover a
-day and select a home, the one with the most terms in its selector applies; then the one that began last.
+A tariff with the same name and first day is replaced as a whole. Prices that are not given are not charged, unless --keep is given. Of
+the tariffs that cover a day and select a home, the one with the most terms in its selector applies; then the one that began last.
 
 Examples:
   hearth tariff set standard --from 2026-01-01 --currency EUR --fixed 8.50 --heat-price 0.12
+  hearth tariff set standard --from 2026-11-01 --heat-price 0.13 --keep
   hearth tariff set winter --from 2026-11-15 --to 2027-03-16 --currency CNY --per term --area-price 12 --heat-price 0.16 --cap 24
   hearth tariff set shared --from 2026-01-01 --for community=Elm --currency EUR --heat-price 0.12 --allocation area
   hearth tariff set shared --from 2026-01-01 --currency EUR --heat-price 0.15 --preset germany --rule heating_use_percent=60";
@@ -45,6 +46,7 @@ pub enum Command {
 }
 
 #[derive(Debug, clap::Args)]
+#[command(group = clap::ArgGroup::new("with-rules").multiple(true).args(["preset", "keep"]))]
 pub struct Set {
     /// Name of the tariff
     #[arg(add = completion::tariffs())]
@@ -59,11 +61,11 @@ pub struct Set {
     #[arg(long = "for", value_name = "SELECTOR")]
     selector: Option<String>,
     /// Currency, such as EUR or CNY
-    #[arg(long, value_name = "CODE")]
-    currency: String,
-    /// What --fixed, --area-price and --cap are for; term: from --from to --to
-    #[arg(long, default_value = "month", value_parser = ["month", "year", "term"])]
-    per: String,
+    #[arg(long, value_name = "CODE", required_unless_present = "keep")]
+    currency: Option<String>,
+    /// What --fixed, --area-price and --cap are for; month if absent; term: from --from to --to
+    #[arg(long, value_parser = ["month", "year", "term"])]
+    per: Option<String>,
     /// Price per home
     #[arg(long, value_name = "PRICE")]
     fixed: Option<String>,
@@ -76,9 +78,9 @@ pub struct Set {
     /// Price per --unit of cooling
     #[arg(long, value_name = "PRICE")]
     cooling_price: Option<String>,
-    /// Unit of --heat-price and --cooling-price
-    #[arg(long, default_value = "kWh", value_parser = UNITS)]
-    unit: String,
+    /// Unit of --heat-price and --cooling-price; kWh if absent
+    #[arg(long, value_parser = UNITS)]
+    unit: Option<String>,
     /// The most that a home pays, per square metre
     #[arg(long, value_name = "PRICE")]
     cap: Option<String>,
@@ -89,7 +91,7 @@ pub struct Set {
     #[arg(long, conflicts_with_all = ["allocation", "cap", "cooling_price"])]
     preset: Option<String>,
     /// A rule in place of the preset's; an empty value turns it off. docs/guide/cost-sharing.md lists them
-    #[arg(long = "rule", value_name = "NAME=VALUE", value_parser = rule, requires = "preset")]
+    #[arg(long = "rule", value_name = "NAME=VALUE", value_parser = rule, requires = "with-rules")]
     rules: Vec<(String, String)>,
     /// Tax that is added to the charges; for a new rate, set the tariff again from its first day
     #[arg(long, value_name = "PERCENT")]
@@ -97,6 +99,9 @@ pub struct Set {
     /// Prices and costs include the tax already
     #[arg(long, requires = "tax")]
     tax_included: bool,
+    /// Take all that is not given from the tariff of this name that is in force on --from
+    #[arg(long)]
+    keep: bool,
 }
 
 fn rule(text: &str) -> Result<(String, String), &'static str> {
@@ -111,16 +116,17 @@ impl From<Set> for api::Tariff {
             from: set.from,
             to: set.to.unwrap_or_default(),
             selector: set.selector.unwrap_or_default(),
-            currency: set.currency,
-            per: set.per,
+            currency: set.currency.unwrap_or_default(),
+            per: set.per.unwrap_or_default(),
             fixed: set.fixed.unwrap_or_default(),
             area_price: set.area_price.unwrap_or_default(),
             heat_price: set.heat_price.unwrap_or_default(),
             cooling_price: set.cooling_price.unwrap_or_default(),
-            unit: set.unit,
+            unit: set.unit.unwrap_or_default(),
             cap: set.cap.unwrap_or_default(),
             allocation: set.allocation.unwrap_or_default(),
             homes: None,
+            changes: Vec::new(),
             preset: set.preset.unwrap_or_default(),
             rules: set.rules.into_iter().collect(),
             tax_percent: set.tax.unwrap_or_default(),
@@ -132,9 +138,13 @@ impl From<Set> for api::Tariff {
 pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Failure> {
     match command {
         Command::Set(set) => {
-            let tariff = session.billing().set_tariff(api::Tariff::from(*set)).await;
+            let keeps = set.keep;
+            let request = api::Tariff::from(*set);
+            let mut billing = session.billing();
+            let tariff = if keeps { billing.change_tariff(request).await } else { billing.set_tariff(request).await };
             let tariff = tariff.map_err(Failure::of_change)?.into_inner();
             out.show(|| json::message(&tariff), || tariffs_table(std::slice::from_ref(&tariff)))?;
+            print_changes(&tariff.changes);
             if tariff.homes == Some(0) && !tariff.selector.is_empty() {
                 eprintln!(
                     "hearth: warning: {} selects no home: compare it with `hearth household list`",
@@ -156,6 +166,18 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
     }
     eprintln!("{}", edits::NEXT);
     Ok(())
+}
+
+fn print_changes(changes: &[api::TariffChange]) {
+    for api::TariffChange { field, before, now } in changes {
+        let [before, now] = [before, now].map(|value| if value.is_empty() { "none" } else { value });
+        eprintln!("changed: {field} was {before}, and is {now}");
+    }
+    if changes.iter().any(|change| change.now.is_empty()) {
+        eprintln!(
+            "hearth: warning: values of the tariff before are gone: to keep them, remove this one and set it with --keep"
+        );
+    }
 }
 
 fn tariffs_table(tariffs: &[api::Tariff]) -> String {

@@ -25,7 +25,7 @@ pub const FIRST_COLUMNS: &[&str] = &[
 ];
 /// Fields that a message has gained since its columns were released, each with an older field that tells that message from others.
 /// Their columns come last, in this order. Only append.
-pub const ADDED_FIELDS: [(&str, &str); 56] = [
+pub const ADDED_FIELDS: [(&str, &str); 71] = [
     ("baud", "stop_bits"),
     ("read_at", "booked_at"),
     ("begin_at", "expected_by"),
@@ -82,6 +82,21 @@ pub const ADDED_FIELDS: [(&str, &str); 56] = [
     ("silent_since", "clock_ahead_ms"),
     ("silent_since", "is_occasional"),
     ("spool_records", "has_backups_on_own_disk"),
+    ("heat_price", "changes"),
+    ("part", "kind"),
+    ("drafted_by", "outdated"),
+    ("statements", "account_amounts"),
+    ("statements", "advances"),
+    ("statements", "carried"),
+    ("statements", "doubts"),
+    ("statements", "first_bills"),
+    ("statements", "vacant_amounts"),
+    ("previous_amount", "doubts"),
+    ("previous_amount", "first_billed_meters"),
+    ("previous_amount", "late_advances"),
+    ("day", "months"),
+    ("costs", "sums"),
+    ("tariffs", "presets"),
 ];
 /// Objects that are written as one cell, name=value;name=value.
 const LABELS: [&str; 4] = ["labels", "requires", "parameters", "place"];

@@ -4,6 +4,7 @@
 //! ```text
 //!   bills           every consumption figure: of reports, series, runs and monthly information
 //!   runs            drafting a run, settling a row, and what stands against issuing
+//!   staleness       what has changed since a draft was calculated
 //!   analysis        day summaries, sums of places, findings; the leader's heat_analyser keeps them up to date
 //! ```
 
@@ -12,5 +13,6 @@ pub mod bills;
 mod error;
 pub mod heat_analyser;
 pub mod runs;
+mod staleness;
 
 pub use error::RunError;

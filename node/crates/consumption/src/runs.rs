@@ -14,8 +14,9 @@ use protocol::codes::Message;
 use raft_store::planted::Bug;
 use raft_store::state::{State, UnixMillis};
 
-use crate::bills::{Calculated, Draft, PAGE_METERS, is_as_reviewed};
+use crate::bills::{Calculated, Calculator, Draft, PAGE_METERS, is_as_reviewed};
 use crate::error::RunError;
+use crate::staleness::{self, stale};
 
 /// Buildings that are charged together.
 const PAGE_BUILDINGS: usize = 25;
@@ -108,7 +109,7 @@ pub async fn unsettled(
         {
             Ok((device, part.used))
         }
-        _ => Err(RunError::Refused(coded!(error::RunStale { run }))),
+        _ => Err(RunError::Refused(stale(run, "meter", &row.meter))),
     }
 }
 
@@ -121,7 +122,11 @@ pub async fn recalculate(
 ) -> Result<(), RunError> {
     let Some(meter) = stored.first().map(|row| row.meter_id) else { return Ok(()) };
     let now = store.now().await?;
-    let rows = draft.rows(store, &[meter]).await?;
+    let mut rows = draft.rows(store, &[meter]).await?;
+    // Only a whole draft sees the other meter.
+    for (row, old) in rows.iter_mut().zip(stored).filter(|(row, old)| row.row.identity == old.identity) {
+        row.row.remarks.extend(old.remarks.iter().filter(|remark| remark.code == "device-twice").cloned());
+    }
     store.delete_rows(run.id, meter).await?;
     store.add_rows(run.id, &rows, now).await?;
     let places = stored.iter().chain(rows.iter().map(|row| &row.row));
@@ -136,13 +141,13 @@ pub async fn recalculate(
 pub async fn check_issue(
     store: &mut BillingStore,
     state: &State,
+    calculator: &Calculator,
     run: &Run,
     bills_again: bool,
 ) -> Result<(), RunError> {
     check_inventory(state, run, bills_again).map_err(RunError::Refused)?;
-    let (tariffs, mut has_new_cap) = (store.tariffs().await?, false);
-    for other in store.runs().await? {
-        has_new_cap |= other.issued_at > run.drafted_at && tariffs.share_a_cap(run.period, other.period);
+    let runs = store.runs().await?;
+    for other in &runs {
         let counts = other.is_in_force() && other.id != run.corrects && !Bug::BillOverlap.is_planted();
         if counts
             && other.period.meets(run.period)
@@ -152,10 +157,14 @@ pub async fn check_issue(
         }
     }
     let totals = &run.totals;
-    Err(RunError::Refused(if has_new_cap || store.is_stale(run).await? {
-        coded!(error::RunStale { run: run.id })
+    let open: Vec<_> =
+        totals.doubts.iter().filter(|doubt| doubt.confirmed_by.is_empty()).flat_map(|doubt| &doubt.what).collect();
+    Err(RunError::Refused(if let Some(cause) = staleness::cause(store, calculator, run, &runs).await? {
+        cause
     } else if totals.held + totals.problems > 0 {
         coded!(error::RunNotReviewed { run: run.id, held: totals.held, problems: totals.problems })
+    } else if let Some(first) = open.first() {
+        coded!(error::RunDoubted { run: run.id, doubts: open.len(), first: first.text })
     } else if totals.rows + totals.statements == 0 {
         coded!(error::RunEmpty { run: run.id })
     } else {

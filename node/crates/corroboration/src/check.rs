@@ -11,6 +11,8 @@ use crate::{DAY, Span, days};
 const COVERAGE_MIN: f64 = 0.8;
 /// After a discontinuity the readings may be those of another register. That is suspected for so long.
 const SUSPECTED: u64 = 100 * DAY;
+/// A device is compared with the one that it has replaced in the rows that begin up to so long after the exchange.
+const NEW_DEVICE: u64 = 31 * DAY;
 /// The last days of a row are also checked on their own, since no later ones need show that they are wrong.
 const TAIL: u64 = 11 * DAY;
 /// A day may have so many times its share of the row's upper bound.
@@ -74,6 +76,7 @@ pub fn check(row: &Row, references: &References<'_>) -> Verdict {
     let doubt = broken.map(|range| Doubt { span: row.span, kwh: row.kwh, range });
     let doubt = doubt.or_else(|| doubtful_day(row, &own, usual.filter(|_| !water_agrees)));
     let doubt = doubt.or_else(|| doubtful_tail(row, &own).filter(|_| !water_agrees));
+    let doubt = doubt.or_else(|| doubtful_new_device(row, &own).filter(|_| !water_agrees));
     let still_since = still_since(row, &own);
     let is_stuck = still_since.is_some_and(|since| days((since, row.span.1)) >= (length / 2.0).max(ABSENCE_DAYS));
     Verdict { range, doubt, still_since, is_stuck, is_unsupported }
@@ -89,7 +92,7 @@ fn strictly(row: &Row, own: &OwnHistory<'_>) -> (Option<Range>, bool) {
     } else if own.series.coverage(row.span) < COVERAGE_MIN {
         let range = own.strict_range(row, row.tenancy.1);
         let is_new_tenant = row.tenancy.0 > row.span.0.saturating_sub(SUSPECTED);
-        (range, is_new_tenant && range.is_none_or(|range| range.high.is_infinite()))
+        (range, is_new_tenant && !row.is_read && range.is_none_or(|range| range.high.is_infinite()))
     } else {
         (None, false)
     }
@@ -108,6 +111,17 @@ fn doubtful_day(row: &Row, own: &OwnHistory<'_>, usual: Option<Range>) -> Option
         let range = [usual(step), Some(capacity)].into_iter().flatten().find(|range| step.kwh > range.high)?;
         Some(Doubt { span: step.span, kwh: step.kwh, range })
     })
+}
+
+/// An exchange is where errors begin, so what the new device has counted in the row is held against the old one's level.
+fn doubtful_new_device(row: &Row, own: &OwnHistory<'_>) -> Option<Doubt> {
+    let confirmed = row.confirmed.map_or(0, |(span, _)| span.1);
+    let is_recent = |span: &&Span| span.0 >= confirmed && span.1 < row.span.1 && span.1 + NEW_DEVICE > row.span.0;
+    let (last_of_old, first_of_new) = *own.series.exchanges.iter().rfind(is_recent)?;
+    let span = (first_of_new.max(row.span.0), row.span.1);
+    let kwh = own.series.rate(span)? * days(span);
+    let range = own.range_of_old_device(&Row { span, kwh, ..*row }, last_of_old).filter(|_| own.season.is_some())?;
+    (!range.contains(kwh)).then_some(Doubt { span, kwh, range })
 }
 
 /// The people of a home may be away.

@@ -15,6 +15,8 @@ const BESIDE_HOMES: (f64, f64) = (9.0, 4.5);
 const BESIDE_BUILDINGS: (f64, f64) = (6.0, 6.0);
 /// The same for the periods before a discontinuity, and for a row that is largely estimated.
 const STRICT: (f64, f64) = (1.2, 1.2);
+/// The same for the first days of a new device.
+const EXCHANGED: (f64, f64) = (1.3, 1.3);
 /// A range is so much wider if the home's size is unknown, the water agrees, or it is that of another tenant.
 const SIZE_UNKNOWN: f64 = 1.6;
 const WATER_AGREES: f64 = 2.0;
@@ -142,8 +144,9 @@ impl OwnHistory<'_> {
 
     pub fn range(&self, row: &Row, water_agrees: bool) -> Option<Range> {
         let alike = self.expected(row.span, row.comparable());
-        // The home may have stood empty before.
-        let of_others = || Some(Range { high: f64::INFINITY, ..self.expected(row.span, (0, u64::MAX))? });
+        // The home may have stood empty before. And another tenant's use says less than two readings.
+        let of_others =
+            || Some(Range { high: f64::INFINITY, ..self.expected(row.span, (0, u64::MAX)).filter(|_| !row.is_read)? });
         let lenience = match alike {
             _ if water_agrees => WATER_AGREES,
             Some(_) => 1.0,
@@ -163,8 +166,17 @@ impl OwnHistory<'_> {
 
     /// By the periods before `until`.
     pub fn strict_range(&self, row: &Row, until: u64) -> Option<Range> {
+        self.range_before(row, until, STRICT)
+    }
+
+    /// By the periods of the device that was exchanged at `at`.
+    pub fn range_of_old_device(&self, row: &Row, at: u64) -> Option<Range> {
+        self.range_before(row, at, EXCHANGED)
+    }
+
+    fn range_before(&self, row: &Row, until: u64, factors: (f64, f64)) -> Option<Range> {
         let expected = self.expected(row.span, (row.comparable().0, until))?;
-        let range = expected.widened(STRICT, spread(row.span), SLACK_KWH / 2.0 + self.series.resolution);
+        let range = expected.widened(factors, spread(row.span), SLACK_KWH / 2.0 + self.series.resolution);
         Some(Range { low: if row.is_vacant { 0.0 } else { range.low }, ..range })
     }
 }

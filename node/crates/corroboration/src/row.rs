@@ -18,6 +18,8 @@ pub struct Row {
     pub premises: Premises,
     /// It may use nothing.
     pub is_vacant: bool,
+    /// Neither of its ends is an estimate.
+    pub is_read: bool,
     /// Of the tenancy or the vacancy. Other periods show other people's habits.
     pub tenancy: Span,
     /// The last earlier row whose amount a person has confirmed, with its kWh. It outranks the periods before it.

@@ -56,6 +56,8 @@ pub struct Series {
     pub(crate) counts_since: u64,
     /// The times in which the register of one device fell or leapt, in their order.
     pub(crate) discontinuities: Vec<Span>,
+    /// Those from the last reading of one device to the first of the next.
+    pub(crate) exchanges: Vec<Span>,
 }
 
 impl Series {
@@ -73,6 +75,10 @@ impl Series {
         let broken = fallen.into_iter().chain(unmeasured).filter(|(.., joules)| joules.abs() as f64 > FALL_KWH * KWH);
         let mut discontinuities: Vec<Span> = broken.map(|(from, to, _)| (from, to)).chain(leap(&steps)).collect();
         discontinuities.sort_unstable();
+        let all: Vec<&Reading> = months.iter().chain(&readings).copied().collect();
+        let pairs =
+            all.iter().zip(all.iter().skip(1)).filter(|(one, next)| one.at <= next.at && is_exchange(one, next));
+        let exchanges = pairs.map(|(one, next)| (one.at, next.at)).collect();
         let zeros = history.readings_from(0).take_while(|read| read.value == 0);
         let counts_since = zeros.last().map_or(0, |read| read.at);
         let mut values: Vec<i64> = months.into_iter().chain(history.readings_from(0)).map(|read| read.value).collect();
@@ -83,6 +89,7 @@ impl Series {
             earlier,
             counts_since,
             discontinuities,
+            exchanges,
             resolution: DISPLAY_STEPS.into_iter().find(divides).map_or(0.0, |step| step as f64 / KWH),
         }
     }
@@ -116,13 +123,15 @@ impl Series {
     }
 }
 
+fn is_exchange(one: &Reading, next: &Reading) -> bool {
+    let is_new = next.source == Source::Installed || next.value < one.value / RESTART;
+    is_new || !vee::serial::is_same_device(&one.device, &next.device)
+}
+
 /// Between each two readings of one register: their times, and the difference.
 fn rises<'a>(readings: &'a [&Reading]) -> impl Iterator<Item = (u64, u64, i64)> + 'a {
     let pairs = readings.iter().zip(readings.iter().skip(1));
-    let same = pairs.filter(|(one, next)| {
-        let is_new = next.source == Source::Installed || next.value < one.value / RESTART;
-        !is_new && vee::serial::is_same_device(&one.device, &next.device)
-    });
+    let same = pairs.filter(|(one, next)| !is_exchange(one, next));
     same.map(|(one, next)| (one.at, next.at, next.value.saturating_sub(one.value)))
 }
 

@@ -23,6 +23,7 @@ fn row(history: &History) -> Row {
         kwh,
         premises: Premises::Home(Some(80.0)),
         is_vacant: false,
+        is_read: parts.iter().all(vee::Part::is_read_at_both_ends),
         tenancy: (0, u64::MAX),
         confirmed: None,
     }

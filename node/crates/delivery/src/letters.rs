@@ -18,9 +18,6 @@ use raft_store::state::plant::Selector;
 
 use crate::plant::Plant;
 
-/// The average of fewer homes would tell what a neighbour uses.
-const AVERAGE_HOMES_MIN: u32 = 3;
-
 #[derive(Debug, Clone)]
 pub struct Letter {
     /// As of a statement.
@@ -88,7 +85,7 @@ impl Letter {
 impl Letters {
     pub async fn of_run(plant: &Plant, store: &mut BillingStore, run: &Run) -> Result<Self, DatabaseError> {
         let calculator = plant.calculator(store, run.period, run.selector()).await?;
-        let daily = store.average_heat(run.id, AVERAGE_HOMES_MIN).await?;
+        let daily = store.average_heat(run.id).await?;
         let issuers = store.issuers().await?.at((run.state == RunState::Issued).then_some(run.issued_at));
         let subject =
             Subject::Run(Box::new(OfRun { run: run.clone().into(), zone: plant.time_zone(), calculator, daily }));

@@ -97,7 +97,11 @@ fn rooms(rooms: &[Room], language: Language) -> Option<Table> {
 
 fn months(Home { months, averages, .. }: &Home, language: Language) -> Vec<Block> {
     let Some(used) = months.first() else {
-        let none = ["No month has been calculated yet.", "尚无每月用热信息。", "Es wurde noch kein Monat berechnet."];
+        let none = [
+            "There is no monthly information yet.",
+            "尚无每月用热信息。",
+            "Es gibt noch keine monatliche Verbrauchsinformation.",
+        ];
         return vec![Block::Text(language.pick(none).to_owned())];
     };
     let earlier = |by: i8| {

@@ -30,6 +30,22 @@ pub const ITEMS: &Words = &[
     ("heating-area", ["Heating by floor area", "供暖费（按面积）", "Grundkosten Heizung"]),
     ("hot-water-use", ["Hot water by use", "热水费（按用量）", "Verbrauchskosten Warmwasser"]),
     ("hot-water-area", ["Hot water by floor area", "热水费（按面积）", "Grundkosten Warmwasser"]),
+    (
+        "heat-difference",
+        [
+            "Heat, difference to an earlier statement",
+            "以往账单的热量差额",
+            "Wärme, Differenz zu einer früheren Abrechnung",
+        ],
+    ),
+    (
+        "cooling-difference",
+        [
+            "Cooling, difference to an earlier statement",
+            "以往账单的冷量差额",
+            "Kälte, Differenz zu einer früheren Abrechnung",
+        ],
+    ),
 ];
 pub const PARTS: &Words =
     &[("heating", ["Heating", "供暖", "Heizung"]), ("hot-water", ["Hot water", "热水", "Warmwasser"])];
@@ -75,5 +91,8 @@ pub const REMARKS: &Words = &[
         "用户变更时未抄表，按面积部分的比例划分",
         "ohne Zwischenablesung: aufgeteilt wie die Grundkosten",
     ]),
+    ("estimate-replaced", ["readings have replaced an estimate", "估算值已由读数取代", "Ablesungen haben eine Schätzung ersetzt"]),
+    ("reading-changed", ["a reading was corrected", "读数有更正", "eine Ablesung wurde berichtigt"]),
+    ("billed-in-other-run", ["a later statement has this already", "此项已计入之后的账单", "schon in einer späteren Abrechnung enthalten"]),
     ("settled", ["the amount was set after a review", "用量经复核确定", "der Verbrauch wurde nach Prüfung festgesetzt"]),
 ];

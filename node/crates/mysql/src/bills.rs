@@ -11,6 +11,7 @@
 //!   messages     those of a mailing                outbox    what waits, and what became of the others
 //!   journal      what a change has written, to be kept outside the database
 //!   runs         the states of billing runs        contents  their rows and statements
+//!   changes      what was entered after a run was calculated
 //! ```
 //!
 //! Nothing here commits. Dropping the store rolls back what was begun.
@@ -18,6 +19,7 @@
 mod accounts;
 mod advances;
 mod balances;
+mod changes;
 mod contents;
 mod costs;
 mod edits;
@@ -43,7 +45,8 @@ mod tariffs;
 use std::time::Duration;
 
 pub use accounts::ACCOUNT_COLUMNS;
-pub use advances::ADVANCE_COLUMNS;
+pub use advances::{ADVANCE_COLUMNS, AdvanceSpan};
+pub use changes::BuildingEntry;
 pub use costs::COST_COLUMNS;
 pub use edits::{Change, EDIT_COLUMNS, ImportedReading, StoredEdit};
 pub use household_lists::{HOUSEHOLD_COLUMNS, HouseholdFilter};

@@ -58,10 +58,10 @@ pub use analysis::{
     Places, Request, Requests, SelectedSite, Step, StoredFinding, VisitResult,
 };
 pub use bills::{
-    ACCOUNT_COLUMNS, ADVANCE_COLUMNS, Attempt, Author, BALANCE_COLUMNS, BillingStore, COST_COLUMNS, Change, Columns,
-    EDIT_COLUMNS, HOUSEHOLD_COLUMNS, HouseholdFilter, ImportedReading, MESSAGE_COLUMNS, MailingRow, Messages,
-    MeterFacts, Order, Page, Queued, ROW_COLUMNS, RoomTemperature, RowFilter, RunColumn, RunPage, RunQuery,
-    STATEMENT_COLUMNS, StatementFilter, StoredEdit,
+    ACCOUNT_COLUMNS, ADVANCE_COLUMNS, AdvanceSpan, Attempt, Author, BALANCE_COLUMNS, BillingStore, BuildingEntry,
+    COST_COLUMNS, Change, Columns, EDIT_COLUMNS, HOUSEHOLD_COLUMNS, HouseholdFilter, ImportedReading, MESSAGE_COLUMNS,
+    MailingRow, Messages, MeterFacts, Order, Page, Queued, ROW_COLUMNS, RoomTemperature, RowFilter, RunColumn, RunPage,
+    RunQuery, STATEMENT_COLUMNS, StatementFilter, StoredEdit,
 };
 pub use clocks::{CLOCK_TOLERANCE_MS, Clocks, repair_duties, repair_latest, repair_progress};
 pub use counter_days::Register;

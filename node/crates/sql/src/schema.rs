@@ -60,6 +60,7 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (26, "slot packs", include_str!("../../../../migrations/0026_slot_packs.sql")),
     (27, "flag bitmaps", include_str!("../../../../migrations/0027_flag_bitmaps.sql")),
     (28, "flag summaries", include_str!("../../../../migrations/0028_flag_summaries.sql")),
+    (29, "cost kinds", include_str!("../../../../migrations/0029_cost_kinds.sql")),
 ];
 
 /// The feature level that each migration waits for: the lowest at which every node can work with its result.
@@ -94,6 +95,7 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,
+    FeatureLevel::CARRIED_CHARGES,
 ];
 
 /// Of migration 1 of release 0.1.0, which numbered its migrations differently.

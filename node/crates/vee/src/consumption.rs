@@ -118,6 +118,12 @@ impl Part {
         self.remarks.iter().map(|remark| remark.status()).max().unwrap_or(Status::Measured)
     }
 
+    /// Whether neither end is an estimate.
+    pub fn is_read_at_both_ends(&self) -> bool {
+        let is_estimate = |remark: &Remark| matches!(remark, Remark::Interpolated { .. } | Remark::Silent { .. });
+        !self.remarks.iter().any(is_estimate)
+    }
+
     /// The times of the readings that its ends and its remarks rest on, in order.
     pub fn evidence(&self, history: &History) -> Vec<u64> {
         let around = |at: u64, both: bool| {

@@ -16,8 +16,10 @@ export const CHARGE_ITEMS: Words = {
   "area": ["By area", "基本热费", "Flächenpreis"],
   "cap": ["Cap", "封顶减免", "Kürzung auf den Höchstbetrag"],
   "cooling": ["Cooling", "计量冷费", "Kälte"],
+  "cooling-difference": ["Cooling, difference to an earlier statement", "以往账单的冷量差额", "Kälte, Differenz zu einer früheren Abrechnung"],
   "fixed": ["Fixed part", "固定费用", "Grundpreis"],
   "heat": ["Heat", "计量热费", "Wärme"],
+  "heat-difference": ["Heat, difference to an earlier statement", "以往账单的热量差额", "Wärme, Differenz zu einer früheren Abrechnung"],
   "heating-area": ["Heating by area", "供暖费（按面积）", "Grundkosten Heizung"],
   "heating-use": ["Heating by use", "供暖费（按用量）", "Verbrauchskosten Heizung"],
   "hot-water-area": ["Hot water by area", "热水费（按面积）", "Grundkosten Warmwasser"],
@@ -42,6 +44,14 @@ export const COMMAND_STATES: Words = {
   "running": ["running", "执行中", "läuft"],
   "unknown": ["unknown", "结果未知", "unbekannt"],
   "verified": ["verified", "已确认", "bestätigt"],
+};
+
+export const COST_KINDS: Words = {
+  "electricity": ["Electricity", "电费", "Betriebsstrom"],
+  "fuel": ["Fuel", "燃料", "Brennstoff"],
+  "maintenance": ["Maintenance", "维护", "Wartung"],
+  "metering": ["Metering", "计量", "Messdienst"],
+  "other": ["Other", "其他", "Sonstiges"],
 };
 
 export const COUNTER_NAMES: Words = {

@@ -10,6 +10,7 @@ import { Outbox } from "./mail/Outbox";
 import { RunPage } from "./RunPage";
 import { Runs } from "./Runs";
 import { Costs } from "./setup/Costs";
+import { Devices } from "./setup/Devices";
 import { Households } from "./setup/Households";
 import { ImportFile } from "./setup/ImportFile";
 import { Tariffs } from "./setup/Tariffs";
@@ -19,6 +20,7 @@ const TABS = {
   runs: Runs,
   mail: Outbox,
   households: Households,
+  devices: Devices,
   accounts: Accounts,
   tariffs: Tariffs,
   costs: Costs,

@@ -15,6 +15,7 @@ import { ValueInput } from "../../parts/ValueInput";
 import { w } from "./words";
 
 const MONTHS = 24;
+const YEARS_BACK = [1, 2];
 
 interface Props {
   title: string;
@@ -65,8 +66,16 @@ export function Drafting({ request, children, ...ask }: Props) {
 export function NewRun({ onClose }: { onClose: () => void }) {
   const zone = plantZone.value;
   const [form, field, set] = useForm({ ...lastMonth(now(), zone), selector: "" });
-  const months = pastMonths(now(), zone, MONTHS);
-  const month = months.find((month) => monthDays(month).first === form.first && monthDays(month).last === form.last) ?? "";
+  const years = YEARS_BACK.map((back) => Number(dayOf(now(), zone).slice(0, 4)) - back);
+  const periods = [
+    ...pastMonths(now(), zone, MONTHS).map((month) => ({ value: month, text: monthText(month), ...monthDays(month) })),
+    ...years.map((year) => ({ value: String(year), text: w.year(year), first: `${year}-01-01`, last: `${year}-12-31` })),
+  ];
+  const month = periods.find(({ first, last }) => first === form.first && last === form.last)?.value ?? "";
+  const choose = (chosen: string) => {
+    const { first = "", last = "" } = periods.find(({ value }) => value === chosen) ?? {};
+    set({ first, last });
+  };
   const yesterday = dayBefore(dayOf(now(), zone));
   const request = { from: form.first, to: dayAfter(form.last), selector: form.selector.trim() };
   return (
@@ -76,8 +85,8 @@ export function NewRun({ onClose }: { onClose: () => void }) {
         class="ask"
         name="month"
         value={month}
-        among={[...months.map((month) => [month, monthText(month)] as const), ["", w.otherPeriod]]}
-        onValue={(month) => set(month ? monthDays(month) : { first: "", last: "" })}
+        among={[...periods.map(({ value, text }) => [value, text] as const), ["", w.otherPeriod]]}
+        onValue={choose}
       />
       <div class="fields ask">
         <ValueInput label={w.first} kind="day" required max={yesterday} {...field("first")} />

@@ -1,30 +1,35 @@
 // How a run opens: what is left to do, whether its heat adds up, and which statements changed most.
 import { current, useAnswer } from "../../api/answer";
 import { api } from "../../api/client";
-import type { Balance, Run } from "../../api/generated/billing_pb";
+import type { Balance, Run, RunTotals } from "../../api/generated/billing_pb";
 import { at } from "../../browser/places";
 import { counterName } from "../../codes/bills";
-import { decimal, total } from "../../format/number";
+import { decimal, price, total } from "../../format/number";
 import { Answered } from "../../parts/Answered";
 import { type Kind, Mark } from "../../parts/Mark";
 import { AMOUNTS } from "./Balances";
 import { CHANGED_MOST, comparedText } from "./Compared";
+import { Doubts, openDoubts } from "./Doubts";
 import { STATEMENTS } from "./example";
 import { StatementTable } from "./Statements";
 import { w } from "./words";
 
 const MOST_CHANGED = 8;
 
-export function Overview({ run }: { run: Run }) {
+export function Overview({ run, isRefused, onChange }: { run: Run; isRefused: boolean; onChange: () => void }) {
   const balances = run.totals?.balances ?? [];
   return (
     <div class="billing-overview live">
-      {run.state === "draft" && <ToDo run={run} />}
+      {run.state === "draft" && <ToDo run={run} isRefused={isRefused} />}
+      <Doubts run={run} onChange={onChange} />
       {balances.length > 0 && (
         <section>
           <Title text={w.reconciliation} link={w.byBuilding} href={at.run(run.id, { show: "balance" })} />
           {balances.map((balance) => (
             <Equation key={balance.counter} balance={balance} isNamed={balances.length > 1} />
+          ))}
+          {Object.keys(run.totals?.amounts ?? {}).map((currency) => (
+            <MoneyEquation key={currency} totals={run.totals!} currency={currency} />
           ))}
         </section>
       )}
@@ -46,8 +51,9 @@ function Title({ text, link, href }: { text: string; link?: string; href?: strin
   );
 }
 
-function ToDo({ run }: { run: Run }) {
-  const { held = 0, problems = 0, amounts = {} } = run.totals ?? {};
+function ToDo({ run, isRefused }: { run: Run; isRefused: boolean }) {
+  const { held = 0, problems = 0, carried = 0, firstBills = 0, amounts = {} } = run.totals ?? {};
+  const doubts = openDoubts(run);
   const issuers = useAnswer((options) => api.delivery.listIssuers({}, options), []).value?.issuers;
   const step = (kind: Kind, text: string, link?: string, href?: string) => (
     <li>
@@ -68,7 +74,11 @@ function ToDo({ run }: { run: Run }) {
       <ul class="billing-to-do">
         {held > 0 && step("late", w.heldLeft(held), w.toReview, at.run(run.id, { show: "review" }))}
         {problems > 0 && step("miss", w.problemsLeft(problems), w.toProblems, at.run(run.id, { show: "problems" }))}
-        {held + problems === 0 && step("sure", w.nothingLeft)}
+        {doubts > 0 && step("late", w.doubtsLeft(doubts))}
+        {isRefused && step("late", w.refusedAbove)}
+        {held + problems + doubts === 0 && !isRefused && step("sure", w.nothingLeft)}
+        {carried > 0 && step("open", w.carried(carried))}
+        {firstBills > 0 && step("open", w.firstBills(firstBills), w.statements, at.run(run.id, { show: "statements" }))}
         {Object.keys(amounts).length === 0 && step("open", w.noMoney, w.tariffs, at.billing("tariffs"))}
         {issuers?.length === 0 && step("open", w.noIssuer, w.issuers, at.billing("issuers"))}
       </ul>
@@ -94,6 +104,31 @@ function Equation({ balance, isNamed }: { balance: Balance; isNamed: boolean }) 
       </p>
       {Number(balance.repeatedKwh) > 0 && <p class="small warn">{w.repeated(total(balance.repeatedKwh, "kWh"))}</p>}
     </>
+  );
+}
+
+function MoneyEquation({ totals, currency }: { totals: RunTotals; currency: string }) {
+  const terms = [
+    ["", w.amount, totals.amounts],
+    ["=", w.tenants, totals.accountAmounts],
+    ["+", w.vacantKwh, totals.vacantAmounts],
+    ["", w.advances, totals.advances],
+  ] as const;
+  // A run that an earlier release has calculated lacks the parts.
+  if (!totals.accountAmounts[currency] && !totals.vacantAmounts[currency]) return null;
+  return (
+    <p class="billing-equation ask">
+      {terms.map(([sign, name, amounts]) => (
+        <span key={name}>
+          <i>{sign}</i>
+          <span class="small dim">{name}</span>
+          <b>
+            {price(amounts[currency] ?? "0")}
+            <span class="u">{currency}</span>
+          </b>
+        </span>
+      ))}
+    </p>
   );
 }
 

@@ -4,13 +4,13 @@ import { useState } from "preact/hooks";
 import { api, because } from "../../api/client";
 import { Billing, type Run } from "../../api/generated/billing_pb";
 import { period } from "../../format/days";
-import { number, signed } from "../../format/number";
+import { money, number, signed } from "../../format/number";
 import { Act } from "../../parts/Act";
 import { Ask } from "../../parts/Ask";
 import type { Fact } from "../../parts/Facts";
+import { openDoubts } from "./Doubts";
 import { Downloads } from "./Downloads";
 import { Drafting } from "./Drafting";
-import { money } from "./Totals";
 import { w } from "./words";
 
 type What = "download" | "draftAgain" | "discard" | "issue" | "correct";
@@ -29,7 +29,8 @@ export function RunActs({ run, refusal, onChange }: { run: Run; refusal?: string
   );
   const { id, state } = run;
   const { held = 0, problems = 0 } = run.totals ?? {};
-  const left = held + problems > 0 ? w.leftToDo(held, problems) : refusal;
+  const doubts = openDoubts(run);
+  const left = held + problems > 0 ? w.leftToDo(held, problems) : doubts > 0 ? w.doubtsLeft(doubts) : refusal;
   const isDraft = state === "draft" || state === "drafting";
   return (
     <>

@@ -11,9 +11,12 @@ import { when } from "../../format/time";
 import { Answered } from "../../parts/Answered";
 import { Head } from "../../parts/Head";
 import { selectorText } from "../../parts/PlacePicker";
+import { stakeText } from "../../parts/stake";
 import { Balances } from "./Balances";
+import { openDoubts } from "./Doubts";
 import { RUN } from "./example";
 import { Overview } from "./Overview";
+import { useOutdated } from "./outdated";
 import { Review } from "./Review";
 import { RunActs } from "./RunActs";
 import { RunRows } from "./RunRows";
@@ -44,11 +47,12 @@ function useRefusal({ id, state, version }: Run): string | undefined {
     state === "draft" ? { version, refusal: (await api.billing.checkRun({ run: id, billAgain: true }, options)).refusal } : undefined;
   const checked = current(useAnswer(check, [id, state, version], CHECK_EVERY_MS)).value;
   const refusal = state === "draft" && checked?.version === version ? checked.refusal : undefined;
-  return refusal && refusal.code !== "run-not-reviewed" ? rowText(refusal) : undefined;
+  return refusal && !["run-not-reviewed", "run-doubted"].includes(refusal.code) ? rowText(refusal) : undefined;
 }
 
 function Known({ run, onChange }: Props) {
   const refusal = useRefusal(run);
+  const outdated = useOutdated([run], run.id).get(run.id);
   const other = (id: number, text: string) =>
     id > 0 && (
       <a class="link" href={at.run(id)}>
@@ -75,12 +79,17 @@ function Known({ run, onChange }: Props) {
         {other(run.correctedBy, w.correctedBy(run.correctedBy))}
       </p>
       {refusal && <p class="note late ask billing-note">{w.notIssuable(refusal)}</p>}
+      {outdated && (
+        <p class="note late ask billing-note">
+          {w.outdated(stakeText(outdated))}. {outdated.needsCorrection ? w.needsCorrection : w.isCarried}
+        </p>
+      )}
       {run.state === "drafting" && <p class="note late ask billing-note">{w.unfinished}</p>}
       {run.state === "discarded" && <p class="note ask billing-note">{w.discarded}</p>}
       {(run.state === "draft" || run.state === "issued") && (
         <>
           <Totals run={run} />
-          <Lists key={run.state} run={run} onChange={onChange} />
+          <Lists key={run.state} run={run} isRefused={Boolean(refusal)} onChange={onChange} />
         </>
       )}
     </>
@@ -89,10 +98,10 @@ function Known({ run, onChange }: Props) {
 
 type Shown = "overview" | "review" | "problems" | "changed" | "statements" | "rows" | "balance";
 
-function Lists({ run, onChange }: Props) {
+function Lists({ run, isRefused, onChange }: Props & { isRefused: boolean }) {
   const { held = 0, problems = 0, changed = 0 } = run.totals ?? {};
   // A correction that needs no more work is about its differences. The view stays while the run changes.
-  const [first] = useState<Shown>(run.corrects && held + problems === 0 ? "changed" : "overview");
+  const [first] = useState<Shown>(run.corrects && held + problems + openDoubts(run) === 0 ? "changed" : "overview");
   const tabs: [Shown, string, boolean][] = [
     ["overview", w.overview, true],
     ["review", w.reviewTab(held), run.state === "draft"],
@@ -113,7 +122,7 @@ function Lists({ run, onChange }: Props) {
           </a>
         ))}
       </nav>
-      {shown === "overview" && <Overview run={run} />}
+      {shown === "overview" && <Overview run={run} isRefused={isRefused} onChange={onChange} />}
       {shown === "review" && <Review run={run} onChange={onChange} />}
       {shown === "rows" && <RunRows run={run} />}
       {shown === "balance" && <Balances run={run} />}

@@ -4,17 +4,20 @@ import { api } from "../../api/client";
 import { Billing, type Run } from "../../api/generated/billing_pb";
 import { at } from "../../browser/places";
 import { period } from "../../format/days";
-import { number, total } from "../../format/number";
+import { money, number, total } from "../../format/number";
 import { Act } from "../../parts/Act";
 import { Answered } from "../../parts/Answered";
 import { Blank } from "../../parts/Blank";
 import { Head } from "../../parts/Head";
 import { selectorText } from "../../parts/PlacePicker";
 import { byAmount, type SortKeys, sortedBy } from "../../parts/SortHeading";
+import { stakeText } from "../../parts/stake";
+import { openDoubts } from "./Doubts";
 import { NewRun } from "./Drafting";
 import { RUNS } from "./example";
 import { type Column, List, withUnit } from "./List";
-import { RunState, money } from "./Totals";
+import { useOutdated } from "./outdated";
+import { RunState } from "./Totals";
 import { stateName, w } from "./words";
 
 const EVERY_MS = 10_000;
@@ -65,6 +68,7 @@ const KEYS: SortKeys<Run> = {
 };
 
 function RunTable({ runs }: { runs: readonly Run[] }) {
+  const outdatedRuns = useOutdated(runs);
   const columns: Column[] = [
     ["run", w.run],
     ["period", w.period],
@@ -81,6 +85,8 @@ function RunTable({ runs }: { runs: readonly Run[] }) {
       <List columns={columns} usual="-run" leads>
         {sortedBy(runs, KEYS).map((run) => {
           const totals = totalsOf(run);
+          const outdated = outdatedRuns.get(run.id);
+          const doubts = run.state === "draft" ? openDoubts(run) : 0;
           const open = (count?: number) => <td class={`num from-600 ${count ? "warn b" : "faint"}`}>{count === undefined ? "–" : number(count)}</td>;
           return (
             <tr key={run.id} data-href={at.run(run.id)}>
@@ -95,6 +101,8 @@ function RunTable({ runs }: { runs: readonly Run[] }) {
                 <RunState run={run} />
                 {run.corrects > 0 && <span class="under">{w.corrects(run.corrects)}</span>}
                 {run.correctedBy > 0 && <span class="under">{w.correctedBy(run.correctedBy)}</span>}
+                {doubts > 0 && <span class="under warn">{w.doubtsLeft(doubts)}</span>}
+                {outdated && <span class="under warn">{w.outdated(stakeText(outdated))}</span>}
               </td>
               {open(totals?.held)}
               {open(totals?.problems)}

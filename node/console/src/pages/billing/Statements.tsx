@@ -67,7 +67,7 @@ export function StatementTable({ run, reply: { statements, comparisons, earlier 
   return (
     <List columns={columns.map((column) => column && (isExcerpt ? ["", column[1], column[2]] : column))} usual="place" leads>
       {statements.map((statement, index) => {
-        const { key, path, account, name, changed, problems } = statement;
+        const { key, path, account, name, changed, problems, doubts, firstBilledMeters } = statement;
         const { earlier: before = "", change, kwhPerM2 } = comparisons[index] ?? {};
         const href = at.explain({ run: String(run.id), statement: key });
         const holder = account ? <AccountLink account={account} /> : <span class="faint">{w.noAccount}</span>;
@@ -109,6 +109,8 @@ export function StatementTable({ run, reply: { statements, comparisons, earlier 
             <td class="own">
               <Status status={statement.status} />
               {problems.length > 0 && <p class="tiny bad">{remarksText(problems)}</p>}
+              {run.state === "draft" && doubts.length > 0 && <p class="tiny warn">{remarksText(doubts)}</p>}
+              {run.state === "draft" && firstBilledMeters.length > 0 && <p class="tiny dim">{w.firstBill(firstBilledMeters.join(", "))}</p>}
             </td>
           </tr>
         );

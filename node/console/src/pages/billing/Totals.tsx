@@ -1,6 +1,6 @@
 import type { Run } from "../../api/generated/billing_pb";
 import { statusName } from "../../codes/bills";
-import { decimal, number, roundedTotal, signed, total } from "../../format/number";
+import { money, number, roundedTotal, signed, total } from "../../format/number";
 import { type Kind, Say } from "../../parts/Mark";
 import { stateName, w } from "./words";
 
@@ -9,12 +9,6 @@ const MARKS: Readonly<Record<string, Kind>> = { drafting: "late", draft: "fill",
 export function RunState({ run }: { run: Run }) {
   return <Say kind={MARKS[run.state] ?? "open"}>{stateName(run.state)}</Say>;
 }
-
-/** Amounts by currency. */
-export const money = (amounts: Readonly<Record<string, string>> = {}, written: (text: string) => string = decimal): string =>
-  Object.entries(amounts)
-    .map(([currency, amount]) => `${written(amount)}\u00a0${currency}`)
-    .join(", ") || "–";
 
 export function Totals({ run: { totals, corrects } }: { run: Run }) {
   if (!totals) return null;

@@ -1,3 +1,4 @@
+import { ListMetersReplySchema } from "../../api/generated/admin_pb";
 import {
   ExplanationSchema,
   ListBalancesReplySchema,
@@ -45,3 +46,4 @@ export const COSTS = message(ListCostsReplySchema, {
 export const EDITS = message(ListEditsReplySchema, {
   edits: some((id) => ({ id, what: { text: "enter reading of meter line-001-m001" }, author: "clerk", reason: "read on site", enteredAt: 1 })),
 });
+export const DEVICES = message(ListMetersReplySchema, { meters: some((id) => ({ id, spec: { name: "line-001-m001" }, labels: { household: "401" } })) });

@@ -9,6 +9,7 @@ export const w = words({
   title: ["Billing", "计费", "Abrechnung"],
   runs: ["Runs", "结算批次", "Läufe"],
   households: ["Households", "住户", "Nutzeinheiten"],
+  devices: ["Devices", "设备", "Geräte"],
   tariffs: ["Tariffs", "价格", "Tarife"],
   costs: ["Costs", "楼栋费用", "Kosten"],
   mail: ["Mail", "邮件", "Versand"],
@@ -52,7 +53,8 @@ export const w = words({
   draftRun: ["Draft a run…", "生成草稿…", "Lauf entwerfen…"],
   draftTitle: ["Draft a billing run", "生成结算草稿", "Abrechnungslauf entwerfen"],
   draft: ["Draft", "生成草稿", "Entwerfen"],
-  month: ["Month", "月份", "Monat"],
+  month: ["Month or year", "月份或年份", "Monat oder Jahr"],
+  year: (year: number) => [`The year ${year}`, `${year} 全年`, `Das Jahr ${year}`],
   otherPeriod: ["Another period", "其他周期", "Anderer Zeitraum"],
   first: ["First day", "起始日", "Erster Tag"],
   last: ["Last day", "截止日", "Letzter Tag"],
@@ -155,6 +157,7 @@ export const w = words({
     "没有待复核的行，账单也没有问题。",
     "Keine Zeile ist in Prüfung, und keine Abrechnung hat ein Problem.",
   ],
+  refusedAbove: ["The note above says what stands against it.", "上方的提示说明了无法出账的原因。", "Der Hinweis oben nennt, was dagegen spricht."],
   noMoney: [
     "No tariff applies: the run has consumption but no money.",
     "没有适用的价格：该批次只有用量，没有金额。",
@@ -165,6 +168,46 @@ export const w = words({
     "还没有出账单位，账单上将没有落款。",
     "Es gibt keinen Aussteller; die Abrechnungen hätten keinen Absender.",
   ],
+  carried: (n: number) => [
+    `${counted(n, "statement carries", "statements carry")} a difference or an advance of another run.`,
+    `${number(n)} 份账单结转了其他批次的差额或预付款。`,
+    `${counted(n, "Abrechnung verrechnet", "Abrechnungen verrechnen")} eine Differenz oder Vorauszahlung eines anderen Laufs.`,
+  ],
+  firstBills: (n: number) => [
+    `${counted(n, "statement is", "statements are")} the first of a meter that only its own readings bear out. Check the unit and the level.`,
+    `${number(n)} 份账单是热表的首次出账，除其自身读数外没有佐证。请核对单位和用量。`,
+    `${counted(n, "Abrechnung ist", "Abrechnungen sind")} die erste eines Zählers, den nur seine eigenen Ablesungen stützen. Prüfen Sie Einheit und Höhe.`,
+  ],
+  firstBill: (meters: string) => [`first bill of ${meters}`, `${meters} 首次出账`, `erste Abrechnung von ${meters}`],
+  tenants: ["Accounts", "用户", "Nutzer"],
+
+  // doubts
+  doubts: ["Doubts", "疑点", "Zweifel"],
+  doubtsText: [
+    "Mend what is wrong and draft the run again. Confirm what is right.",
+    "有误的请修正后重新计算，无误的请确认。",
+    "Beheben Sie, was falsch ist, und berechnen Sie den Lauf neu. Bestätigen Sie, was stimmt.",
+  ],
+  doubtsLeft: (n: number) => [
+    `${counted(n, "doubt is", "doubts are")} open.`,
+    `${number(n)} 个疑点待处理。`,
+    `${counted(n, "Zweifel ist", "Zweifel sind")} offen.`,
+  ],
+  inStatements: (n: number) => [counted(n, "statement"), `${number(n)} 份账单`, counted(n, "Abrechnung", "Abrechnungen")],
+  confirm: ["Confirm…", "确认…", "Bestätigen…"],
+  confirmTitle: ["Is this right as it is?", "确认此项无误？", "Ist das so richtig?"],
+  confirmAct: ["Confirm", "确认", "Bestätigen"],
+  confirmedBy: (user: string, reason: string) => [`confirmed by ${user}: ${reason}`, `${user} 已确认：${reason}`, `von ${user} bestätigt: ${reason}`],
+
+  // an issued run that would come out otherwise now
+  outdated: (stake: string) => [`Out of date: ${stake}`, `已过时：${stake}`, `Nicht mehr aktuell: ${stake}`],
+  needsCorrection: ["Only a correction can put that right.", "只能通过更正批次处理。", "Das lässt sich nur mit einer Berichtigung beheben."],
+  isCarried: [
+    "The next run carries that, if the accounts go on. Otherwise draft a correction.",
+    "如果户号继续使用，下一批次会结转；否则请生成更正。",
+    "Der nächste Lauf verrechnet das, wenn die Konten fortbestehen. Sonst entwerfen Sie eine Berichtigung.",
+  ],
+
   reconciliation: ["Reconciliation", "热量核对", "Abstimmung"],
   byBuilding: ["By building", "按楼栋查看", "Nach Gebäuden"],
   repeated: (kwh: string) => [

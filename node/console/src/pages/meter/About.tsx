@@ -5,6 +5,7 @@ import { at } from "../../browser/places";
 import { doubtName } from "../../codes/doubts";
 import { scheduleText } from "../../codes/schedules";
 import { momentText } from "../../format/calendar";
+import { decimal } from "../../format/number";
 import { when } from "../../format/time";
 import { Facts } from "../../parts/Facts";
 import { Changes } from "./Changes";
@@ -35,6 +36,7 @@ export function About({ meter, isRadio, tenancy, readings, next, onChange }: Pro
             ? [w.identity, <span class="mono">{last.identity}</span>]
             : undefined,
           [w.model, spec?.profile || w.byAnswer],
+          meter.labels.rating_factor ? [w.ratingFactor, decimal(meter.labels.rating_factor)] : undefined,
           [w.line, <Line name={spec?.line ?? ""} node={node} />],
           [w.read, scheduleText(meter.schedule)],
           [w.by, rule(meter.scheduleBy)],

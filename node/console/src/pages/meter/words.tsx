@@ -190,6 +190,7 @@ export const w = words({
   noCommands: ["No recent commands.", "最近没有向该热表发送指令。", "Keine Befehle in letzter Zeit."],
 
   // about
+  ratingFactor: ["Rating factor", "修正系数", "Bewertungsfaktor"],
   aboutTitle: ["About this meter", "热表信息", "Über diesen Zähler"],
   address: ["Address", "地址", "Adresse"],
   identity: ["Serial number", "应答表号", "Seriennummer"],

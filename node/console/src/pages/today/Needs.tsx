@@ -8,10 +8,12 @@ import { me } from "../../api/session";
 import { longDay } from "../../format/time";
 import { Mark } from "../../parts/Mark";
 import { ClusterLine, problemsOf } from "./ClusterLine";
-import { alarms, billing, findings, type Need, unread } from "./needs";
+import { alarms, billing, findings, type Need, outdatedRuns, unread } from "./needs";
 import { w } from "./needWords";
 
 const EVERY_MS = 60_000;
+/** The node calculates parts of the issued runs again for it. */
+const OUTDATED_EVERY_MS = 900_000;
 const ALARMS_EVERY_MS = 10_000;
 
 export function Needs({ status }: { status: StatusReply }) {
@@ -23,6 +25,7 @@ export function Needs({ status }: { status: StatusReply }) {
     useAnswer(async (options) => (isClerk ? [] : alarms(options)), [role], ALARMS_EVERY_MS),
     useAnswer(async (options) => (isClerk ? [] : findings(options)), [role], EVERY_MS),
     useAnswer(async (options) => (bills ? billing(isClerk, options) : []), [role], EVERY_MS),
+    useAnswer(async (options) => (bills ? outdatedRuns(options) : []), [role], OUTDATED_EVERY_MS),
   ];
   const needs = [...(isClerk ? [] : unread(status)), ...answers.flatMap(({ value }) => value ?? [])];
   const problems = problemsOf(status, isClerk);

@@ -47,6 +47,11 @@ export const w = words({
     `批次 ${run}（${period}）目前无法出账`,
     `Lauf ${run}, ${period}, kann so nicht ausgestellt werden`,
   ],
+  outdated: (run: number, period: string, stake: string) => [
+    `Run ${run}, ${period}, is out of date: ${stake}`,
+    `批次 ${run}（${period}）已过时：${stake}`,
+    `Lauf ${run}, ${period}, ist nicht mehr aktuell: ${stake}`,
+  ],
   issue: ["Issue", "去出账", "Ausstellen"],
   undrafted: (month: string) => [`${month} has not been drafted yet`, `${month} 尚未生成结算草稿`, `Für ${month} gibt es noch keinen Entwurf`],
   draft: ["Draft", "去生成", "Entwerfen"],
@@ -59,7 +64,7 @@ export const w = words({
   notEntered: (n: number) => [
     `${counted(n, "home has", "homes have")} a meter and no entry in Households`,
     `${number(n)} 户装有热表，但尚未登记`,
-    `${counted(n, "Wohnung hat", "Wohnungen haben")} einen Zähler, aber keinen Eintrag als Nutzeinheit`,
+    `${counted(n, "Nutzeinheit hat", "Nutzeinheiten haben")} einen Zähler, aber keinen Eintrag`,
   ],
   enter: ["Enter", "去登记", "Erfassen"],
 });

@@ -12,6 +12,7 @@ import { now, plantZone } from "../../format/clock";
 import { type Days, lastMonth, period } from "../../format/days";
 import { isUntaken } from "../../parts/heat/FindingTable";
 import type { Kind } from "../../parts/Mark";
+import { stakeText } from "../../parts/stake";
 import { w } from "./needWords";
 
 type Options = { signal: AbortSignal };
@@ -63,6 +64,14 @@ async function ofDraft(run: Run, options: Options): Promise<Need> {
   if (refusal) return { ...toReview, text: () => w.refused(run.id, period(run)) };
   return { mark: "fill", text: () => w.ready(run.id, period(run)), href, act: () => w.issue, call: Billing.method.issueRun };
 }
+
+function ofOutdated({ id, outdated, ...days }: Run): Need[] {
+  if (!outdated) return [];
+  const text = () => w.outdated(id, period(days), stakeText(outdated));
+  return [{ mark: outdated.needsCorrection ? "late" : "fill", text, href: at.run(id), act: () => w.review, call: Billing.method.draftRun }];
+}
+
+export const outdatedRuns = async (options: Options): Promise<Need[]> => (await api.billing.listOutdatedRuns({}, options)).runs.flatMap(ofOutdated);
 
 /** A plant whose newest run is longer than a month does not bill by the month. */
 export function isUndrafted(runs: readonly Pick<Run, "from" | "to" | "state">[], month: Days): boolean {

@@ -136,11 +136,17 @@ impl Admin {
 
     pub(super) async fn add_advance(&self, request: api::Advance) -> Result<api::Advance, Status> {
         let (mut store, account) = self.account_to_change(&request.account).await?;
-        let advance = Advance::parse(&request, &account).map_err(Message::invalid_argument)?;
-        store.add_advances(std::slice::from_ref(&advance), &self.author()).await.map_err(failed)?;
-        let api::Advance { account, path, day, currency, amount, .. } = advance.message();
-        self.record_and_commit(&mut store, coded!(act::AdvanceSet { account, path, day, amount, currency })).await?;
-        Ok(advance.message())
+        let advances = Advance::parse_series(&request, &account).map_err(Message::invalid_argument)?;
+        store.add_advances(&advances, &self.author()).await.map_err(failed)?;
+        let first =
+            api::Advance { months: request.months, ..advances.first().map(Advance::message).unwrap_or_default() };
+        let api::Advance { account, path, day, currency, amount, months, .. } = &first;
+        let act = match months {
+            0 | 1 => coded!(act::AdvanceSet { account, path, day, amount, currency }),
+            _ => coded!(act::AdvancesSet { account, path, day, amount, currency, months }),
+        };
+        self.record_and_commit(&mut store, act).await?;
+        Ok(first)
     }
 
     pub(super) async fn advances(&self, request: api::ListAdvancesRequest) -> Result<api::ListAdvancesReply, Status> {

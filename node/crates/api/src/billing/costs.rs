@@ -1,10 +1,13 @@
 //! Setting and listing the cost items of buildings.
 
-use billing::Cost;
+use std::collections::BTreeSet;
+
+use billing::{Cost, CostKind, PlaceKey};
 use mysql::BillingStore;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
+use raft_store::state::level::FeatureLevel;
 use tonic::Status;
 
 use super::shared::{failed, page};
@@ -12,11 +15,20 @@ use crate::Admin;
 use crate::sorting::order;
 
 impl Admin {
+    /// Until all nodes know kinds, the table has no column for one, and only the name can tell it.
+    pub(super) fn kind_fault(&self, cost: &Cost) -> Option<Message> {
+        let required = self.cluster.state().state.level.require(FeatureLevel::CARRIED_CHARGES, "the kind of a cost");
+        required.err().filter(|_| cost.kind != CostKind::told_by(&cost.name)).map(|refused| refused.message())
+    }
+
     pub(super) async fn add_cost(&self, request: api::Cost) -> Result<api::Cost, Status> {
         let cost = Cost::parse(&request).map_err(Message::invalid_argument)?;
         let api::Cost { path, name, from, to, part, currency, amount, .. } = cost.message();
         let act = coded!(act::CostSet { name, path, from, to, part, amount, currency });
         self.check_in_area(&cost.building, &act)?;
+        if let Some(fault) = self.kind_fault(&cost) {
+            return Err(fault.failed_precondition());
+        }
         let mut store = self.billing_store().await?;
         if let Some(fault) = self.place_fault(&cost.building, Some(&self.metered_buildings(&mut store).await?)) {
             return Err(fault.not_found());
@@ -62,6 +74,16 @@ impl Admin {
             )
             .await;
         let (costs, total) = found.map_err(failed)?;
-        Ok(api::ListCostsReply { costs: costs.iter().map(Cost::message).collect(), total })
+        let buildings: BTreeSet<PlaceKey> = costs.iter().map(|cost| cost.building.building_key()).collect();
+        let all = if costs.is_empty() {
+            Vec::new()
+        } else {
+            store.costs_of(&Vec::from_iter(buildings)).await.map_err(failed)?
+        };
+        Ok(api::ListCostsReply {
+            costs: costs.iter().map(Cost::message).collect(),
+            total,
+            sums: billing::yearly_sums(&all),
+        })
     }
 }

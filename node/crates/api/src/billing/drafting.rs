@@ -48,8 +48,11 @@ impl Admin {
         run.check_open().map_err(Message::failed_precondition)?;
         runs::check_number(&self.cluster.state().state, &run).map_err(Message::failed_precondition)?;
         let (drafted_by, drafted_at) = (self.caller.name(), store.now().await.map_err(failed)?);
-        let (state, version, totals) = (RunState::Drafting, run.version + 1, Default::default());
-        let run = Run { state, version, drafted_by, drafted_at, totals, ..run };
+        // What a person has confirmed is not asked again.
+        let confirmed = run.totals.doubts.iter().filter(|doubt| !doubt.confirmed_by.is_empty());
+        let doubts = confirmed.map(|doubt| api::Doubt { statements: 0, ..doubt.clone() }).collect();
+        let totals = api::RunTotals { doubts, ..Default::default() };
+        let run = Run { state: RunState::Drafting, version: run.version + 1, drafted_by, drafted_at, totals, ..run };
         store.update_run(&run).await.map_err(failed)?;
         self.record_and_commit(
             &mut store,

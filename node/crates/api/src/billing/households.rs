@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use base::clock::cluster_now;
 use billing::{Days, HouseholdEntry, Labels, Place, PlaceKey};
 use jiff::civil::{Date, date};
 use mysql::{BillingStore, Change, HouseholdFilter, MeterCondition};
@@ -9,16 +10,21 @@ use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
 use protocol::meter::MeterId;
+use raft_store::state::Entry;
 use raft_store::state::plant::Selector;
+use raft_store::state::registry::{MeterSpec, MeterUpdate};
 use tonic::Status;
 
 use super::edits::stored_meter;
 use super::shared::{failed, page};
 use crate::Admin;
+use crate::errors::not_found;
 use crate::sorting::order;
 
 /// The first day of an assignment that holds from the beginning.
 const BEGINNING: Date = date(1970, 1, 1);
+/// What a clerk knows of a device, and may set without being an engineer.
+const LASTING_LABELS: [&str; 3] = ["rating_factor", "due_date", "room"];
 const FILTERS: [(&str, HouseholdFilter); 4] = [
     ("", HouseholdFilter::All),
     ("vacant", HouseholdFilter::Vacant),
@@ -66,12 +72,28 @@ impl Admin {
         if !area.selects_by(|name| labels.get(name).map(String::as_str)) {
             return Err(self.outside_area(&act, &Place::of(&labels).path()));
         }
+        if request.also_from_today {
+            self.relabel(&meter.name, &request).await?;
+        }
         store.begin().await.map_err(failed)?;
         let change = Change::Assignment { days, labels };
         let edit = store.add_edit((id, None), &change, &act, &author).await.map_err(failed)?;
         store.request_analysis_of_edit((edit.id, id), &change, &self.zone()).await.map_err(failed)?;
         self.record_and_commit(&mut store, act).await?;
         Ok(edit)
+    }
+
+    /// Gives the meter the labels of `request` in the registry.
+    async fn relabel(&self, name: &str, request: &api::AssignMeterRequest) -> Result<(), Status> {
+        if !request.to.is_empty() || request.labels.keys().any(|label| !LASTING_LABELS.contains(&label.as_str())) {
+            return Err(coded!(error::AssignmentNotLasting { labels: LASTING_LABELS.join(", ") }).invalid_argument());
+        }
+        let before = self.read().await?.state.registry.meter_spec(name).ok_or_else(|| not_found("meter", name))?;
+        let labels = changed(before.labels.clone(), request).map_err(Message::invalid_argument)?;
+        billing::Device::check(&labels).map_err(Message::invalid_argument)?;
+        let after = MeterSpec { labels, ..before.clone() };
+        let meters = vec![MeterUpdate { before: Some(before), after }];
+        self.propose(Entry::UpdateMeters { at: cluster_now(), meters }).await.map(drop)
     }
 
     /// The buildings in which a meter is or was.

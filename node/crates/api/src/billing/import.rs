@@ -226,7 +226,8 @@ impl Admin {
     ) -> Result<api::ImportFileReply, Status> {
         self.require_cost_sharing()?;
         let (admin, metered) = (self.clone(), self.metered_buildings(&mut *self.billing_store().await?).await?);
-        let fault = move |cost: &Cost| admin.place_fault(&cost.building, Some(&metered));
+        let fault =
+            move |cost: &Cost| admin.place_fault(&cost.building, Some(&metered)).or_else(|| admin.kind_fault(cost));
         let (Import { items, report }, _permit) =
             upload.read(move |bytes, options| Ok(costs::read(bytes, options, &fault))).await?;
         let reply = report.reply(items.len());

@@ -19,6 +19,7 @@ mod import;
 mod issuers;
 mod mailings;
 mod named;
+mod review;
 mod runs;
 mod shared;
 mod tariffs;
@@ -43,6 +44,7 @@ impl Billing for Admin {
         set_household(api::SetHouseholdRequest) -> api::Household = change_household;
         list_households(api::ListHouseholdsRequest) -> api::ListHouseholdsReply = households;
         set_tariff(api::Tariff) -> api::Tariff = add_tariff;
+        change_tariff(api::Tariff) -> api::Tariff = add_tariff_with_rest;
         remove_tariff(api::RemoveTariffRequest) -> api::Tariff = drop_tariff;
         list_tariffs(api::ListTariffsRequest) -> api::ListTariffsReply = tariffs;
         set_cost(api::Cost) -> api::Cost = add_cost;
@@ -52,6 +54,8 @@ impl Billing for Admin {
         list_advances(api::ListAdvancesRequest) -> api::ListAdvancesReply = advances;
         draft_run(api::DraftRunRequest) -> Self::DraftRunStream = start_draft;
         list_runs(api::ListRunsRequest) -> api::ListRunsReply = runs;
+        list_outdated_runs(api::ListOutdatedRunsRequest) -> api::ListRunsReply = outdated_runs;
+        confirm_run(api::ConfirmRunRequest) -> api::Run = confirm;
         get_run(api::RunRequest) -> api::Run = one_run;
         check_run(api::RunRequest) -> api::CheckRunReply = refusal_of_run;
         list_run_rows(api::ListRunRowsRequest) -> api::ListRunRowsReply = run_rows;

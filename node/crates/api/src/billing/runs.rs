@@ -123,7 +123,8 @@ impl Admin {
         {
             return Ok(Some(why));
         }
-        match check_issue(store, &self.cluster.state().state, run, bills_again).await {
+        let calculator = self.calculator_of(store, run).await?;
+        match check_issue(store, &self.cluster.state().state, &calculator, run, bills_again).await {
             Err(RunError::Refused(why)) => Ok(Some(why)),
             checked => checked.map(|()| None).map_err(run_failed),
         }

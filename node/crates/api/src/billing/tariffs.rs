@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use billing::Tariff;
+use billing::{Tariff, Tariffs};
 use mysql::{BillingStore, MeterCondition};
 use protocol::api::admin as api;
 use protocol::coded;
@@ -49,6 +49,7 @@ impl Admin {
             cap,
             allocation,
             homes: _,
+            changes: _,
             preset,
             rules,
             tax_percent,
@@ -83,7 +84,24 @@ impl Admin {
         if stored(&mut store, name, from).await?.is_some_and(|replaced| !self.covers(&replaced.selector)) {
             return Err(self.outside_area(&act, &format!("tariff {name}")));
         }
-        self.enter_tariff(&mut store, tariff, false, act).await
+        let followed = self.visible_tariffs(&mut store).await?.followed_by(&tariff.message).cloned();
+        let changes = followed.map(|followed| billing::tariff_changes(&followed, &tariff.message)).unwrap_or_default();
+        Ok(api::Tariff { changes, ..self.enter_tariff(&mut store, tariff, false, act).await? })
+    }
+
+    pub(super) async fn add_tariff_with_rest(&self, request: api::Tariff) -> Result<api::Tariff, Status> {
+        let from = billing::day("from", &request.from).map_err(Message::invalid_argument)?;
+        let name = request.name.trim();
+        let tariffs = self.visible_tariffs(&mut *self.billing_store().await?).await?;
+        let followed = tariffs.followed_by(&request).filter(|followed| followed.name == name);
+        let followed = followed.ok_or_else(|| coded!(error::TariffNotInForce { name, from }).not_found())?;
+        self.add_tariff(billing::with_rest_of(request, followed)).await
+    }
+
+    async fn visible_tariffs(&self, store: &mut BillingStore) -> Result<Tariffs, Status> {
+        let mut tariffs = store.tariffs().await.map_err(failed)?;
+        tariffs.0.retain(|tariff| !self.excludes(&tariff.selector));
+        Ok(tariffs)
     }
 
     pub(super) async fn drop_tariff(&self, request: api::RemoveTariffRequest) -> Result<api::Tariff, Status> {
@@ -113,10 +131,11 @@ impl Admin {
 
     pub(super) async fn tariffs(&self, _: api::ListTariffsRequest) -> Result<api::ListTariffsReply, Status> {
         let mut store = self.billing_store().await?;
-        let mut tariffs = store.tariffs().await.map_err(failed)?.0;
-        tariffs.retain(|tariff| !self.excludes(&tariff.selector));
+        let tariffs = self.visible_tariffs(&mut store).await?.0;
         let mut tariffs = self.with_homes(&mut store, tariffs).await?;
         tariffs.sort_by(|one, other| (&one.name, &one.from).cmp(&(&other.name, &other.from)));
-        Ok(api::ListTariffsReply { tariffs })
+        let presets =
+            billing::presets().into_iter().map(|(preset, rules)| api::Tariff { preset, rules, ..Default::default() });
+        Ok(api::ListTariffsReply { tariffs, presets: presets.collect() })
     }
 }

@@ -2,9 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use jiff::Timestamp;
 use jiff::civil::Date;
-use jiff::tz::TimeZone;
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::state::sources::RATING_FACTOR;
@@ -12,7 +10,7 @@ use rust_decimal::Decimal;
 use vee::Status;
 
 use super::stays::{Stay, homes};
-use crate::days::Days;
+use crate::days::{Days, day_of};
 use crate::devices::{Device, rating_factor};
 use crate::reconciliation::names;
 use crate::row::Row;
@@ -170,11 +168,6 @@ fn remarked<const N: usize>(row: &Row, code: &str, names: [&str; N]) -> Vec<[Dat
         days?.try_into().ok()
     };
     row.remarks.iter().filter(|remark| remark.code == code).filter_map(days).collect()
-}
-
-/// It may be a day off, which no rule here depends on.
-fn day_of(at: u64) -> Date {
-    TimeZone::UTC.to_datetime(Timestamp::from_millisecond(at as i64).unwrap_or_default()).date()
 }
 
 impl UseCalculator<'_> {

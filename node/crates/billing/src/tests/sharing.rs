@@ -32,7 +32,7 @@ fn preset(name: &str, rules: &[(&str, &str)]) -> api::Tariff {
 fn cost(amount: &str, part: &str) -> api::Cost {
     let (place, from, to) = (place("3", "", "").labels(), YEAR.0.into(), YEAR.1.into());
     let (name, currency, amount, part) = (format!("{part} cost"), "EUR".into(), amount.into(), part.into());
-    api::Cost { place, path: String::new(), name, from, to, part, currency, amount }
+    api::Cost { place, name, from, to, part, currency, amount, ..Default::default() }
 }
 
 fn entry(flat: &str, from: Option<Date>, account: &str, area: i64) -> HouseholdEntry {

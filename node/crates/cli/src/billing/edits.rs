@@ -105,6 +105,9 @@ pub struct Assign {
     /// The day after the last one; today if absent
     #[arg(long, value_name = "DATE", default_value = "", hide_default_value = true)]
     to: String,
+    /// Set them from today on, too; only for rating_factor, due_date and room
+    #[arg(long, conflicts_with = "to")]
+    also_from_today: bool,
 }
 
 #[derive(Debug, clap::Args)]
@@ -168,8 +171,8 @@ async fn edit_readings(request: api::EditReadingsRequest, session: &Session, out
 }
 
 pub async fn assign(args: Assign, session: &Session, out: Out) -> Result<(), Failure> {
-    let Assign { meter, labels, from, to } = args;
-    let request = api::AssignMeterRequest { meter, from, to, labels: args::labels(&labels)? };
+    let Assign { meter, labels, from, to, also_from_today } = args;
+    let request = api::AssignMeterRequest { meter, from, to, labels: args::labels(&labels)?, also_from_today };
     show_edit(&session.billing().assign_meter(request).await.map_err(Failure::of_change)?.into_inner(), out)
 }
 

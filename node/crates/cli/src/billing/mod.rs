@@ -1,8 +1,8 @@
 //! `hearth billing`: billing runs from draft to correction, and the edits and imports that they rest on.
 //!
 //! ```text
-//!   draft --> rows, statements, explain --> settle --> issue --> export
-//!                                                        +--> correct --> a new draft
+//!   draft --> rows, statements, explain --> settle, confirm --> issue --> export
+//!                                                                 +--> correct --> a new draft
 //! ```
 //!
 //! The node calculates every amount; these commands only show them.
@@ -56,6 +56,8 @@ pub enum Command {
     /// Decide a row of a draft: accept its amount, or set another
     #[command(after_long_help = review::SETTLE_HELP)]
     Settle(review::Settle),
+    /// Say that doubts of a draft are right as they are; needs --reason
+    Confirm(runs::Confirm),
     /// Make a draft final; it cannot change afterwards
     Issue(runs::Issue),
     /// Delete the rows and statements of a draft
@@ -80,11 +82,12 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
         Command::Draft(args) => runs::draft(args, session, out).await,
         Command::Correct { run } => runs::correct(run, session, out).await,
         Command::List => runs::list(session, out).await,
-        Command::Show(args) => runs::show(&runs::get(args.run, session).await?, session, out).await,
+        Command::Show(args) => runs::show_stored(args.run, session, out).await,
         Command::Rows(args) => review::rows(args, session, out).await,
         Command::Statements(args) => review::statements(args, session, out).await,
         Command::Balance(args) => review::balance(args, session, out).await,
         Command::Settle(args) => review::settle(args, session, out).await,
+        Command::Confirm(args) => runs::confirm_doubts(args, session, out).await,
         Command::Issue(args) => runs::issue(args, session, out).await,
         Command::Discard(args) => runs::discard(args, session, out).await,
         Command::Explain(args) => explain::run(args, session, out).await,

@@ -1,4 +1,4 @@
-//! The life of a billing run: `hearth billing draft|correct|list|show|issue|discard`.
+//! The life of a billing run: `hearth billing draft|correct|list|show|confirm|issue|discard`.
 
 use std::collections::HashMap;
 
@@ -36,6 +36,18 @@ pub struct Draft {
     /// Only meters that match this selector, such as station=S1,building=12*
     #[arg(long = "for", value_name = "SELECTOR")]
     selector: Option<String>,
+}
+
+#[derive(Debug, clap::Args)]
+pub struct Confirm {
+    #[command(flatten)]
+    run: args::Run,
+    /// Keys of its doubts, as `hearth billing show` prints them
+    #[arg(value_name = "KEY", required_unless_present = "all")]
+    doubts: Vec<String>,
+    /// All that are open
+    #[arg(long, conflicts_with = "doubts")]
+    all: bool,
 }
 
 #[derive(Debug, clap::Args)]
@@ -106,8 +118,45 @@ pub async fn get(run: u64, session: &Session) -> Result<api::Run, Failure> {
 }
 
 pub async fn list(session: &Session, out: Out) -> Result<(), Failure> {
-    let runs = session.billing().list_runs(api::ListRunsRequest {}).await.map_err(Failure::of_read)?.into_inner().runs;
+    let mut runs =
+        session.billing().list_runs(api::ListRunsRequest {}).await.map_err(Failure::of_read)?.into_inner().runs;
+    mark_outdated(&mut runs, 0, session).await;
     out.list(&List::of("runs", &runs), || runs_table(&runs))
+}
+
+pub async fn show_stored(id: u64, session: &Session, out: Out) -> Result<(), Failure> {
+    let mut run = get(id, session).await?;
+    mark_outdated(std::slice::from_mut(&mut run), id, session).await;
+    show(&run, session, out).await
+}
+
+/// `only` is the number of a run, or 0 for all. The runs are worth showing without it.
+async fn mark_outdated(runs: &mut [api::Run], only: u64, session: &Session) {
+    if runs.iter().all(|run| run.state != "issued") {
+        return;
+    }
+    match session.billing().list_outdated_runs(api::ListOutdatedRunsRequest { run: only }).await {
+        Ok(reply) => {
+            for found in reply.into_inner().runs {
+                runs.iter_mut()
+                    .filter(|run| run.id == found.id)
+                    .for_each(|run| run.outdated.clone_from(&found.outdated));
+            }
+        }
+        Err(status) if status.code() == tonic::Code::Unimplemented => {}
+        Err(status) => eprintln!("hearth: warning: it is not known which runs are out of date: {}", status.message()),
+    }
+}
+
+pub async fn confirm_doubts(args: Confirm, session: &Session, out: Out) -> Result<(), Failure> {
+    let run = get(args.run.run, session).await?;
+    let open = run.totals.iter().flat_map(open_doubts).map(|doubt| doubt.key.clone());
+    let doubts = if args.all { open.collect() } else { args.doubts };
+    if doubts.is_empty() {
+        return show(&run, session, out).await;
+    }
+    let confirmed = session.billing().confirm_run(api::ConfirmRunRequest { run: run.id, doubts }).await;
+    show(&confirmed.map_err(Failure::of_change)?.into_inner(), session, out).await
 }
 
 pub async fn issue(args: Issue, session: &Session, out: Out) -> Result<(), Failure> {
@@ -138,8 +187,12 @@ pub async fn show(run: &api::Run, session: &Session, out: Out) -> Result<(), Fai
     Ok(())
 }
 
-const fn is_reviewed(totals: &api::RunTotals) -> bool {
-    totals.held == 0 && totals.problems == 0
+fn open_doubts(totals: &api::RunTotals) -> impl Iterator<Item = &api::Doubt> {
+    totals.doubts.iter().filter(|doubt| doubt.confirmed_by.is_empty())
+}
+
+fn is_reviewed(totals: &api::RunTotals) -> bool {
+    totals.held == 0 && totals.problems == 0 && open_doubts(totals).next().is_none()
 }
 
 fn next_steps(run: &api::Run) -> Vec<String> {
@@ -151,6 +204,14 @@ fn next_steps(run: &api::Run) -> Vec<String> {
         (
             is_draft && totals.problems > 0,
             format!("resolve the problems: hearth billing statements {id} --only problems"),
+        ),
+        (
+            is_draft && open_doubts(&totals).next().is_some(),
+            format!("mend each doubt and draft it again, or: hearth billing confirm {id} KEY --reason TEXT"),
+        ),
+        (
+            run.outdated.as_ref().is_some_and(|it| it.needs_correction),
+            format!("put it right: hearth billing correct {id}"),
         ),
         (is_draft && totals.changed > 0, format!("see the differences: hearth billing statements {id} --only changed")),
         (is_draft && is_reviewed(&totals) && totals.rows > 0, format!("make it final: hearth billing issue {id}")),
@@ -174,7 +235,32 @@ fn joined(parts: &[String]) -> String {
 
 fn state(run: &api::Run) -> String {
     let other = |relation: &str, id: u64| if id == 0 { String::new() } else { format!("{relation} run {id}") };
-    joined(&[run.state.clone(), other("corrects", run.corrects), other("corrected by", run.corrected_by)])
+    joined(&[
+        run.state.clone(),
+        other("corrects", run.corrects),
+        other("corrected by", run.corrected_by),
+        run.outdated.as_ref().map(outdated_text).unwrap_or_default(),
+    ])
+}
+
+fn outdated_text(outdated: &api::Outdated) -> String {
+    let stake = |amounts, how: &str| with_unit(&money(amounts, str::to_owned), how);
+    let least = if outdated.is_partial { "at least " } else { "" };
+    let statements = format!("{least}{}", counted(outdated.statements, "statement"));
+    format!(
+        "out of date ({})",
+        joined(&[statements, stake(&outdated.too_little, "too little"), stake(&outdated.too_much, "too much")])
+    )
+}
+
+fn doubt_text(doubt: &api::Doubt) -> String {
+    let what = doubt.what.as_ref().map_or("", |what| &what.text);
+    let confirmed = if doubt.confirmed_by.is_empty() {
+        String::new()
+    } else {
+        format!("confirmed by {}: {}", doubt.confirmed_by, doubt.reason)
+    };
+    format!("{}  {what} ({})", doubt.key, joined(&[counted(doubt.statements, "statement"), confirmed]))
 }
 
 fn run_in_words(run: &api::Run) -> String {
@@ -209,6 +295,9 @@ fn run_text(run: &api::Run, zone: &Zone) -> String {
     .map(count);
     let changed = if run.corrects == 0 { String::new() } else { format!(", {changed} changed") };
     let difference = [with_unit(&signed(&totals.heat_difference_kwh), "kWh"), money(&totals.differences, signed)];
+    let of_statements = |number: u64, what: &str| {
+        if number == 0 { String::new() } else { format!("{} {what}", counted(number, "statement")) }
+    };
     let lines = [
         ("run", format!("{} (version {})", run.id, run.version)),
         ("state", state(run)),
@@ -223,6 +312,18 @@ fn run_text(run: &api::Run, zone: &Zone) -> String {
         ("metered", totals.balances.iter().map(balance_text).collect::<Vec<_>>().join("\n           ")),
         ("amount", money(&totals.amounts, str::to_owned)),
         ("difference", joined(&difference)),
+        ("carried", of_statements(totals.carried, "with a difference or an advance of another run")),
+        ("first bill", of_statements(totals.first_bills, "with a meter that only its own readings bear out")),
+        (
+            "doubts",
+            totals
+                .doubts
+                .iter()
+                .filter(|it| it.statements > 0)
+                .map(doubt_text)
+                .collect::<Vec<_>>()
+                .join("\n           "),
+        ),
     ];
     let lines = lines.iter().filter(|(_, text)| !text.is_empty()).map(|(name, text)| format!("{name:<11}{text}"));
     lines.collect::<Vec<_>>().join("\n")

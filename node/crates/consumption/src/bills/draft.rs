@@ -3,15 +3,18 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicU32, Ordering};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use billing::{BUILDING, Balance, Counter, Households, PlaceKey, Row, Run, RunRow, RunState, Statement, Terms, Unit};
+use billing::{Balance, Counter, PlaceKey, Row, Run, RunRow, RunState, Statement, Tally, Terms, Unit};
 use mysql::{BillingStore, DatabaseError, MeterCondition};
 use protocol::api::admin::RunTotals;
 use protocol::coded;
 use protocol::meter::Quality;
-use raft_store::state::registry::PLACES;
 
 use super::meters::by_key;
+use super::past::Past;
+use super::precedents::RunsOfBuildings;
+use super::twins::Twins;
 use super::{Calculator, MeterBill};
 
 #[derive(Debug)]
@@ -20,10 +23,9 @@ pub struct Draft {
     run: u64,
     /// 0: none.
     corrects: u64,
-    /// The issued runs that end where this one begins.
-    before: Vec<Run>,
-    /// The issued runs that share a cap with this one.
-    capped: Vec<u64>,
+    past: Past,
+    twins: Twins,
+    tally: Mutex<Tally>,
     /// `None` where release 0.2.0 has changed the draft, and so lost it.
     last_serial: Option<AtomicU32>,
 }
@@ -74,36 +76,42 @@ impl Calculator {
 
 impl Draft {
     pub async fn new(store: &mut BillingStore, calculator: Calculator, run: &Run) -> Result<Self, DatabaseError> {
-        let mut before = store.runs().await?;
-        before.retain(Run::is_in_force);
-        let capped = before.iter().filter(|other| calculator.tariffs.share_a_cap(run.period, other.period));
-        let capped = capped.map(|other| other.id).collect();
-        before.retain(|other| other.period.to == run.period.from);
+        let past = Past::new(store.runs().await?, run.corrects);
+        let tally = Mutex::new(Tally::new(&run.totals, past.issued().iter().map(|issued| &issued.totals)));
         let last_serial = Some(run.totals.last_serial).filter(|last| *last > 0 || run.state == RunState::Drafting);
         Ok(Self {
             calculator,
             run: run.id,
             corrects: run.corrects,
-            before,
-            capped,
+            past,
+            twins: Twins::default(),
+            tally,
             last_serial: last_serial.map(AtomicU32::new),
         })
     }
 
-    /// In the order of places. Those that are among `replaced` keep their numbers.
+    fn tally(&self) -> MutexGuard<'_, Tally> {
+        self.tally.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Numbers them in the order of places, and counts them in the totals. Those that are among `replaced` keep their numbers.
     pub fn number(&self, statements: &mut [Statement], replaced: &[Statement]) {
+        let mut tally = self.tally();
+        replaced.iter().for_each(|old| tally.remove(old));
         statements.sort_by_cached_key(|statement| (statement.place.sort_key(), statement.period.from));
         for statement in statements {
             let kept = replaced.iter().find(|old| old.key == statement.key).map(|old| old.number.clone());
             let next =
                 || Some(format!("{}-{:06}", self.run, self.last_serial.as_ref()?.fetch_add(1, Ordering::Relaxed) + 1));
             statement.number = kept.or_else(next).unwrap_or_default();
+            tally.add(statement);
         }
     }
 
     pub async fn totals(&self, store: &mut BillingStore, run: &Run) -> Result<RunTotals, DatabaseError> {
         let last_serial = self.last_serial.as_ref().map_or(0, |last| last.load(Ordering::Relaxed));
-        Ok(RunTotals { last_serial, device_labels: run.totals.device_labels, ..store.totals(run).await? })
+        let of_tables = store.totals(run).await?;
+        Ok(self.tally().complete(RunTotals { last_serial, device_labels: run.totals.device_labels, ..of_tables }))
     }
 
     pub async fn rows(&self, store: &mut BillingStore, ids: &[u64]) -> Result<Vec<RunRow>, DatabaseError> {
@@ -111,7 +119,10 @@ impl Draft {
         for (counter, bills) in self.calculator.billed(store, ids).await? {
             rows.extend(Calculator::with_evidence(store, &bills, counter).await?);
         }
-        for run in &self.before {
+        rows.iter_mut().for_each(|row| self.twins.check(&mut row.row));
+        let before: Vec<&Run> =
+            self.past.in_force().filter(|run| run.period.to == self.calculator.period.from).collect();
+        for run in before {
             let ends: BTreeMap<_, _> = store.end_values(run, ids).await?.into_iter().collect();
             for row in
                 rows.iter_mut().map(|row| &mut row.row).filter(|row| row.part == 1 && row.days.from == run.period.to)
@@ -131,17 +142,11 @@ impl Draft {
         Ok(rows)
     }
 
-    /// The number of levels of a place that the run selects by. `None` if it selects by something else, too.
-    fn selected_levels(&self) -> Option<usize> {
-        let mut levels = self.calculator.selector.names().map(|name| PLACES.iter().position(|level| *level == name));
-        levels.try_fold(0, |deepest, level| Some(deepest.max(level? + 1)))
-    }
-
     /// Those that may have a statement, in their order. The rows have to be stored.
     pub async fn buildings(&self, store: &mut BillingStore) -> Result<Vec<PlaceKey>, DatabaseError> {
         let mut buildings = store.buildings_of(self.run).await?;
         buildings.extend(store.buildings_of(self.corrects).await?);
-        if self.selected_levels().is_some() {
+        if self.calculator.selected_levels().is_some() {
             buildings.extend(store.household_buildings(&MeterCondition::all_of(&self.calculator.selector)).await?);
         }
         buildings.sort_unstable();
@@ -156,46 +161,31 @@ impl Draft {
         buildings: &[PlaceKey],
         below: &[Balance],
     ) -> Result<Charged, DatabaseError> {
-        let Calculator { period, tariffs, selector, .. } = &self.calculator;
         if buildings.is_empty() {
             return Ok(Charged::default());
         }
-        let terms = Terms {
-            below,
-            ..Terms::new(*period, tariffs, self.selected_levels().is_some_and(|levels| levels <= BUILDING))
-        };
-        let (mut by_building, mut metered) = (BTreeMap::<PlaceKey, (Vec<Row>, Households)>::new(), BTreeSet::new());
-        for RunRow { row, .. } in store.rows_of_buildings(self.run, buildings).await? {
-            let place = row.place();
-            by_building.entry(place.building_key()).or_default().0.push(row);
-            metered.insert(place);
-        }
-        for (place, household) in store.households_in(buildings).await? {
-            if metered.contains(&place) || place.is_selected_by(selector) {
-                by_building.entry(place.building_key()).or_default().1.insert(place, household);
-            }
-        }
-        let mut issued = Vec::new();
-        for run in &self.capped {
-            issued.extend(store.statements_of_buildings(*run, buildings).await?);
-        }
-        let issued = by_key(issued, |statement| statement.place.building_key());
-        let costs = by_key(store.costs_of(buildings).await?, |cost| cost.building.building_key());
-        let advances = by_key(store.advances_of(buildings, *period).await?, |advance| advance.place.building_key());
+        let calculator = &self.calculator;
+        let issued = RunsOfBuildings::load(store, &self.past, buildings).await?;
+        let rows = store.rows_of_buildings(self.run, buildings).await?.into_iter().map(|row| row.row).collect();
+        let all = calculator.buildings(store, buildings, rows, &issued.in_force()).await?;
+        let advances =
+            by_key(store.advances_of(buildings, calculator.period).await?, |advance| advance.place.building_key());
         let mut charged = Charged::default();
-        for (building, (rows, households)) in &by_building {
-            let terms = Terms {
-                issued: issued.get(building).map_or(&[], Vec::as_slice),
-                costs: costs.get(building).map_or(&[], Vec::as_slice),
-                advances: advances.get(building).map_or(&[], Vec::as_slice),
-                ..terms
-            };
-            let (statements, balances) = billing::statements(terms, rows, households);
+        for (key, building) in &all {
+            let terms =
+                Terms { advances: advances.get(key).map_or(&[], Vec::as_slice), ..building.terms(calculator, below) };
+            let (statements, balances) = billing::statements(terms, &building.rows, &building.households);
             charged.statements.extend(statements);
             charged.balances.extend(balances);
         }
-        if self.corrects != 0 {
-            billing::compare(&mut charged.statements, store.statements_of_buildings(self.corrects, buildings).await?);
+        if self.corrects == 0 {
+            charged.statements = issued.follow(store, calculator, &all, charged.statements, &[]).await?;
+        } else {
+            let corrected = store.statements_of_buildings(self.corrects, buildings).await?;
+            // First for the statements of accounts that have none any more, which may have to take something back.
+            billing::compare(&mut charged.statements, corrected.clone());
+            charged.statements = issued.follow(store, calculator, &all, charged.statements, &corrected).await?;
+            billing::compare(&mut charged.statements, corrected);
         }
         Ok(charged)
     }

@@ -5,8 +5,10 @@
 //!   histories   its readings and edits, validated by `vee` --------------------------+--> rows --> draft, monthly: by `billing`
 //!   neighbours  the histories of meters near it, where it has a gap -----------------+
 //!   references  what `corroboration` compares each row with -------------------------+
+//!   charging    from rows to statements      past, precedents, outdated   what issued runs mean for a draft, and for themselves
 //! ```
 
+mod charging;
 mod comparison;
 mod days;
 mod draft;
@@ -16,9 +18,13 @@ mod hours;
 mod meters;
 mod monthly;
 mod neighbours;
+mod outdated;
+mod past;
+mod precedents;
 mod references;
 mod remarks;
 mod rows;
+mod twins;
 
 use std::sync::Arc;
 
@@ -33,6 +39,8 @@ pub use histories::Registers;
 use jiff::civil::Date;
 pub use meters::Meter;
 use mysql::{BillingStore, DatabaseError, PlantZone};
+pub use past::Past;
+pub(crate) use past::buildings_with;
 use raft_store::state::State;
 use raft_store::state::plant::Selector;
 use references::PeerGroups;
@@ -89,6 +97,10 @@ impl Calculator {
         let season = Season::of_weather(&days.iter().map(|(begin, _, mean)| (*begin, *mean)).collect::<Vec<_>>());
         let (weather, tariffs, peer_groups) = (DegreeDays::new(days), store.tariffs().await?, PeerGroups::default());
         Ok(Self { period, selector, state, sanity: sanity.clone(), tariffs, weather, season, peer_groups, zone })
+    }
+
+    pub(crate) const fn tariffs(&self) -> &Tariffs {
+        &self.tariffs
     }
 
     /// Unix ms.

@@ -11,9 +11,9 @@ use protocol::codes::Message;
 use raft_store::state::plant::Selector;
 use vee::{Estimator, Part, Status};
 
-use super::Calculator;
 use super::histories::{FAR_DAYS, Loader, NEAR_DAYS, Registers, widened};
 use super::meters::{Meter, Stretch, by_key, edits_of};
+use super::{Calculator, PAGE_METERS};
 
 /// The meters whose use shows the season at a station.
 const PEERS: usize = 16;
@@ -116,9 +116,17 @@ impl Calculator {
         if let Some(peer_group) = known().get(&key) {
             return Ok(Arc::clone(peer_group));
         }
-        let ids = store.sample_of_station(station, PEERS).await?;
-        let meters = self.of_all_meters().meters(store, &ids).await?;
-        let meters: Vec<_> = meters.iter().filter(|meter| meter.has(counter)).collect();
+        let mut meters = Vec::new();
+        // Most devices of a station may be allocators and water meters.
+        for sampled in [PEERS, PAGE_METERS] {
+            let ids = store.sample_of_station(station, PEERS, sampled).await?;
+            meters = self.of_all_meters().meters(store, &ids).await?;
+            meters.retain(|meter| meter.has(counter));
+            if 2 * meters.len() >= PEERS || ids.len() < sampled {
+                break;
+            }
+        }
+        let meters: Vec<_> = meters.iter().take(PEERS).collect();
         let registers = Loader::new(&self.zone, counter, &self.sanity).around(store, &meters, self.period).await?;
         let peer = |(meter, registers): (&&Meter, Registers)| {
             let occupied = meter.stretches.first().filter(|stretch| !stretch.occupancy.is_vacant);
@@ -178,6 +186,7 @@ impl Calculator {
                 kwh: used as f64 / KWH,
                 premises: self.premises(stretch),
                 is_vacant: stretch.occupancy.is_vacant,
+                is_read: part.is_read_at_both_ends(),
                 tenancy: (moved_in.map_or(0, midnight), moved_out.map_or(u64::MAX, midnight)),
                 confirmed: settled.max_by_key(|(span, _)| *span),
             };

@@ -145,6 +145,8 @@ pub fn is_as_reviewed(reviewed: Option<i64>, calculated: Option<i64>, is_held: b
 
 /// A settlement gives way once later readings tell another amount.
 fn settlement(meter: &Meter, counter: Counter, piece: &Piece<'_>, is_held: bool) -> Option<(Option<i64>, Message)> {
+    // What is held only for its amount has no estimate that could drift, and the next row begins where it truly ends.
+    let is_held = is_held && piece.part.status() >= Status::Estimated;
     edits_of(&meter.edits, counter).rev().find_map(|edit| match edit.change {
         Change::Settlement { days, device, amount, calculated }
             if (days, device) == (piece.days, piece.device) && is_as_reviewed(calculated, piece.part.used, is_held) =>

@@ -117,8 +117,8 @@ fn narrow_rights(state: &mut State, name: &str, rights: &str) {
 
 #[cfg(test)]
 mod tests {
-    use raft_store::state::FeatureLevel;
     use raft_store::state::access::{Token, User};
+    use raft_store::state::level::FeatureLevel;
 
     use super::*;
 

@@ -134,8 +134,8 @@ impl Tally {
     }
 
     fn meets_the_aim(&self) -> bool {
-        let [.., stopped] = self.stopped();
-        stopped >= 99.5 && self.held() <= 1.0
+        let [once_right, ..] = self.stopped();
+        once_right >= 99.5 && self.held() <= 1.0
     }
 
     fn held(&self) -> f64 {
@@ -234,6 +234,7 @@ impl Case<'_> {
                 kwh: kwh(&parts),
                 premises: self.truth.premises,
                 is_vacant,
+                is_read: parts.iter().all(vee::Part::is_read_at_both_ends),
                 tenancy: (
                     at(moved_in),
                     self.truth.moves.iter().find(|(day, _)| *day > from).map_or(u64::MAX, |(day, _)| at(*day)),

@@ -95,7 +95,7 @@ pub const HOUSEHOLDS: [Column; 11] = [
 ];
 
 #[rustfmt::skip]
-pub const COSTS: [Column; 10] = [
+pub const COSTS: [Column; 11] = [
     BUILDING.key(), REGION.key(), STATION.key(), COMMUNITY.key(),
     Column::new("name", &["item", "cost item", "费用名称", "费用项目", "Kostenart", "Position"], &["description", "名称", "项目", "Bezeichnung"]),
     Column::new("from", &["first day", "start date", "起始日期", "开始日期", "von", "ab"], &["start"]),
@@ -103,6 +103,7 @@ pub const COSTS: [Column; 10] = [
     Column::new("amount", &["金额", "Betrag"], &["cost", "costs", "费用", "Kosten"]).qualified(units::fit_currency),
     CURRENCY,
     Column::new("part", &["用途", "Zuordnung"], &[]).sparse(),
+    Column::new("kind", &["费用类别", "Kostengruppe"], &[]).sparse(),
 ];
 
 #[rustfmt::skip]

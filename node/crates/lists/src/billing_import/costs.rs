@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use billing::{Cost, CostPart, Place};
+use billing::{Cost, CostKind, CostPart, Place};
 use jiff::civil::Date;
 use protocol::api::admin as api;
 use protocol::coded;
@@ -26,6 +26,13 @@ const PARTS: [(CostPart, &[&str]); 3] = [
     (CostPart::Joint, &["both", "gemeinsam", "共同"]),
     (CostPart::Heating, &["heizung", "供暖", "采暖"]),
     (CostPart::HotWater, &["hotwater", "warmwasser", "热水"]),
+];
+const KINDS: [(CostKind, &[&str]); 5] = [
+    (CostKind::Fuel, &["brennstoff", "燃料"]),
+    (CostKind::Electricity, &["betriebsstrom", "strom", "电费"]),
+    (CostKind::Maintenance, &["wartung", "维护"]),
+    (CostKind::Metering, &["messdienst", "计量"]),
+    (CostKind::Other, &["sonstiges", "其他"]),
 ];
 
 /// `fault` tells why a cost cannot be set. No two have the same building, name and first day.
@@ -77,6 +84,10 @@ impl<'a> Reader<'a> {
         let mut text = |column| report.check(row, column, row.cell(column).text());
         let place: Vec<_> = BUILDING_LABELS.iter().map(|label| Some(((*label).to_owned(), text(*label)?))).collect();
         let (name, part) = (text("name"), text("part"));
+        let kind = text("kind").map(|text| {
+            let known = KINDS.iter().find(|(_, words)| words.contains(&key(&text).as_str()));
+            known.map_or(text, |(kind, _)| kind.name().to_owned())
+        });
         let from = report.check(row, "from", day(&self.first_days, row, "from"));
         let last = report.check(row, "to", day(&self.last_days, row, "to"));
         let (amount, currency) = self.amounts.read(row, report)?;
@@ -91,6 +102,7 @@ impl<'a> Reader<'a> {
             from: from?.to_string(),
             to: last?.tomorrow().ok()?.to_string(),
             part: part?,
+            kind: kind?,
             currency,
             amount: amount.normalize().to_string(),
         })

@@ -2,7 +2,7 @@
 
 use billing::{Advance, Days, PlaceKey, money};
 use mysql_async::Row;
-use sql::connection::{DatabaseError, OnDuplicate, Table, cell, day_cell, day_value};
+use sql::connection::{DatabaseError, OnDuplicate, Table, cell, day_cell, day_value, only};
 use sql::row;
 
 use super::households::{path, place};
@@ -24,6 +24,13 @@ pub const ADVANCE_COLUMNS: &Columns = &[
     ("day", "day"),
     ("amount", "amount"),
 ];
+
+/// The advances for some days that were entered after a moment, Unix ms.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct AdvanceSpan {
+    pub days: Days,
+    pub entered_after: u64,
+}
 
 fn advance(row: &Row) -> Option<Advance> {
     let currency: String = cell(row, "currency")?;
@@ -54,12 +61,30 @@ impl BillingStore {
         self.select_if_there(&sql, vec![day_value(days.from), day_value(days.to)], advance).await
     }
 
+    /// The keys of the statements with an entry in one of `spans`, also one that removes an advance. `None`: in all buildings.
+    pub async fn keys_with_advances(
+        &mut self,
+        spans: &[AdvanceSpan],
+        buildings: Option<&[PlaceKey]>,
+    ) -> Result<Vec<String>, DatabaseError> {
+        let mut conditions = vec!["FALSE".to_owned()];
+        for AdvanceSpan { days: Days { from, to }, entered_after } in spans {
+            let after = self.session.moment(*entered_after)?.as_sql(false);
+            conditions.push(format!("day >= '{from}' AND day < '{to}' AND entered_at > {after}"));
+        }
+        let within =
+            buildings.map(|buildings| format!(" AND building_key IN ({})", key_list(buildings))).unwrap_or_default();
+        let sql =
+            format!("SELECT DISTINCT statement_key FROM advance_entry WHERE ({}){within}", conditions.join(" OR "));
+        self.select_if_there(&sql, Vec::new(), only).await
+    }
+
     /// The newest first.
     pub async fn advances_of_statements(&mut self, keys: &[String], limit: u32) -> Result<Vec<Advance>, DatabaseError> {
         let (places, values) = places_for(keys);
         let sql =
             format!("SELECT {COLUMNS} FROM {IN_EFFECT} AND statement_key IN ({places}) ORDER BY {ORDER} LIMIT {limit}");
-        self.select(&sql, values, advance).await
+        self.select_if_there(&sql, values, advance).await
     }
 
     /// A page, and the number of all.

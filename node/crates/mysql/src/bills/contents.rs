@@ -222,11 +222,20 @@ impl BillingStore {
     }
 
     /// What a home of the run used in a day, kWh, of those with an account and any heat. `None` with fewer than `least` such homes,
-    /// or accounts.
-    pub async fn average_heat(&mut self, run: u64, least: u32) -> Result<Option<Decimal>, DatabaseError> {
-        let sql = "SELECT SUM(heat_kwh) AS heat, SUM(days) AS all_days FROM billing_statement WHERE run_id = ? AND is_home \
-                   AND account <> '' AND heat_kwh > 0 HAVING LEAST(COUNT(DISTINCT place), COUNT(DISTINCT account)) >= ?";
-        let read = |row: &_| Some(decimal_cell(row, "heat")??.checked_div(decimal_cell(row, "all_days")??));
-        Ok(self.select(sql, vec![run.into(), least.into()], read).await?.pop().flatten())
+    /// kWh a day of the homes that have used any. `None` if that would tell something of a single one.
+    pub async fn average_heat(&mut self, run: u64) -> Result<Option<Decimal>, DatabaseError> {
+        let homes =
+            format!("FROM billing_statement WHERE run_id = {run} AND is_home AND account <> '' AND heat_kwh > 0");
+        let sql = format!(
+            "SELECT SUM(heat_kwh) AS heat, SUM(days) AS all_days, LEAST(COUNT(DISTINCT place), COUNT(DISTINCT account)) AS accounts, \
+             (SELECT SUM(own) FROM (SELECT SUM(heat_kwh) AS own {homes} GROUP BY place ORDER BY own DESC LIMIT 2) largest) AS largest_two \
+             {homes} HAVING accounts > 0"
+        );
+        let read = |row: &_| {
+            let heat = decimal_cell(row, "heat")??;
+            let is_safe = billing::hides_each_home(cell(row, "accounts")?, decimal_cell(row, "largest_two")??, heat);
+            Some(heat.checked_div(decimal_cell(row, "all_days")??).filter(|_| is_safe))
+        };
+        Ok(self.select(&sql, Vec::new(), read).await?.pop().flatten())
     }
 }

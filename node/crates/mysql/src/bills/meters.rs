@@ -166,15 +166,21 @@ impl BillingStore {
             .collect())
     }
 
-    /// At most `most` meters from all over `station`, or else from all over the plant. They do not depend on what a bill selects.
-    pub async fn sample_of_station(&mut self, station: &str, most: usize) -> Result<Vec<u64>, DatabaseError> {
+    /// At most `most` meters from all over `station`; from all over the plant if that has fewer than `least`. They do not depend on what a
+    /// bill selects.
+    pub async fn sample_of_station(
+        &mut self,
+        station: &str,
+        least: usize,
+        most: usize,
+    ) -> Result<Vec<u64>, DatabaseError> {
         let sql = |circle| {
             format!(
                 "SELECT meter_id FROM meter WHERE {circle} AND removed_at IS NULL ORDER BY CRC32(meter_id), meter_id LIMIT {most}"
             )
         };
         let mut sample: Vec<u64> = self.select(&sql("station = ?"), vec![station.into()], only).await?;
-        if sample.len() < most {
+        if sample.len() < least {
             sample = self.select(&sql("TRUE"), Vec::new(), only).await?;
         }
         sample.sort_unstable();

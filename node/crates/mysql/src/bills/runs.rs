@@ -2,14 +2,14 @@
 //!
 //! Whoever changes a run or its contents locks its row first, and looks at its state and version.
 
-use billing::{Balance, Counter, Days, Decimal, Run, RunState, money};
+use billing::{Balance, Counter, Days, Decimal, PlaceKey, Run, RunState, money};
 use mysql_async::{Row, Value};
 use prost::Message as _;
 use protocol::api::admin as api;
 use sql::connection::{DatabaseError, as_ms, cell, day_cell, day_value, only};
 use vee::Status;
 
-use super::{BillingStore, decimal_cell, message_cell};
+use super::{BillingStore, decimal_cell, key_list, message_cell};
 
 fn query(condition: &str) -> String {
     format!(
@@ -159,41 +159,18 @@ impl BillingStore {
         Ok(self.select(&sql, vec![run.into()], read).await?.pop().unwrap_or_default())
     }
 
-    /// Whether people have changed something that the run was calculated from, or a finding would hold one of its rows now.
-    /// Readings that arrive later do not count.
-    pub async fn is_stale(&mut self, run: &Run) -> Result<bool, DatabaseError> {
-        let (id, drafted) = (run.id, self.session.moment(run.drafted_at)?.as_sql(false));
-        let faults = heat::Kind::ALL.into_iter().filter(|kind| kind.is_meter_fault());
-        let faults = Vec::from_iter(faults.map(heat::Kind::name)).join("', '");
-        let changed = "COALESCE(e.withdrawn_at, e.entered_at)";
-        let in_run =
-            |table| format!("EXISTS (SELECT 1 FROM {table} WHERE run_id = {id} AND building_key = h.building_key)");
-        let newer = [
-            format!("billing_edit e WHERE kind IN ('import', 'assignment') AND {changed} > {drafted}"),
-            format!(
-                "billing_edit e STRAIGHT_JOIN billing_row r ON r.run_id = {id} AND r.meter_id = e.meter_id WHERE {changed} > r.calculated_at"
-            ),
-            format!(
-                "household_entry h WHERE entered_at > {drafted} AND ({} OR {})",
-                in_run("billing_row"),
-                in_run("billing_statement")
-            ),
-            format!(
-                "finding f STRAIGHT_JOIN billing_row r ON r.run_id = {id} AND r.meter_id = f.meter_id \
-                 WHERE f.is_open = 1 AND f.kind IN ('{faults}') AND f.since_day < r.to_day AND r.status <> 'held' \
-                 AND (r.status <> 'manual' OR f.opened_at > r.calculated_at)"
-            ),
-            format!("tariff_entry WHERE entered_at > {drafted}"),
-            format!("outdoor_day WHERE entered_at > {drafted}"),
-        ];
-        let sql = format!("SELECT {}", newer.map(|newer| format!("EXISTS (SELECT 1 FROM {newer})")).join(" OR "));
-        let mut is_stale =
-            self.number(&sql, Vec::new()).await? != 0 || self.device_labels(id).await? != run.totals.device_labels;
-        for (table, of_run) in [("cost_entry", "billing_row"), ("advance_entry", "billing_statement")] {
-            let sql = format!("SELECT 1 FROM {table} h WHERE entered_at > {drafted} AND {} LIMIT 1", in_run(of_run));
-            is_stale |= !self.select_if_there(&sql, Vec::new(), |_| Some(())).await?.is_empty();
-        }
-        Ok(is_stale)
+    /// Each of `runs` with each of `buildings` in which it has a statement.
+    pub async fn runs_with_buildings(
+        &mut self,
+        runs: &[u64],
+        buildings: &[PlaceKey],
+    ) -> Result<Vec<(u64, PlaceKey)>, DatabaseError> {
+        let sql = format!(
+            "SELECT DISTINCT run_id, building_key FROM billing_statement FORCE INDEX (by_building) WHERE run_id IN ({}) AND building_key IN ({})",
+            crate::read::places::list(runs),
+            key_list(buildings)
+        );
+        self.select(&sql, Vec::new(), |row| cell(row, "run_id").zip(cell(row, "building_key"))).await
     }
 
     /// A meter or a home that both runs bill for the same day.

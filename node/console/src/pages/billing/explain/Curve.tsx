@@ -92,8 +92,13 @@ function Plot({ meter, picked, onPick, scale, width }: Props & { scale: readonly
   const point = (reading: BillReading) => `${x(reading.at)} ${y(reading.value)}`;
   const used = curve.filter((reading) => reading.verdict === "used");
   const bandOf = (reading: BillReading) => scale.findIndex((band) => reading.value <= band.most);
+  // A register that begins again from zero has not counted its way down.
+  const steps = used
+    .slice(1)
+    .map((to, index) => ({ from: used[index]!, to }))
+    .filter(({ from, to }) => to.source !== "due-date" || to.value >= from.value);
   const line = (isAcross: boolean) =>
-    used.slice(1).flatMap((reading, index) => ((bandOf(reading) !== bandOf(used[index]!)) === isAcross ? [`M${point(used[index]!)}L${point(reading)}`] : []));
+    steps.filter(({ from, to }) => (bandOf(from) !== bandOf(to)) === isAcross).map(({ from, to }) => `M${point(from)}L${point(to)}`);
   const kinds = Object.keys(SHAPES).filter((kind) => kind !== "used" || used.length * DOT_ROOM < right - left);
   const pick = (event: PointerEvent) => {
     const box = (event.currentTarget as SVGElement).ownerSVGElement!.getBoundingClientRect();

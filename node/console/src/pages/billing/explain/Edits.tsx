@@ -103,7 +103,8 @@ export function EditTable({ edits, isSortable = false, onWithdraw }: TableProps)
                 <span class="under">{when(edit.enteredAt)}</span>
               </td>
               <td class="num">
-                {edit.withdrawnAt === 0 && (
+                {/* An import is of many meters, so it is withdrawn in the list of all edits. */}
+                {edit.withdrawnAt === 0 && (isSortable || edit.kind !== "import") && (
                   <Act call={NEEDS[edit.kind] ?? Billing.method.withdrawEdit} look="bare" onClick={() => choose(edit)}>
                     {w.withdraw}
                   </Act>

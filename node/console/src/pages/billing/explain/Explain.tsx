@@ -2,7 +2,7 @@
 import "../billing.css";
 import { current, useAnswer } from "../../../api/answer";
 import { api } from "../../../api/client";
-import type { Explanation, Run } from "../../../api/generated/billing_pb";
+import type { Explanation, MeterExplanation, Run } from "../../../api/generated/billing_pb";
 import { asked, query } from "../../../browser/address";
 import { at } from "../../../browser/places";
 import { period } from "../../../format/days";
@@ -14,6 +14,9 @@ import { useChanges } from "./changes";
 import { MeterPanel } from "./MeterPanel";
 import { StatementPanel } from "./StatementPanel";
 import { w } from "./words";
+
+/** With more meters, each shows its amounts, and its readings on demand. */
+const UNFOLDED_MAX = 2;
 
 export function Explain() {
   return <Explained key={query()} />;
@@ -48,7 +51,10 @@ function Explained() {
       <Answered of={current(answer)} example={{ explanation: EXPLANATION }}>
         {({ explanation: { statements, meters } }) => {
           const ofStatements = statements.map((statement) => <StatementPanel key={statement.key} run={id} statement={statement} />);
-          const ofMeters = meters.map((meter) => <MeterPanel key={`${meter.meterId} ${meter.counter}`} meter={meter} changes={changes} />);
+          const isOwn = ({ rows }: MeterExplanation) => Number(rows.some(({ row }) => statements.some(({ path }) => path === row?.path)));
+          const ofMeters = meters
+            .toSorted((a, b) => isOwn(b) - isOwn(a))
+            .map((meter) => <MeterPanel key={`${meter.meterId} ${meter.counter}`} meter={meter} changes={changes} isFolded={meters.length > UNFOLDED_MAX} />);
           // What was asked for comes first.
           return <div class="billing-explained">{request.statement ? [...ofStatements, ...ofMeters] : [...ofMeters, ...ofStatements]}</div>;
         }}

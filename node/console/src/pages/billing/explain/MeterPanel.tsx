@@ -6,7 +6,7 @@ import { at } from "../../../browser/places";
 import { counterName, reasons, remarkText, unitName } from "../../../codes/bills";
 import { capital } from "../../../codes/problems";
 import { period } from "../../../format/days";
-import { decimal } from "../../../format/number";
+import { decimal, estimate } from "../../../format/number";
 import { when } from "../../../format/time";
 import { AccountLink } from "../../../parts/AccountLinks";
 import { Act } from "../../../parts/Act";
@@ -20,23 +20,12 @@ import { EditTable } from "./Edits";
 import { ReadingTable } from "./ReadingTable";
 import { w } from "./words";
 
-export function MeterPanel({ meter, changes }: { meter: MeterExplanation; changes: Changes }) {
+export function MeterPanel({ meter, changes, isFolded }: { meter: MeterExplanation; changes: Changes; isFolded?: boolean }) {
   const [picked, pick] = useState<string>();
   const [editing, setEditing] = useState<Editing>();
   const first = meter.rows[0]?.row;
-  return (
-    <article class="billing-meter live">
-      <h2 class="h2 later">
-        {first?.removed ? (
-          meter.meter
-        ) : (
-          <a class="link" href={at.meter(meter.meter)}>
-            {meter.meter}
-          </a>
-        )}
-        <span class="u"> {counterName(meter.counter)}</span>
-      </h2>
-      {meter.rows.map((row) => row.row && <Row key={row.row.part} {...row} row={row.row} changes={changes} />)}
+  const details = (
+    <>
       <Curve meter={meter} picked={picked} onPick={pick} />
       <div class="row wrap">
         {(["reading", "exchange"] as const).map((kind) => (
@@ -57,6 +46,29 @@ export function MeterPanel({ meter, changes }: { meter: MeterExplanation; change
           <EditTable edits={meter.edits} onWithdraw={(edit, reason) => changes.withdraw(edit, reason, meter)} />
         </>
       )}
+    </>
+  );
+  return (
+    <article class="billing-meter live">
+      <h2 class="h2 later">
+        {first?.removed ? (
+          meter.meter
+        ) : (
+          <a class="link" href={at.meter(meter.meter)}>
+            {meter.meter}
+          </a>
+        )}
+        <span class="u"> {counterName(meter.counter)}</span>
+      </h2>
+      {meter.rows.map((row) => row.row && <Row key={row.row.part} {...row} row={row.row} changes={changes} />)}
+      {isFolded ? (
+        <details class="billing-options">
+          <summary>{w.details}</summary>
+          {details}
+        </details>
+      ) : (
+        details
+      )}
       {editing && <EditReadings meter={meter} editing={editing} changes={changes} onClose={() => setEditing(undefined)} />}
     </article>
   );
@@ -70,7 +82,7 @@ function Row({ row, changed, previousUsedInUnit, changes }: RunRow & { row: Bill
     <div class={`billing-row ${isHeld ? "held" : ""}`}>
       <div>
         <span class="lead">
-          {decimal(row.usedInUnit)}
+          {row.status === "estimated" || isHeld ? estimate(row.usedInUnit, row.unit) : decimal(row.usedInUnit)}
           <span class="u">{unit}</span>
         </span>
         <Status status={row.status} remarks={row.remarks} />
@@ -88,7 +100,14 @@ function Row({ row, changed, previousUsedInUnit, changes }: RunRow & { row: Bill
         {(row.beginInUnit || row.endInUnit) && (
           <p class="tiny dim">{w.ends(w.end(decimal(row.beginInUnit), when(row.beginAt)), w.end(decimal(row.endInUnit), when(row.endAt)))}</p>
         )}
-        {row.ratedUnits && <p class="tiny dim">{w.rated(decimal(row.ratingFactor), `${decimal(row.ratedUnits)} ${unit}`)}</p>}
+        {row.ratedUnits && (
+          <p class="tiny dim">
+            {w.rated(
+              decimal(row.ratingFactor),
+              `${row.status === "estimated" || isHeld ? estimate(row.ratedUnits, row.unit) : decimal(row.ratedUnits)} ${unit}`,
+            )}
+          </p>
+        )}
         {changed && <p class="tiny b">{w.was(`${decimal(previousUsedInUnit)} ${unit}`)}</p>}
       </div>
       {changes.isDraft && (

@@ -36,6 +36,7 @@ export function StatementPanel({ run, statement }: { run: number; statement: Sta
         </p>
       </div>
       {problems.length > 0 && <p class="note miss billing-note">{capital(remarksText(problems))}</p>}
+      {statement.doubts.length > 0 && <p class="note late billing-note">{capital(remarksText(statement.doubts))}</p>}
       <table class="tbl">
         <thead>
           <tr>
@@ -48,7 +49,7 @@ export function StatementPanel({ run, statement }: { run: number; statement: Sta
         </thead>
         <tbody>
           {charges.map((charge) => (
-            <tr key={`${charge.item} ${charge.tariff} ${charge.from}`}>
+            <tr key={`${charge.item} ${charge.tariff} ${charge.from} ${charge.amount}`}>
               <td>
                 {itemName(charge.item)}
                 <span class="under">
@@ -56,14 +57,20 @@ export function StatementPanel({ run, statement }: { run: number; statement: Sta
                 </span>
                 {charge.remarks.length > 0 && <span class="under">{capital(remarksText(charge.remarks))}</span>}
               </td>
-              <td>{calculation(charge)}</td>
+              <td>
+                {calculation(charge)}
+                {charge.per === "period" && (
+                  <span class="under">{(charge.item.startsWith("heating") ? w.partOfSeason : w.partOfDays)(decimal(charge.periods))}</span>
+                )}
+              </td>
               <td class="num nowrap">{decimal(charge.amount)}</td>
             </tr>
           ))}
           {statement.taxes.map(({ percent, net, tax, isIncluded }) => sum(w.tax(decimal(percent), decimal(net), isIncluded), decimal(tax), "dim"))}
           {sum(w.total, decimal(statement.total), "b")}
           {statement.advances && sum(w.advances, decimal(statement.advances), "dim")}
-          {statement.advances && sum(w.balance, decimal(statement.balance), "b")}
+          {statement.lateAdvances && sum(w.lateAdvances, decimal(statement.lateAdvances), "dim")}
+          {statement.advances && sum(statement.balance.startsWith("-") ? w.credit : w.balance, decimal(statement.balance.replace("-", "")), "b")}
           {statement.changed && sum(w.billedBefore, decimal(statement.previousBalance), "dim")}
           {statement.changed && sum(billing.difference, signed(statement.balanceDifference), "b")}
         </tbody>

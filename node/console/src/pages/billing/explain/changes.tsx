@@ -25,7 +25,7 @@ export interface Changes {
   edit(meter: MeterExplanation, entered: Entered, reason: string): Promise<void>;
   /** After an edit that a dialog has sent itself. */
   edited(meter: MeterExplanation | undefined, reply: EditReadingsReply): Promise<void>;
-  assign(request: Omit<AssignMeterRequest, "$typeName">, reason: string): Promise<void>;
+  assign(request: Omit<AssignMeterRequest, "$typeName" | "alsoFromToday">, reason: string): Promise<void>;
   withdraw(edit: Edit, reason: string, meter?: MeterExplanation): Promise<void>;
   recalculate(meter: MeterExplanation): Promise<void>;
 }

@@ -21,6 +21,7 @@ import { ADVANCES } from "./example";
 import { w } from "./words";
 
 const { setAdvance } = Billing.method;
+const MONTHS = Array.from({ length: 12 }, (_, index) => index + 1);
 
 export function Advances() {
   const request = wanted();
@@ -104,14 +105,15 @@ export function AdvanceTable({ advances, isOfOne, onChange }: { advances: readon
 /** The account, the home and the day cannot be changed where they are given. */
 function SetAdvance({ given, onClose }: { given: Partial<Advance>; onClose: () => void }) {
   const { account = "", day = "", amount = "", currency = "" } = given;
-  const [form, field] = useForm({ account, day, amount, currency, home: "" });
+  const [form, field] = useForm({ account, day, amount, currency, home: "", months: "1" });
   const typed = useSettled(form.account.trim());
   const history = current(useAnswer(async (options) => (typed ? api.delivery.getAccount({ account: typed }, options) : undefined), [typed])).value;
   const known = history?.account?.account === form.account.trim() ? history : undefined;
   const homes = given.place ? [] : (known?.households ?? []);
   const save = (reason: string) => {
     const place = given.place ?? homes.find(({ path }) => path === form.home)?.place;
-    return api.billing.setAdvance({ account: form.account.trim(), place, day: form.day, amount: form.amount, currency: form.currency.trim() }, because(reason));
+    const advance = { account: form.account.trim(), place, day: form.day, amount: form.amount, currency: form.currency.trim() };
+    return api.billing.setAdvance({ ...advance, months: Number(form.months) }, because(reason));
   };
   return (
     <Ask title={w.advanceTitle} sub={w.advanceText} leave={billing.cancel} act={setup.save} onAct={save} onClose={onClose}>
@@ -120,6 +122,7 @@ function SetAdvance({ given, onClose }: { given: Partial<Advance>; onClose: () =
         <ValueInput label={w.day} kind="day" required disabled={Boolean(day)} {...field("day")} />
         <ValueInput label={billing.amount} kind="decimal" required {...field("amount")} />
         <Input label={setup.currency} required placeholder="EUR, CNY" {...field("currency")} />
+        {!day && <Select label={w.months} among={MONTHS.map((months) => [String(months), w.monthsText(months)])} {...field("months")} />}
       </div>
       {homes.length > 1 && <Select label={billing.home} class="ask" among={[["", "–"], ...homes.map(({ path }) => path)]} {...field("home")} />}
     </Ask>

@@ -127,7 +127,7 @@ function Messages({ messages, onPreview }: { messages: readonly MailMessage[]; o
       <td class="own billing-answer">{message.email || null}</td>
       <td class="own billing-answer">
         <span class={["refused", "unknown"].includes(message.state) ? "bad" : undefined}>{stateName(message.state)}</span>
-        <span class="under">{message.answer}</span>
+        {message.state !== "sent" && <span class="under">{message.answer}</span>}
       </td>
       <td class="own moment dim">{message.at > 0 && when(message.at)}</td>
       <Buttons>

@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { current, useAnswer } from "../../../api/answer";
 import { api, because } from "../../../api/client";
-import { Billing, type Cost } from "../../../api/generated/billing_pb";
+import { Billing, type Cost, type CostSum } from "../../../api/generated/billing_pb";
 import { partName } from "../../../codes/bills";
 import { period } from "../../../format/days";
 import { price } from "../../../format/number";
@@ -15,7 +15,7 @@ import { Buttons, List } from "../List";
 import { Find, wanted } from "../Paged";
 import { w as billing } from "../words";
 import { SetCost } from "./SetCost";
-import { w } from "./words";
+import { costKindName, w } from "./words";
 
 const { setCost, removeCost } = Billing.method;
 
@@ -29,6 +29,7 @@ export function Costs() {
   const request = wanted();
   const answer = useAnswer((options) => api.billing.listCosts(request, options), [JSON.stringify(request)]);
   const [open, setOpen] = useState<Open>();
+  const [last, setLast] = useState<Cost>();
   const close = () => {
     setOpen(undefined);
     answer.again();
@@ -44,15 +45,16 @@ export function Costs() {
       <section class="stack billing-top live">
         <Find label={w.findCost} />
         <Answered of={current(answer)} example={COSTS}>
-          {({ costs, total }) => (
+          {({ costs, total, sums }) => (
             <>
               {total > 0 ? <CostTable costs={costs} onOpen={setOpen} /> : <p class="dim">{request.search ? billing.nothingFound : w.noCosts}</p>}
               <Pager total={total} />
+              {sums.length > 0 && <Sums sums={sums} />}
             </>
           )}
         </Answered>
       </section>
-      {open && !removed && <SetCost known={open.cost} onClose={close} />}
+      {open && !removed && <SetCost known={open.cost} last={last} onSaved={setLast} onClose={close} />}
       {removed && (
         <Ask
           title={w.removeCostTitle(removed.name, removed.path)}
@@ -73,7 +75,10 @@ function CostTable({ costs, onOpen }: { costs: readonly Cost[]; onOpen: (open: O
   const row = (cost: Cost) => (
     <tr key={JSON.stringify([cost.place, cost.name, cost.from])}>
       <td class="med own">{cost.path}</td>
-      <td class="own">{cost.name}</td>
+      <td class="own">
+        {cost.name}
+        <span class="under">{costKindName(cost.kind)}</span>
+      </td>
       <td class="own dim">{partName(cost.part)}</td>
       <td class="grows dim">{period(cost)}</td>
       <td class="num nowrap">
@@ -102,5 +107,33 @@ function CostTable({ costs, onOpen }: { costs: readonly Cost[]; onOpen: (open: O
     >
       {costs.map(row)}
     </List>
+  );
+}
+
+function Sums({ sums }: { sums: readonly CostSum[] }) {
+  return (
+    <table class="tbl billing-sums">
+      <caption class="small dim billing-caption">{w.costSums}</caption>
+      <thead>
+        <tr>
+          <th>{billing.building}</th>
+          <th>{w.year}</th>
+          <th class="num">{billing.amount}</th>
+          <th class="num">{w.yearBefore}</th>
+        </tr>
+      </thead>
+      <tbody>
+        {sums.map(({ path, year, currency, amount, earlier }) => (
+          <tr key={`${path} ${year} ${currency}`}>
+            <td>{path}</td>
+            <td>{year}</td>
+            <td class="num nowrap b">
+              {price(amount)} {currency}
+            </td>
+            <td class="num dim">{price(earlier)}</td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
   );
 }

@@ -5,9 +5,11 @@ import { api, because } from "../../../api/client";
 import type { RowError } from "../../../api/generated/admin_pb";
 import { Billing, type ImportFileReply, type ImportFileRequest } from "../../../api/generated/billing_pb";
 import { asked } from "../../../browser/address";
-import { unitName } from "../../../codes/bills";
+import { counterName, partName, unitName } from "../../../codes/bills";
 import { rowText } from "../../../codes/rows";
+import { momentText } from "../../../format/calendar";
 import { plantZone } from "../../../format/clock";
+import { decimal } from "../../../format/number";
 import { Act } from "../../../parts/Act";
 import { Ask } from "../../../parts/Ask";
 import { Input, Select, useForm } from "../../../parts/Field";
@@ -16,7 +18,7 @@ import { HeadingMenus } from "../../../parts/HeadingMenus";
 import { ENCODINGS, TABLE_FILES } from "../../../parts/tableFiles";
 import { useSettled } from "../../../parts/useSettled";
 import { w as billing } from "../words";
-import { w } from "./words";
+import { previewName, w } from "./words";
 
 const FILE_MAX = 32 * 1024 * 1024;
 
@@ -199,6 +201,12 @@ function Findings({ of: findings, look, more }: { of: readonly RowError[]; look:
   );
 }
 
+function previewCell(column: string, text: string): string {
+  if (["time", "from", "first_day", "last_day", "day"].includes(column)) return momentText(text);
+  if (["value", "area_m2", "amount", "temperature_c"].includes(column)) return text && decimal(text);
+  return column === "part" ? partName(text) : column === "counter" ? counterName(text) : text;
+}
+
 function Preview({ reply: { previewColumns, preview } }: { reply: ImportFileReply }) {
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, also by keyboard
@@ -208,7 +216,7 @@ function Preview({ reply: { previewColumns, preview } }: { reply: ImportFileRepl
         <thead>
           <tr>
             {previewColumns.map((column) => (
-              <th key={column}>{column}</th>
+              <th key={column}>{previewName(column)}</th>
             ))}
           </tr>
         </thead>
@@ -216,7 +224,7 @@ function Preview({ reply: { previewColumns, preview } }: { reply: ImportFileRepl
           {preview.map(({ cells }) => (
             <tr key={cells.join("\t")}>
               {previewColumns.map((column, index) => (
-                <td key={column}>{cells[index]}</td>
+                <td key={column}>{previewCell(column, cells[index] ?? "")}</td>
               ))}
             </tr>
           ))}

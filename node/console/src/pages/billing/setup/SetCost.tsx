@@ -2,22 +2,32 @@ import { useState } from "preact/hooks";
 import { api, because } from "../../../api/client";
 import type { Cost } from "../../../api/generated/billing_pb";
 import { partName } from "../../../codes/bills";
+import { COST_KINDS } from "../../../codes/generated/words";
 import { dayAfter, dayBefore } from "../../../format/days";
 import { Ask } from "../../../parts/Ask";
 import { Input, Select, useForm } from "../../../parts/Field";
 import { PathPicker, trimmed } from "../../../parts/PlacePicker";
 import { ValueInput } from "../../../parts/ValueInput";
 import { w as billing } from "../words";
-import { w } from "./words";
+import { costKindName, w } from "./words";
 
 const LEVELS = ["region", "station", "community", "building"] as const;
 const PARTS = ["joint", "heating", "hot-water"];
 
-/** Without a `known` one, a cost is added. */
-export function SetCost({ known, onClose }: { known?: Cost; onClose: () => void }) {
-  const { name = "", from = "", to = "", part = "joint", amount = "", currency = "" } = known ?? {};
-  const [form, field] = useForm({ name, from, last: dayBefore(to), part, amount, currency });
-  const [picked, pick] = useState({});
+interface Props {
+  /** undefined: a cost is added. */
+  known?: Cost;
+  /** The one that was saved before: a new one begins with its building, days and currency. */
+  last?: Cost;
+  onSaved: (cost: Cost) => void;
+  onClose: () => void;
+}
+
+export function SetCost({ known, last, onSaved, onClose }: Props) {
+  const { name = "", part = "joint", kind = "", amount = "" } = known ?? {};
+  const { from = "", to = "", currency = "" } = known ?? last ?? {};
+  const [form, field] = useForm({ name, from, last: dayBefore(to), part, kind, amount, currency });
+  const [picked, pick] = useState<Cost["place"]>(last?.place ?? {});
   const save = async (reason: string) => {
     const place: Cost["place"] = known?.place ?? trimmed(picked);
     if (!place.building) throw new Error(w.pickBuilding);
@@ -26,7 +36,8 @@ export function SetCost({ known, onClose }: { known?: Cost; onClose: () => void 
     const search = LEVELS.flatMap((level) => place[level] ?? []).join(" / ");
     // The cluster would replace the other one.
     if (!known && (await api.billing.listCosts({ search, limit: 1000 })).costs.some(isSame)) throw new Error(w.costTaken);
-    await api.billing.setCost({ place, name, from: form.from, to: dayAfter(form.last), part: form.part, amount, currency }, because(reason));
+    const cost = { place, name, from: form.from, to: dayAfter(form.last), part: form.part, kind: form.kind, amount, currency };
+    onSaved(await api.billing.setCost(cost, because(reason)));
   };
   return (
     <Ask title={known?.path ?? w.costTitle} sub={w.costText} leave={billing.cancel} act={w.save} onAct={save} onClose={onClose}>
@@ -38,6 +49,11 @@ export function SetCost({ known, onClose }: { known?: Cost; onClose: () => void 
         <ValueInput label={billing.last} kind="day" required min={form.from} {...field("last")} />
         <ValueInput label={billing.amount} kind="decimal" required {...field("amount")} />
         <Input label={w.currency} required placeholder="EUR, CNY" {...field("currency")} />
+        <Select
+          label={w.costKind}
+          among={[["", w.kindByName], ...Object.keys(COST_KINDS).map((kind) => [kind, costKindName(kind)] as const)]}
+          {...field("kind")}
+        />
       </div>
     </Ask>
   );

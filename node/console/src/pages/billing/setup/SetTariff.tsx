@@ -2,16 +2,18 @@ import { useState } from "preact/hooks";
 import { api, because } from "../../../api/client";
 import { type Tariff, TariffSchema } from "../../../api/generated/billing_pb";
 import { message } from "../../../api/numbers";
+import { named } from "../../../codes/bills";
 import { dayAfter, dayBefore } from "../../../format/days";
+import { decimal } from "../../../format/number";
 import { Ask } from "../../../parts/Ask";
 import { Input, Lines, Select, useForm } from "../../../parts/Field";
 import { PlacePicker } from "../../../parts/PlacePicker";
 import { ValueInput } from "../../../parts/ValueInput";
 import { w as billing } from "../words";
-import { allocationName, perName, ruleName, w } from "./words";
+import { allocationName, HEAT_SOURCES, perName, ruleName, w } from "./words";
 
 const PRESETS = ["germany", "china"];
-const RULES = ["heating_by", "heating_use_percent", "hot_water_use_percent", "hot_water_celsius"] as const;
+const RULES = ["heating_by", "heating_use_percent", "hot_water_use_percent", "hot_water_celsius", "hot_water_divisor"] as const;
 
 function ruleOf(line: string): [string, string] {
   const [, name, value = ""] = /^([^=]+)=(.*)$/.exec(line) ?? [];
@@ -22,14 +24,25 @@ function ruleOf(line: string): [string, string] {
 interface Props {
   /** undefined: a new one. */
   known?: Tariff;
+  /** The new one begins with the values of `known`, which stays as it is. */
+  isFollowed?: boolean;
   all: readonly Tariff[];
+  presets: readonly Tariff[];
   onClose: () => void;
 }
 
-export function SetTariff({ known, all, onClose }: Props) {
-  const { $typeName, $unknown, homes, to, preset, rules, isTaxIncluded, ...first } = known ?? message(TariffSchema, { currency: all[0]?.currency });
+export function SetTariff({ known, isFollowed, all, presets, onClose }: Props) {
+  const isNew = !known || isFollowed;
+  const { $typeName, $unknown, homes, changes, to, preset, rules, isTaxIncluded, ...first } = known ?? message(TariffSchema, { currency: all[0]?.currency });
   const allocation = first.allocation || preset;
-  const [{ last, ...form }, field] = useForm({ ...first, allocation, unit: first.unit || "kWh", per: first.per || "month", last: dayBefore(to) });
+  const [{ last, ...form }, field] = useForm({
+    ...first,
+    allocation,
+    unit: first.unit || "kWh",
+    per: first.per || "month",
+    from: isFollowed ? "" : first.from,
+    last: isFollowed ? "" : dayBefore(to),
+  });
   const [{ hotWater, ...typed }, rule] = useForm({
     ...(Object.fromEntries(RULES.map((name) => [name, rules[name] ?? ""])) as Record<(typeof RULES)[number], string>),
     hotWater: preset === "germany" && !rules.hot_water_use_percent ? "none" : "",
@@ -56,17 +69,21 @@ export function SetTariff({ known, all, onClose }: Props) {
   const save = async (reason: string) => {
     const tariff = Object.fromEntries(Object.entries(form).map(([name, text]) => [name, text.trim()])) as typeof form;
     // The cluster would replace the other one.
-    if (!known && all.some(({ name, from }) => name === tariff.name && from === tariff.from)) throw new Error(w.taken);
+    if (isNew && all.some(({ name, from }) => name === tariff.name && from === tariff.from)) throw new Error(w.taken);
     const taxed = { ...tariff, isTaxIncluded: Boolean(included && tariff.taxPercent) };
     await api.billing.setTariff({ ...taxed, ...(isShared && sharing()), currency: tariff.currency.toUpperCase(), to: dayAfter(last) }, because(reason));
   };
   const options = (values: string[], name: (value: string) => string) => values.map((value) => [value, name(value)] as const);
+  const usual = (name: string) => presets.find(({ preset }) => preset === form.allocation)?.rules[name] ?? "";
+  const hint = (name: string) => w.ruleHint(usual(name) === "heat-price" ? w.byHeatPrice : decimal(usual(name)));
+  const divisor = typed.hot_water_divisor || usual("hot_water_divisor");
+  const title = known ? (isFollowed ? w.followTitle : w.editTitle)(known.name) : w.addTitle;
   return (
-    <Ask title={known ? w.editTitle(known.name) : w.addTitle} sub={w.tariffText} leave={billing.cancel} act={w.save} onAct={save} onClose={onClose}>
+    <Ask title={title} sub={isFollowed ? w.followText : w.tariffText} leave={billing.cancel} act={w.save} onAct={save} onClose={onClose}>
       <div class="fields ask">
         <Input label={w.name} required disabled={Boolean(known)} {...field("name")} />
         <Input label={w.currency} required placeholder="EUR, CNY" {...field("currency")} />
-        <ValueInput label={billing.first} kind="day" required disabled={Boolean(known)} {...field("from")} />
+        <ValueInput label={billing.first} kind="day" required disabled={!isNew} {...field("from")} />
         <ValueInput label={form.per === "term" ? billing.last : w.lastOpen} kind="day" required={form.per === "term"} min={form.from} {...field("last")} />
       </div>
       <PlacePicker label={w.whichHomes} class="ask" {...field("selector")} />
@@ -74,7 +91,7 @@ export function SetTariff({ known, all, onClose }: Props) {
       {isShared && (
         <div class="fields ask">
           <Select label={ruleName("heating_by")} among={options(["", "meters", "allocators", "open-time"], ruleName)} {...rule("heating_by")} />
-          <ValueInput label={ruleName("heating_use_percent")} hint={w.ruleHint} kind="decimal" {...rule("heating_use_percent")} />
+          <ValueInput label={ruleName("heating_use_percent")} hint={hint("heating_use_percent")} kind="decimal" {...rule("heating_use_percent")} />
           {form.allocation === "germany" && (
             <Select
               label={w.hotWater}
@@ -88,8 +105,16 @@ export function SetTariff({ known, all, onClose }: Props) {
           {form.allocation === "germany" &&
             !hotWater &&
             (["hot_water_use_percent", "hot_water_celsius"] as const).map((name) => (
-              <ValueInput key={name} label={ruleName(name)} hint={w.ruleHint} kind="decimal" {...rule(name)} />
+              <ValueInput key={name} label={ruleName(name)} hint={hint(name)} kind="decimal" {...rule(name)} />
             ))}
+          {form.allocation === "germany" && !hotWater && (
+            <Select
+              label={w.heatSource}
+              among={options([...new Set([divisor, ...Object.keys(HEAT_SOURCES)])], named(HEAT_SOURCES))}
+              {...rule("hot_water_divisor")}
+              value={divisor}
+            />
+          )}
         </div>
       )}
       {isShared && (

@@ -20,6 +20,7 @@ import { allocationName, perName, w } from "./words";
 interface Open {
   tariff?: Tariff;
   isRemoval?: boolean;
+  isFollowed?: boolean;
 }
 
 export function Tariffs() {
@@ -40,7 +41,9 @@ export function Tariffs() {
       <Answered of={tariffs} example={TARIFFS}>
         {({ tariffs }) => (tariffs.length > 0 ? <TariffTable tariffs={tariffs} onOpen={setOpen} /> : <p class="dim billing-top">{w.noTariffs}</p>)}
       </Answered>
-      {open && !removed && <SetTariff known={open.tariff} all={tariffs.value?.tariffs ?? []} onClose={close} />}
+      {open && !removed && (
+        <SetTariff known={open.tariff} isFollowed={open.isFollowed} all={tariffs.value?.tariffs ?? []} presets={tariffs.value?.presets ?? []} onClose={close} />
+      )}
       {removed && (
         <Ask
           title={w.removeTitle(removed.name)}
@@ -108,6 +111,9 @@ function TariffTable({ tariffs, onOpen }: { tariffs: readonly Tariff[]; onOpen: 
         </Act>
         <Act call={Billing.method.setTariff} look="bare" onClick={() => onOpen({ tariff })}>
           {w.change}
+        </Act>
+        <Act call={Billing.method.setTariff} look="bare" onClick={() => onOpen({ tariff, isFollowed: true })}>
+          {w.newPrices}
         </Act>
       </Buttons>
     </tr>

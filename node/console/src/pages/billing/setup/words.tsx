@@ -1,12 +1,13 @@
 import { named } from "../../../codes/bills";
+import { COST_KINDS } from "../../../codes/generated/words";
 import { counted, number } from "../../../format/number";
-import { words } from "../../../language/words";
+import { type Translated, words } from "../../../language/words";
 
 export const perName = named({ month: ["month", "月", "Monat"], year: ["year", "年", "Jahr"], term: ["term", "供暖季", "Heizperiode"] });
 
 export const allocationName = named({
-  "": ["Each home pays for its own meters", "各户按户用热表计费", "Jede Wohnung zahlt nach eigenen Zählern"],
-  meters: ["Building's meter, shared by the homes' meters", "楼栋表按户用热表分摊", "Gebäudezähler, verteilt nach Wohnungszählern"],
+  "": ["Each home pays for its own meters", "各户按户用热表计费", "Jede Nutzeinheit zahlt nach eigenen Zählern"],
+  meters: ["Building's meter, shared by the homes' meters", "楼栋表按户用热表分摊", "Gebäudezähler, verteilt nach den Zählern der Nutzeinheiten"],
   area: ["Building's meter, shared by floor area", "楼栋表按面积分摊", "Gebäudezähler, verteilt nach Wohnfläche"],
   germany: ["Building's costs, shared by Germany's rules", "楼栋费用按德国规则分摊", "Gebäudekosten, verteilt nach HeizkostenV"],
   china: ["Building's costs, shared as a two-part charge", "楼栋费用按两部制分摊", "Gebäudekosten, verteilt als Grund- und Arbeitspreis"],
@@ -17,10 +18,46 @@ export const ruleName = named({
   hot_water_use_percent: ["Hot water by use, %", "热水按用量比例（%）", "Warmwasser nach Verbrauch, %"],
   hot_water_celsius: ["Hot water, °C", "热水温度（°C）", "Warmwasser, °C"],
   heating_by: ["Heating is measured by", "供暖计量方式", "Heizung wird erfasst durch"],
-  "": ["what the homes have", "按各户现有设备", "was die Wohnungen haben"],
+  "": ["what the homes have", "按各户现有设备", "was die Nutzeinheiten haben"],
   meters: ["heat meters", "热表", "Wärmezähler"],
   allocators: ["allocators", "热分配计", "Heizkostenverteiler"],
   "open-time": ["open time", "开启时间", "Öffnungszeit"],
+});
+
+export const costKindName = named(COST_KINDS);
+
+/** By the divisor that the ordinance has for each in the formula for hot water. */
+export const HEAT_SOURCES: Readonly<Record<string, Translated<string>>> = {
+  "1.15": ["District heat", "集中供热", "Fernwärme"],
+  "1": ["A boiler", "锅炉", "Heizkessel"],
+  "0.9009": ["Gas, billed by gross calorific value", "燃气（按高位热值计费）", "Erdgas, nach Brennwert abgerechnet"],
+  "3.3333": ["A heat pump alone", "仅热泵", "Wärmepumpe, monovalent"],
+};
+
+export const previewName = named({
+  meter: ["Meter", "热表", "Zähler"],
+  time: ["Time", "时间", "Zeit"],
+  counter: ["Register", "计量项", "Zählwerk"],
+  value: ["Value", "读数", "Wert"],
+  unit: ["Unit", "单位", "Einheit"],
+  serial: ["Serial number", "表号", "Seriennummer"],
+  written: ["As written", "原文", "Wie geschrieben"],
+  place: ["Place", "位置", "Ort"],
+  from: ["From", "起始日", "Ab"],
+  account: ["Account", "户号", "Konto"],
+  name: ["Name", "名称", "Name"],
+  area_m2: ["Floor area, m²", "采暖面积（m²）", "Wohnfläche, m²"],
+  first_day: ["First day", "起始日", "Erster Tag"],
+  last_day: ["Last day", "截止日", "Letzter Tag"],
+  part: ["It is for", "用途", "Entfällt auf"],
+  amount: ["Amount", "金额", "Betrag"],
+  currency: ["Currency", "货币", "Währung"],
+  day: ["Day", "日期", "Tag"],
+  temperature_c: ["Temperature, °C", "气温（°C）", "Temperatur, °C"],
+  values: ["Values", "数值个数", "Werte"],
+  email: ["E-mail", "电子邮箱", "E-Mail"],
+  address: ["Address", "地址", "Anschrift"],
+  language: ["Language", "语言", "Sprache"],
 });
 
 export const onlyName = named({
@@ -42,7 +79,7 @@ export const w = words({
   householdsText: [
     "The account and the floor area of each home. Bills split on a move-in day.",
     "每户的户号和采暖面积。账单在入住日分段。",
-    "Konto und Wohnfläche jeder Wohnung. Am Einzugstag wird die Abrechnung geteilt.",
+    "Konto und Wohnfläche jeder Nutzeinheit. Am Einzugstag wird die Abrechnung geteilt.",
   ],
   noHouseholds: [
     "No household has an account or an area yet. Set one, or import a file.",
@@ -51,7 +88,11 @@ export const w = words({
   ],
   addHousehold: ["Set a household…", "设置住户…", "Nutzeinheit erfassen…"],
   householdTitle: ["Set a household", "设置住户", "Nutzeinheit erfassen"],
-  placeText: ["Without a flat, it is the customer of a whole building.", "不选房号表示整栋楼的用户。", "Ohne Wohnung ist es der Kunde eines ganzen Gebäudes."],
+  placeText: [
+    "Without a flat, it is the customer of a whole building.",
+    "不选房号表示整栋楼的用户。",
+    "Ohne Nutzeinheit ist es der Kunde eines ganzen Gebäudes.",
+  ],
   pickPlace: ["Pick a place.", "请选择位置。", "Wählen Sie einen Ort."],
   fromFile: ["Upload a list", "上传名单", "Liste hochladen"],
   notEntered: ["not entered", "未录入", "nicht erfasst"],
@@ -59,7 +100,7 @@ export const w = words({
   "not-entered": (n: number) => [
     `${counted(n, "home has", "homes have")} a meter but no entry. Enter an account, or leave it empty for a vacant home.`,
     `${number(n)} 户有表计但未录入。请填写户号；空置的留空即可。`,
-    `${counted(n, "Wohnung hat", "Wohnungen haben")} einen Zähler, aber keinen Eintrag. Erfassen Sie das Konto, oder lassen Sie es bei Leerstand leer.`,
+    `${counted(n, "Nutzeinheit hat", "Nutzeinheiten haben")} einen Zähler, aber keinen Eintrag. Erfassen Sie das Konto, oder lassen Sie es bei Leerstand leer.`,
   ],
   "no-meter": (n: number) => [
     `${counted(n, "household has", "households have")} no meter. If a place was mistyped, remove it.`,
@@ -104,11 +145,35 @@ export const w = words({
     "Dann gilt der vorige Eintrag weiter. Ausgestellte Läufe ändern sich nicht.",
   ],
 
+  // devices
+  devicesText: [
+    "The room, rating factor and due date of each device.",
+    "每台设备的房间、修正系数和结算日。",
+    "Raum, Bewertungsfaktor und Stichtag jedes Geräts.",
+  ],
+  device: ["Device", "设备", "Gerät"],
+  room: ["Room", "房间", "Raum"],
+  ratingFactor: ["Rating factor", "修正系数", "Bewertungsfaktor"],
+  dueDate: ["Due date", "结算日", "Stichtag"],
+  deviceText: [
+    "The values hold from the first day on, also for the past. Issued runs do not change.",
+    "自起始日起生效，也适用于过去。已出账的批次不受影响。",
+    "Die Werte gelten ab dem ersten Tag, auch rückwirkend. Ausgestellte Läufe ändern sich nicht.",
+  ],
+  moreDevices: (n: number) => [
+    `These are the first ${number(n)}. Pick a building.`,
+    `仅显示前 ${number(n)} 台。请选择楼栋。`,
+    `Dies sind die ersten ${number(n)}. Wählen Sie ein Gebäude.`,
+  ],
+
   // tariffs
+  newPrices: ["New prices…", "调价…", "Neue Preise…"],
+  followTitle: (name: string) => [`New prices of tariff ${name}`, `调整价格 ${name}`, `Neue Preise des Tarifs ${name}`],
+  heatSource: ["Source of heat", "热源", "Wärmequelle"],
   tariffsText: [
     "Where several tariffs select a home, the one with the narrowest place applies, then the one that began last.",
     "多个价格同时适用于一户时，取范围最小的；仍相同则取最晚生效的。",
-    "Passen mehrere Tarife zu einer Wohnung, gilt der mit dem engsten Ort, dann der zuletzt begonnene.",
+    "Passen mehrere Tarife zu einer Nutzeinheit, gilt der mit dem engsten Ort, dann der zuletzt begonnene.",
   ],
   noTariffs: [
     "There is no tariff yet. Without one, a run has consumption but no money.",
@@ -124,9 +189,14 @@ export const w = words({
   addTitle: ["Add a tariff", "添加价格", "Tarif anlegen"],
   editTitle: (name: string) => [`Change tariff ${name}`, `修改价格 ${name}`, `Tarif ${name} ändern`],
   tariffText: [
-    "Empty prices are not charged. For new prices from a day on, add a tariff that begins then.",
-    "留空的价格不计费。如需从某日起调价，请添加一个从该日生效的价格。",
-    "Leere Preise werden nicht berechnet. Für neue Preise ab einem Tag legen Sie einen Tarif an, der dann beginnt.",
+    "Empty prices are not charged. For new prices from a day on, use New prices in the list.",
+    "留空的价格不计费。如需从某日起调价，请使用列表中的“调价”。",
+    "Leere Preise werden nicht berechnet. Für neue Preise ab einem Tag wählen Sie in der Liste „Neue Preise“.",
+  ],
+  followText: [
+    "The form has the present values. Give the first day, and change what is new.",
+    "表单中为现行数值。请填写起始日，并修改有变化的项。",
+    "Das Formular enthält die bisherigen Werte. Geben Sie den ersten Tag an, und ändern Sie, was neu ist.",
   ],
   taken: [
     "There is a tariff with this name and first day: change that one.",
@@ -140,15 +210,19 @@ export const w = words({
     "Ausgestellte Läufe ändern sich nicht. Entwürfe müssen neu berechnet werden.",
   ],
   tariff: ["Tariff", "价格", "Tarif"],
-  whichHomes: ["Homes", "适用住户", "Wohnungen"],
+  whichHomes: ["Homes", "适用住户", "Nutzeinheiten"],
   where: ["Place", "位置", "Ort"],
   selectsNone: (name: string) => [
     `Tariff ${name} selects no home. Change it, and pick its place from the list.`,
     `价格 ${name} 不适用于任何住户。请修改并从列表中选择位置。`,
-    `Tarif ${name} gilt für keine Wohnung. Ändern Sie ihn, und wählen Sie den Ort aus der Liste.`,
+    `Tarif ${name} gilt für keine Nutzeinheit. Ändern Sie ihn, und wählen Sie den Ort aus der Liste.`,
   ],
-  selectsHomes: (homes: number) => [`selects ${counted(homes, "home")}`, `适用于 ${number(homes)} 户`, `umfasst ${counted(homes, "Wohnung", "Wohnungen")}`],
-  allHomes: ["all homes", "全部住户", "alle Wohnungen"],
+  selectsHomes: (homes: number) => [
+    `selects ${counted(homes, "home")}`,
+    `适用于 ${number(homes)} 户`,
+    `umfasst ${counted(homes, "Nutzeinheit", "Nutzeinheiten")}`,
+  ],
+  allHomes: ["all homes", "全部住户", "alle Nutzeinheiten"],
   lastOpen: ["Last day; empty: open", "截止日；留空为长期", "Letzter Tag; leer: offen"],
   currency: ["Currency", "货币", "Währung"],
   prices: ["Prices", "单价", "Preise"],
@@ -174,16 +248,17 @@ export const w = words({
     `请将规则“${line}”写成 名称=值。`,
     `Schreiben Sie die Regel „${line}“ als Name=Wert.`,
   ],
-  ruleHint: ["Empty: as the preset has it", "留空表示按预设", "Leer: wie in der Vorlage"],
+  ruleHint: (value: string) => [`Empty: ${value}`, `留空表示 ${value}`, `Leer: ${value}`],
+  byHeatPrice: ["the charge for heat", "计量热费", "die Kosten der Wärme"],
   hotWater: ["Hot water", "热水", "Warmwasser"],
-  withHotWater: ["as the preset has it", "按预设", "wie in der Vorlage"],
+  withHotWater: ["the buildings make it", "楼栋供应热水", "die Gebäude bereiten es"],
   noHotWater: ["the buildings make none", "楼栋不供应热水", "die Gebäude bereiten keines"],
 
   // costs
   costsText: [
     "What buildings cost beside their heat. A run shares it among their homes, if their tariff shares costs.",
     "楼栋除热费之外的费用。如果其价格设置了费用分摊，结算时会分摊到各户。",
-    "Was Gebäude neben der Wärme kosten. Ein Lauf verteilt es auf die Wohnungen, wenn ihr Tarif Kosten verteilt.",
+    "Was Gebäude neben der Wärme kosten. Ein Lauf verteilt es auf die Nutzeinheiten, wenn ihr Tarif Kosten verteilt.",
   ],
   noCosts: [
     "No building has a cost yet. Add one, or import a file.",
@@ -196,10 +271,15 @@ export const w = words({
   pickBuilding: ["Pick a building.", "请选择楼栋。", "Wählen Sie ein Gebäude."],
   costTitle: ["Add a cost", "添加费用", "Kosten anlegen"],
   costText: [
-    "A run takes a cost by its days. A credit is negative.",
-    "结算时按天数计入费用。退款请填负数。",
-    "Ein Lauf übernimmt Kosten tageweise. Eine Gutschrift ist negativ.",
+    "A run takes fuel by heat, and other costs by days. A credit is negative.",
+    "结算时燃料按热量计入，其他费用按天数计入。退款请填负数。",
+    "Ein Lauf übernimmt Brennstoff nach der Wärme, andere Kosten tageweise. Eine Gutschrift ist negativ.",
   ],
+  costKind: ["Kind", "类别", "Art"],
+  kindByName: ["as its name tells", "按名称判断", "nach dem Namen"],
+  costSums: ["Sums by calendar year, divided by days", "按自然年合计（按天数划分）", "Summen je Kalenderjahr, tageweise geteilt"],
+  year: ["Year", "年份", "Jahr"],
+  yearBefore: ["Year before", "上一年", "Vorjahr"],
   costTaken: [
     "The building has a cost with this name and first day: change that one.",
     "该楼栋已有同名且起始日相同的费用：请修改该费用。",

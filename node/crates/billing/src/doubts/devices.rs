@@ -1,0 +1,78 @@
+//! Each device is counted once, and its rating factor is like those of the others.
+
+use std::collections::BTreeMap;
+
+use jiff::civil::Date;
+use protocol::coded;
+use protocol::codes::Message;
+use rust_decimal::Decimal;
+
+use super::median;
+use crate::days::{Days, day_of};
+use crate::devices::rating_factor;
+use crate::row::Row;
+use crate::units::Counter;
+
+/// A meter is another's successor if it was first read at most so many days before that was last read.
+const HANDOVER_DAYS: i32 = 7;
+/// A factor may be so many times the median, or the median so many times the factor. Small radiators are common.
+const FACTOR_ABOVE: i64 = 5;
+const FACTOR_BELOW: i64 = 8;
+
+/// Each with the row that it is about.
+pub(super) fn check(rows: &[Row]) -> Vec<(&Row, Message)> {
+    let mut doubts = factors(rows);
+    for row in rows.iter().filter(|row| row.used != Some(0)) {
+        doubts.extend(
+            row.remarks.iter().filter(|remark| remark.code == "device-twice").map(|remark| (row, remark.clone())),
+        );
+    }
+    let mut by_home = BTreeMap::<_, Vec<&Row>>::new();
+    for row in rows.iter().filter(|row| row.used.is_some_and(|used| used > 0) || row.has_remark("first-read")) {
+        by_home.entry((row.metered_place(), row.counter)).or_default().push(row);
+    }
+    for home in by_home.values() {
+        let pairs = home.iter().flat_map(|one| home.iter().map(move |other| (*one, *other)));
+        let of_two_meters = pairs.filter(|(one, other)| one.meter_id != other.meter_id);
+        doubts.extend(
+            of_two_meters
+                .filter_map(|(one, other)| Some((one, beside_successor(one, other).or_else(|| alike(one, other))?))),
+        );
+    }
+    doubts
+}
+
+fn remarked_day(row: &Row, code: &str) -> Option<Date> {
+    row.remarks.iter().find(|remark| remark.code == code)?.parameter("day")?.parse().ok()
+}
+
+/// `old` has fallen silent and is estimated, although `new` has taken its place.
+fn beside_successor(old: &Row, new: &Row) -> Option<Message> {
+    let last = remarked_day(old, "last-read").filter(|_| !old.has_remark("settled"))?;
+    let first = remarked_day(new, "first-read")?;
+    let is_estimated_beside = Days { from: first.max(last), to: day_of(old.end_at) }.count() > 1;
+    let is_successor = Days { from: first, to: last }.count() <= HANDOVER_DAYS;
+    (is_estimated_beside && is_successor)
+        .then(|| coded!(remark::BesideSuccessor { meter: old.meter, other: new.meter, last, first }))
+}
+
+/// Imported readings have no serial number, but two heat meters do not show the same values twice.
+fn alike(one: &Row, other: &Row) -> Option<Message> {
+    let values = |row: &Row| (row.days, row.begin, row.end);
+    let is_same = one.counter.is_energy()
+        && one.meter < other.meter
+        && values(one) == values(other)
+        && one.begin.is_some_and(|it| it > 0);
+    is_same.then(|| coded!(remark::DeviceTwice { meter: one.meter, other: other.meter }))
+}
+
+fn factors(rows: &[Row]) -> Vec<(&Row, Message)> {
+    let allocators = rows.iter().filter(|row| row.counter == Counter::AllocatorUnits && row.used.is_some());
+    let rated: Vec<(&Row, Decimal)> = allocators.filter_map(|row| Some((row, rating_factor(&row.labels)?))).collect();
+    let Some(usual) = median(rated.iter().map(|(_, factor)| *factor).collect()) else { return Vec::new() };
+    let is_unusual = |factor: Decimal| {
+        factor >= usual * Decimal::from(FACTOR_ABOVE) || factor * Decimal::from(FACTOR_BELOW) <= usual
+    };
+    let unusual = rated.into_iter().filter(|(_, factor)| is_unusual(*factor));
+    unusual.map(|(row, factor)| (row, coded!(remark::FactorUnusual { meter: row.meter, factor, usual }))).collect()
+}

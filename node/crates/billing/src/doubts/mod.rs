@@ -1,0 +1,102 @@
+//! What may be right, but is so unlike the statement before, the other homes or the year before that a person has to confirm it.
+//!
+//! The text of a doubt names its cause and not its statement, so a wrong price is one doubt however many statements have it.
+
+mod costs;
+mod devices;
+mod prices;
+mod shares;
+
+use protocol::coded;
+use protocol::codes::Message;
+use rust_decimal::Decimal;
+pub use shares::{earlier_meters, main_rows};
+
+use crate::continuity::{Issued, unbilled_days};
+use crate::row::Row;
+use crate::slice::Terms;
+use crate::statement::Statement;
+
+/// A floor area may change by so many per cent, or be so many times the building's median.
+const AREA_CHANGE_PERCENT: i64 = 10;
+const AREA_SPREAD: i64 = 5;
+/// A median says something of so many.
+const OTHERS_MIN: usize = 3;
+
+/// What the statements of one building are held against.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Precedents<'a> {
+    /// For each home, those of the nearest issued run before this one, and after it.
+    pub before: &'a [Issued],
+    pub after: &'a [Issued],
+    /// Those of [`earlier_meters`], a year earlier.
+    pub earlier_rows: &'a [Row],
+}
+
+/// `rows` and `statements` are of one building.
+pub fn doubt(terms: Terms<'_>, rows: &[Row], precedents: Precedents<'_>, statements: &mut [Statement]) {
+    let usual_area = median(statements.iter().filter(|it| it.place.is_home()).filter_map(|it| it.area).collect());
+    for statement in statements.iter_mut().filter(|statement| statement.days > 0) {
+        let of_home = |issued: &&Issued| issued.statement.place == statement.place && issued.statement.days > 0;
+        let before = precedents.before.iter().filter(of_home).max_by_key(|it| it.statement.period.to);
+        let after = precedents.after.iter().filter(of_home).min_by_key(|it| it.statement.period.from);
+        let mut doubts = Vec::new();
+        doubts.extend(
+            before.into_iter().chain(after).filter_map(|it| unbilled_days(terms.tariffs, terms.period, statement, it)),
+        );
+        // A new home has the prices of its neighbours.
+        let like =
+            before.or(precedents.before.iter().find(|it| it.statement.place.is_home() == statement.place.is_home()));
+        doubts.extend(prices::check(terms.tariffs, statement, like.map(|it| &it.statement)));
+        doubts.extend(area(statement, before.map(|it| &it.statement), usual_area));
+        statement.first_billed_meters = first_billed(rows, statement, before.map(|it| &it.statement));
+        statement.doubts.extend(doubts);
+    }
+    let of_building = costs::check(terms, statements, precedents.before).into_iter().map(|doubt| (None, doubt));
+    let of_homes = devices::check(rows).into_iter().chain(shares::check(terms, rows, precedents.earlier_rows));
+    for (place, doubt) in of_building.chain(of_homes.map(|(row, doubt)| (Some(row.place()), doubt))) {
+        let of_home = statements.iter().position(|statement| Some(&statement.place) == place.as_ref());
+        statements.get_mut(of_home.unwrap_or(0)).into_iter().for_each(|statement| statement.doubts.push(doubt.clone()));
+    }
+    for statement in statements {
+        statement.doubts.sort_by(|one, other| one.text.cmp(&other.text));
+        statement.doubts.dedup();
+    }
+}
+
+fn area(statement: &Statement, before: Option<&Statement>, usual: Option<Decimal>) -> Option<Message> {
+    let is_charged =
+        statement.charges.iter().any(|it| it.unit == "m2") || statement.shares.iter().any(|it| it.by == "area");
+    let now = statement.area.filter(|_| is_charged)?;
+    let home = statement.place.path();
+    if let Some(before) = before.and_then(|before| before.area) {
+        let is_changed = (now - before).abs() * Decimal::ONE_HUNDRED > before * Decimal::from(AREA_CHANGE_PERCENT);
+        return is_changed.then(|| coded!(remark::AreaChanged { home, before, now }));
+    }
+    let usual = usual.filter(|_| statement.place.is_home())?;
+    differ(now, usual, AREA_SPREAD.into()).then(|| coded!(remark::AreaUnusual { home, area: now, usual }))
+}
+
+/// Its heat meters that no issued statement has, and whose water does not bear them out. One that was wrong from the start agrees with
+/// its own history.
+fn first_billed(rows: &[Row], statement: &Statement, before: Option<&Statement>) -> Vec<String> {
+    let is_new = |row: &&Row| {
+        statement.meter_ids.contains(&row.meter_id) && before.is_none_or(|it| !it.meter_ids.contains(&row.meter_id))
+    };
+    let is_unsupported = |row: &&Row| row.expected.as_ref().is_some_and(|(.., basis)| basis != "water");
+    let own = rows.iter().filter(is_unsupported).filter(is_new).filter(|row| row.place() == statement.place);
+    let mut names: Vec<String> = own.map(|row| row.meter.clone()).collect();
+    names.dedup();
+    names
+}
+
+/// Whether one is at least `factor` times the other.
+fn differ(one: Decimal, other: Decimal, factor: Decimal) -> bool {
+    one != other && one.max(other) >= one.min(other) * factor
+}
+
+/// `None` of too few.
+fn median(mut values: Vec<Decimal>) -> Option<Decimal> {
+    values.sort_unstable();
+    values.get(values.len() / 2).copied().filter(|_| values.len() >= OTHERS_MIN)
+}

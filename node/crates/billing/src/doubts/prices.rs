@@ -1,0 +1,152 @@
+//! The prices, kinds of charge and tax of a statement, beside those of the one before or of the other tariffs.
+
+use std::collections::BTreeMap;
+
+use protocol::coded;
+use protocol::codes::Message;
+use rust_decimal::Decimal;
+
+use super::differ;
+use crate::statement::{Charge, Item, Statement};
+use crate::tariffs::{Tariff, Tariffs, TaxRate};
+use crate::units::{Counter, Unit, rounded};
+
+/// Against the statement before. Slips of the decimal mark, the unit or the period are factors of 3.6 and more.
+const CHANGE: Decimal = Decimal::from_parts(175, 0, 0, false, 2);
+/// Against other homes, and against earlier days of the same statement.
+const SPREAD: Decimal = Decimal::from_parts(35, 0, 0, false, 1);
+const PRICED: [Item; 4] = [Item::Fixed, Item::Area, Item::Heat, Item::Cooling];
+const DECIMALS: u32 = 4;
+
+/// Of days with one tariff: per kWh, or per month, whatever the tariff counts in.
+#[derive(Debug, Clone)]
+struct Prices {
+    tariff: String,
+    by_item: BTreeMap<Item, Decimal>,
+}
+
+fn comparable(charge: &Charge) -> Option<Decimal> {
+    let price = match &charge.periods {
+        None => per_kwh(charge.price, Unit::named(&charge.unit, Counter::Energy).ok()?),
+        Some((_, per)) if per == "month" => charge.price,
+        Some((_, per)) if per == "year" => charge.price / Decimal::from(12),
+        Some((terms, _)) => charge.price * terms * Decimal::from(365) / Decimal::from(12 * charge.days.count()),
+    };
+    Some(rounded(price, DECIMALS).normalize())
+}
+
+fn prices_of(charges: &[Charge]) -> Option<Prices> {
+    let by_item = charges.iter().filter_map(|charge| Some((charge.item, comparable(charge)?))).collect();
+    Some(Prices { tariff: charges.first()?.tariff.clone(), by_item })
+}
+
+/// In the order of time. Where costs are shared, those of the building.
+fn prices(statement: &Statement) -> Vec<Prices> {
+    let of_building = statement.sharing.iter().flat_map(|sharing| &sharing.charges).cloned().filter_map(Charge::read);
+    let charges: Vec<Charge> =
+        of_building.chain(statement.charges.iter().cloned()).filter(|it| PRICED.contains(&it.item)).collect();
+    charges.chunk_by(|one, next| one.days == next.days).filter_map(prices_of).collect()
+}
+
+/// Per kWh.
+fn heat_price(tariff: &Tariff) -> Option<Decimal> {
+    Some(rounded(per_kwh(tariff.heat_price?, tariff.unit), DECIMALS).normalize())
+}
+
+fn per_kwh(price: Decimal, unit: Unit) -> Decimal {
+    price * Unit::KWH.exact(Decimal::ONE) / unit.exact(Decimal::ONE)
+}
+
+const fn unit(item: Item) -> &'static str {
+    match item {
+        Item::Fixed => "month",
+        Item::Area => "m² · month",
+        _ => "kWh",
+    }
+}
+
+fn tax_text(tax: Option<TaxRate>) -> String {
+    tax.map_or("0 %".to_owned(), |tax| {
+        format!("{}{} %", if tax.is_included { "incl. " } else { "+" }, tax.percent.normalize())
+    })
+}
+
+pub(super) fn check(tariffs: &Tariffs, statement: &Statement, before: Option<&Statement>) -> Vec<Message> {
+    let Some(currency) = statement.amount.as_ref().map(|money| money.currency.as_str()) else { return Vec::new() };
+    let before = before.filter(|before| before.amount.as_ref().is_some_and(|money| money.currency == currency));
+    let own = prices(statement);
+    let mut doubts = taxes(statement, before);
+    let is_alike = |before: &&Statement| before.sharing.is_some() == statement.sharing.is_some();
+    match before.filter(is_alike).and_then(|before| Some((before, prices(before).pop()?))) {
+        Some((before, last)) => {
+            for now in &own {
+                doubts.extend(changes(&last, now, CHANGE, currency));
+                doubts.extend(kinds(&last, now, [before, statement]));
+            }
+        }
+        None => {
+            doubts.extend(
+                own.iter().zip(own.iter().skip(1)).flat_map(|(last, now)| changes(last, now, SPREAD, currency)),
+            );
+            doubts.extend(statement.charges.iter().filter_map(|charge| unusual(tariffs, statement, charge, currency)));
+        }
+    }
+    doubts
+}
+
+fn changes(last: &Prices, now: &Prices, factor: Decimal, currency: &str) -> Vec<Message> {
+    let changed = |(item, price): (&Item, &Decimal)| {
+        let before = last.by_item.get(item).filter(|before| differ(**before, *price, factor))?;
+        Some(coded!(remark::PriceChanged { tariff: now.tariff, before, now: price, currency, per: unit(*item) }))
+    };
+    now.by_item.iter().filter_map(changed).collect()
+}
+
+/// Heat and cooling are charged only where a meter has them.
+fn kinds(last: &Prices, now: &Prices, statements: [&Statement; 2]) -> Vec<Message> {
+    let could_have = |item: Item| match item {
+        Item::Heat => statements.iter().all(|it| !it.heat_kwh.is_zero()),
+        Item::Cooling => statements.iter().all(|it| !it.cooling_kwh.is_zero()),
+        _ => true,
+    };
+    let has = |prices: &Prices, item: Item| prices.by_item.get(&item).is_some_and(|price| !price.is_zero());
+    let changed = |item: Item| match (last.by_item.contains_key(&item), now.by_item.contains_key(&item)) {
+        (true, false) if has(last, item) => {
+            Some(coded!(remark::ChargeDropped { tariff: now.tariff, item: item.name() }))
+        }
+        (false, true) if has(now, item) => Some(coded!(remark::ChargeAdded { tariff: now.tariff, item: item.name() })),
+        _ => None,
+    };
+    PRICED.into_iter().filter(|item| could_have(*item)).filter_map(changed).collect()
+}
+
+/// Within a first statement, only a tax that ends is doubted: a new rate has a day, which the clerk has just typed.
+fn taxes(statement: &Statement, before: Option<&Statement>) -> Vec<Message> {
+    let issued = before.and_then(|before| before.taxed_charges().max_by_key(|(charge, _)| charge.days.to));
+    let mut last = issued.map(|(_, tax)| tax);
+    let mut doubts = Vec::new();
+    for (charge, tax) in statement.taxed_charges() {
+        if let Some(last) = last.filter(|last| *last != tax && (issued.is_some() || tax.is_none())) {
+            doubts.push(coded!(remark::TaxChanged {
+                tariff: charge.tariff,
+                before: tax_text(last),
+                now: tax_text(tax)
+            }));
+        }
+        last = Some(tax);
+    }
+    doubts
+}
+
+/// A price for heat that is unlike that of every other tariff on the same day. Fixed charges differ with the size of the customer.
+fn unusual(tariffs: &Tariffs, statement: &Statement, charge: &Charge, currency: &str) -> Option<Message> {
+    let now = comparable(charge).filter(|_| charge.item == Item::Heat)?;
+    let own = tariffs.on(&statement.place, charge.days.from)?;
+    let is_other = |it: &&Tariff| {
+        it.selector != own.selector && it.message.currency == currency && it.days.contains(charge.days.from)
+    };
+    let others: Vec<Decimal> = tariffs.0.iter().filter(is_other).filter_map(heat_price).collect();
+    let usual = others.iter().min_by_key(|other| (**other - now).abs())?;
+    let is_unusual = others.iter().all(|other| !other.is_zero() && differ(now, *other, SPREAD));
+    is_unusual.then(|| coded!(remark::PriceUnusual { tariff: charge.tariff, now, usual, currency }))
+}

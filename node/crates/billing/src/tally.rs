@@ -1,0 +1,137 @@
+//! The totals of a run that only its statements' messages have. They follow each statement that is stored or replaced.
+
+use std::collections::HashMap;
+
+use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::Message;
+use rust_decimal::Decimal;
+
+use crate::messages::remark;
+use crate::place::content_id;
+use crate::statement::Statement;
+use crate::tariffs::money;
+
+/// The totals have to fit 64 KiB. Further causes are one doubt.
+const LISTED: usize = 50;
+const KEY_DIGITS: usize = 6;
+const FURTHER: &str = "doubts-further";
+
+#[derive(Debug, Clone, Default)]
+pub struct Tally {
+    totals: api::RunTotals,
+    /// Confirmations of this draft before it was calculated again, and of the runs in force.
+    confirmed: Vec<api::Doubt>,
+    further: u64,
+}
+
+fn new_doubt(what: &Message) -> api::Doubt {
+    let key = format!("{:016x}", content_id([what.text.as_str()])).chars().take(KEY_DIGITS).collect();
+    api::Doubt { key, what: Some(remark(what.clone())), ..Default::default() }
+}
+
+fn is_further(doubt: &api::Doubt) -> bool {
+    doubt.what.as_ref().is_some_and(|what| what.code == FURTHER)
+}
+
+fn add_money(sums: &mut HashMap<String, String>, currency: &str, amount: Decimal) {
+    let sum = sums.remove(currency).and_then(|sum| sum.parse().ok()).unwrap_or(Decimal::ZERO) + amount;
+    sums.extend((!sum.is_zero()).then(|| (currency.to_owned(), money(sum, currency).to_string())));
+}
+
+impl Tally {
+    /// Goes on from `totals`. What a person has confirmed in the totals of `issued` runs is not asked again.
+    pub fn new<'a>(totals: &'a api::RunTotals, issued: impl Iterator<Item = &'a api::RunTotals>) -> Self {
+        let inherited = issued.flat_map(|totals| &totals.doubts).filter(|doubt| !is_further(doubt));
+        let confirmed =
+            totals.doubts.iter().chain(inherited).filter(|doubt| !doubt.confirmed_by.is_empty()).cloned().collect();
+        let further = totals.doubts.iter().filter(|doubt| is_further(doubt)).map(|doubt| doubt.statements).sum();
+        let mut totals = totals.clone();
+        totals.doubts.retain(|doubt| doubt.statements > 0 && !is_further(doubt));
+        Self { totals, confirmed, further }
+    }
+
+    pub fn add(&mut self, statement: &Statement) {
+        self.count(statement, 1);
+    }
+
+    pub fn remove(&mut self, statement: &Statement) {
+        self.count(statement, -1);
+    }
+
+    fn count(&mut self, statement: &Statement, step: i64) {
+        let totals = &mut self.totals;
+        let counted = |count: u64, applies: bool| count.saturating_add_signed(if applies { step } else { 0 });
+        totals.carried = counted(totals.carried, statement.carries());
+        totals.first_bills = counted(totals.first_bills, !statement.first_billed_meters.is_empty());
+        if let Some(priced) = &statement.amount {
+            let amounts =
+                if statement.account.is_empty() { &mut totals.vacant_amounts } else { &mut totals.account_amounts };
+            add_money(amounts, &priced.currency, priced.amount * Decimal::from(step));
+            add_money(
+                &mut totals.advances,
+                &priced.currency,
+                statement.advances.unwrap_or_default() * Decimal::from(step),
+            );
+        }
+        for doubt in statement.doubts.iter().map(new_doubt) {
+            let has_room = step > 0 && totals.doubts.len() < LISTED;
+            match totals.doubts.iter_mut().find(|listed| listed.key == doubt.key) {
+                Some(listed) => listed.statements = counted(listed.statements, true),
+                None if has_room => totals.doubts.push(api::Doubt { statements: 1, ..doubt }),
+                None => self.further = counted(self.further, true),
+            }
+        }
+    }
+
+    /// Completes the totals that the tables give.
+    pub fn complete(&self, of_tables: api::RunTotals) -> api::RunTotals {
+        let api::RunTotals { carried, first_bills, account_amounts, vacant_amounts, advances, mut doubts, .. } =
+            self.totals.clone();
+        let further = new_doubt(&coded!(remark::DoubtsFurther { doubts: self.further }));
+        doubts.push(api::Doubt { statements: self.further, ..further });
+        doubts.retain(|doubt| doubt.statements > 0);
+        for doubt in &mut doubts {
+            if let Some(confirmed) = self.confirmed.iter().find(|confirmed| confirmed.key == doubt.key) {
+                *doubt = api::Doubt { statements: doubt.statements, ..confirmed.clone() };
+            }
+        }
+        api::RunTotals { carried, first_bills, account_amounts, vacant_amounts, advances, doubts, ..of_tables }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn with_doubt(cause: usize) -> Statement {
+        let message = api::Statement {
+            from: "2026-11-01".into(),
+            to: "2026-12-01".into(),
+            heat_kwh: "0".into(),
+            cooling_kwh: "0".into(),
+            status: "measured".into(),
+            ..Default::default()
+        };
+        Statement {
+            doubts: vec![Message::uncoded(format!("cause {cause}"))],
+            ..Statement::read(message).expect("valid")
+        }
+    }
+
+    #[test]
+    fn a_cause_is_one_doubt_whose_confirmation_outlasts_a_new_calculation() {
+        let mut tally = Tally::default();
+        (0..LISTED + 3).chain([0, 0]).for_each(|cause| tally.add(&with_doubt(cause)));
+        let mut totals = tally.complete(api::RunTotals::default());
+        let counts: Vec<u64> = totals.doubts.iter().map(|doubt| doubt.statements).collect();
+        assert_eq!((counts.len(), counts.first(), counts.last()), (LISTED + 1, Some(&3), Some(&3)));
+
+        totals.doubts.iter_mut().for_each(|doubt| doubt.confirmed_by = "li".to_owned());
+        let mut tally = Tally::new(&totals, std::iter::empty());
+        (1..LISTED + 3).for_each(|cause| tally.remove(&with_doubt(cause)));
+        tally.add(&with_doubt(1_000));
+        let doubts = tally.complete(api::RunTotals::default()).doubts;
+        assert_eq!(Vec::from_iter(doubts.iter().map(|doubt| doubt.confirmed_by.as_str())), ["li", ""]);
+    }
+}

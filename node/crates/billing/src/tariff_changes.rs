@@ -1,0 +1,74 @@
+//! A tariff beside the one that it follows.
+
+use std::collections::{BTreeMap, HashMap};
+
+use protocol::api::admin as api;
+
+use crate::input;
+use crate::tariffs::Tariffs;
+
+impl Tariffs {
+    /// The one that `new` replaces or follows: by its name, or else by its selector.
+    pub fn followed_by(&self, new: &api::Tariff) -> Option<&api::Tariff> {
+        let from = input::day("from", &new.from).ok()?;
+        let last = |fits: &dyn Fn(&api::Tariff) -> bool| {
+            self.0.iter().filter(|it| it.days.from <= from && fits(&it.message)).max_by_key(|it| it.days.from)
+        };
+        last(&|it| it.name == new.name.trim()).or_else(|| last(&|it| it.selector == new.selector)).map(|it| &it.message)
+    }
+}
+
+/// `given`, with the values of `followed` where it has none. An end that has passed is not kept.
+pub fn with_rest_of(given: api::Tariff, followed: &api::Tariff) -> api::Tariff {
+    let or = |given: String, kept: &String| if given.is_empty() { kept.clone() } else { given };
+    let kept_rules = if given.preset.is_empty() { followed.rules.clone() } else { HashMap::new() };
+    api::Tariff {
+        to: if followed.to > given.from { or(given.to, &followed.to) } else { given.to },
+        selector: or(given.selector, &followed.selector),
+        currency: or(given.currency, &followed.currency),
+        per: or(given.per, &followed.per),
+        fixed: or(given.fixed, &followed.fixed),
+        area_price: or(given.area_price, &followed.area_price),
+        heat_price: or(given.heat_price, &followed.heat_price),
+        cooling_price: or(given.cooling_price, &followed.cooling_price),
+        unit: or(given.unit, &followed.unit),
+        cap: or(given.cap, &followed.cap),
+        allocation: or(given.allocation, &followed.allocation),
+        preset: or(given.preset, &followed.preset),
+        rules: kept_rules.into_iter().chain(given.rules).collect(),
+        is_tax_included: if given.tax_percent.is_empty() { followed.is_tax_included } else { given.is_tax_included },
+        tax_percent: or(given.tax_percent, &followed.tax_percent),
+        ..given
+    }
+}
+
+/// By the names of the command line's options, without those that it does not have.
+fn values(tariff: &api::Tariff) -> BTreeMap<String, &str> {
+    let fields = [
+        ("for", &tariff.selector),
+        ("currency", &tariff.currency),
+        ("per", &tariff.per),
+        ("fixed", &tariff.fixed),
+        ("area-price", &tariff.area_price),
+        ("heat-price", &tariff.heat_price),
+        ("cooling-price", &tariff.cooling_price),
+        ("unit", &tariff.unit),
+        ("cap", &tariff.cap),
+        ("allocation", &tariff.allocation),
+        ("preset", &tariff.preset),
+        (if tariff.is_tax_included { "tax-included" } else { "tax" }, &tariff.tax_percent),
+    ];
+    let fields = fields.into_iter().map(|(name, value)| (name.to_owned(), value.as_str()));
+    let rules = tariff.rules.iter().map(|(name, value)| (format!("rule {name}"), value.as_str()));
+    fields.chain(rules).filter(|(_, value)| !value.is_empty()).collect()
+}
+
+pub fn tariff_changes(followed: &api::Tariff, new: &api::Tariff) -> Vec<api::TariffChange> {
+    let [before, now] = [followed, new].map(values);
+    let names: std::collections::BTreeSet<&String> = before.keys().chain(now.keys()).collect();
+    let change = |name: &String| {
+        let [before, now] = [&before, &now].map(|values| values.get(name).copied().unwrap_or_default().to_owned());
+        (before != now).then(|| api::TariffChange { field: name.clone(), before, now })
+    };
+    names.into_iter().filter_map(change).collect()
+}

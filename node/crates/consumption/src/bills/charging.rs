@@ -1,0 +1,134 @@
+//! From the rows of some buildings to their statements: for a draft, and for an issued run that is calculated again to compare.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use billing::{
+    BUILDING, Balance, Cost, CostKind, Counter, Days, Decimal, Households, PlaceKey, Row, Run, Statement, Terms,
+};
+use mysql::{BillingStore, DatabaseError};
+use raft_store::state::registry::PLACES;
+
+use super::Calculator;
+use super::meters::by_key;
+
+/// What the statements of one building are calculated from.
+#[derive(Debug, Default)]
+pub(super) struct Building {
+    pub rows: Vec<Row>,
+    pub households: Households,
+    /// Fuel is cut to the period already.
+    pub costs: Vec<Cost>,
+    /// Of the runs that share a cap.
+    pub capped: Vec<Statement>,
+}
+
+impl Building {
+    pub fn terms<'a>(&'a self, calculator: &'a Calculator, below: &'a [Balance]) -> Terms<'a> {
+        let has_whole_buildings = calculator.selected_levels().is_some_and(|levels| levels <= BUILDING);
+        let terms = Terms::new(calculator.period, &calculator.tariffs, has_whole_buildings);
+        Terms { below, issued: &self.capped, costs: &self.costs, ..terms }
+    }
+}
+
+impl Calculator {
+    /// The number of levels of a place that it selects by. `None` if it selects by something else, too.
+    pub(super) fn selected_levels(&self) -> Option<usize> {
+        let mut levels = self.selector.names().map(|name| PLACES.iter().position(|level| *level == name));
+        levels.try_fold(0, |deepest, level| Some(deepest.max(level? + 1)))
+    }
+
+    /// `rows` are all of `buildings`. `others` are the runs in force, without this one and the one that it corrects.
+    pub(super) async fn buildings(
+        &self,
+        store: &mut BillingStore,
+        buildings: &[PlaceKey],
+        rows: Vec<Row>,
+        others: &[&Run],
+    ) -> Result<BTreeMap<PlaceKey, Building>, DatabaseError> {
+        let mut all = BTreeMap::<PlaceKey, Building>::new();
+        let mut metered = BTreeSet::new();
+        for row in rows {
+            let place = row.place();
+            all.entry(place.building_key()).or_default().rows.push(row);
+            metered.insert(place);
+        }
+        for (place, household) in store.households_in(buildings).await? {
+            if metered.contains(&place) || place.is_selected_by(&self.selector) {
+                all.entry(place.building_key()).or_default().households.insert(place, household);
+            }
+        }
+        for run in others.iter().filter(|other| self.tariffs.share_a_cap(self.period, other.period)) {
+            for statement in store.statements_of_buildings(run.id, buildings).await? {
+                all.get_mut(&statement.place.building_key())
+                    .into_iter()
+                    .for_each(|it| it.capped.push(statement.clone()));
+            }
+        }
+        for (key, costs) in by_key(store.costs_of(buildings).await?, |cost| cost.building.building_key()) {
+            let Some(building) = all.get_mut(&key) else { continue };
+            for cost in costs.into_iter().filter(|cost| cost.days.meets(self.period)) {
+                let is_divided =
+                    cost.kind == CostKind::Fuel && cost.days.cut([self.period.from, self.period.to]).len() > 1;
+                building.costs.push(if is_divided {
+                    self.part_of_fuel(store, &cost, &building.rows, others).await?
+                } else {
+                    cost
+                });
+            }
+        }
+        Ok(all)
+    }
+
+    /// Of an invoice that also has other days. `rows` are of its building.
+    async fn part_of_fuel(
+        &self,
+        store: &mut BillingStore,
+        invoice: &Cost,
+        rows: &[Row],
+        others: &[&Run],
+    ) -> Result<Cost, DatabaseError> {
+        let mut billed = Vec::new();
+        for run in others.iter().filter(|run| run.period.meets(invoice.days) && !run.period.meets(self.period)) {
+            let statements = store.statements_of_buildings(run.id, &[invoice.building.building_key()]).await?;
+            billed.extend(statements.iter().find_map(|statement| invoice.part_in(statement.sharing.as_ref()?)));
+        }
+        let cuts: Vec<_> =
+            billed.iter().map(|part| part.days).chain([self.period]).flat_map(|days| [days.from, days.to]).collect();
+        let parts = invoice.days.cut(cuts);
+        let by_season =
+            || parts.iter().map(|days| self.tariffs.season(&invoice.building, self.period.from, *days)).collect();
+        let weights = self.heat_of_main_meters(store, rows, &parts).await?.unwrap_or_else(by_season);
+        Ok(invoice.part_by(self.period, &Vec::from_iter(parts.iter().copied().zip(weights)), &billed))
+    }
+
+    /// For each of `parts`, which follow one another. `None` unless they were read all that time.
+    async fn heat_of_main_meters(
+        &self,
+        store: &mut BillingStore,
+        rows: &[Row],
+        parts: &[Days],
+    ) -> Result<Option<Vec<Decimal>>, DatabaseError> {
+        let ids: BTreeSet<u64> = billing::main_rows(rows).map(|row| row.meter_id).collect();
+        let Some((first, last)) = parts.first().zip(parts.last()).filter(|_| !ids.is_empty()) else { return Ok(None) };
+        let calculator = Self { period: Days { from: first.from, to: last.to }, ..self.of_all_meters() };
+        let meters = calculator.meters(store, &Vec::from_iter(ids)).await?;
+        let cuts = Vec::from_iter(parts.iter().map(|days| days.from));
+        let bills = calculator.bills(store, &Vec::from_iter(&meters), Counter::Energy, &cuts).await?;
+        let rows: Vec<&Row> = bills.iter().flat_map(|bill| &bill.rows).map(|(row, _)| row).collect();
+        let counted = |row: &&Row| {
+            let is_whole =
+                row.status != vee::Status::Held && !row.has_remark("first-read") && !row.has_remark("last-read");
+            row.used.filter(|_| is_whole).map(Decimal::from)
+        };
+        let heat = |days: &Days| {
+            let mut own = rows.iter().filter(|row| days.contains(row.days.from)).peekable();
+            own.peek()?;
+            own.map(counted).sum::<Option<Decimal>>()
+        };
+        Ok(parts
+            .iter()
+            .map(heat)
+            .collect::<Option<Vec<_>>>()
+            .filter(|heat| heat.iter().any(|joules| !joules.is_zero())))
+    }
+}

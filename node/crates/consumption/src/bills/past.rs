@@ -1,0 +1,226 @@
+//! Finds where issued runs differ from what would be calculated now. To calculate all of them again would take too long, so:
+//!
+//! ```text
+//!   suspects: rows that were not measured, edits and entries since --> their rows, again --> homes with other amounts --> statements
+//! ```
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use billing::{Difference, Issued, Place, PlaceKey, Row, Run, RunState, Statement, Tariff};
+use mysql::{BillingStore, BuildingEntry, DatabaseError, MeterCondition};
+
+use super::meters::by_key;
+use super::{Calculator, PAGE_METERS};
+
+/// No reading arrives by itself so long after its day; the longest run is as long.
+const LATE_DAYS_MAX: i32 = 732;
+
+/// What may have changed in one building of an issued run.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Suspect {
+    pub meters: BTreeSet<u64>,
+    /// A household, a cost or a tariff.
+    pub is_whole: bool,
+}
+
+pub(super) type Suspects = BTreeMap<PlaceKey, Suspect>;
+
+/// The issued runs of the plant.
+#[derive(Debug)]
+pub struct Past {
+    /// The newest period first.
+    issued: Vec<Run>,
+    /// The run that the draft corrects, whose statements count no longer; 0: none.
+    corrected: u64,
+    suspects: Mutex<BTreeMap<u64, Arc<Suspects>>>,
+}
+
+/// What one issued run has come to in some buildings.
+#[derive(Debug, Default)]
+pub(super) struct Findings {
+    pub differences: Vec<Difference>,
+    /// The meters that began the run with another value, so that the run before has ended wrongly too.
+    pub other_begins: Suspects,
+}
+
+impl Past {
+    pub fn new(mut runs: Vec<Run>, corrected: u64) -> Self {
+        runs.retain(|run| run.state == RunState::Issued);
+        runs.sort_by_key(|run| std::cmp::Reverse(run.period.to));
+        Self { issued: runs, corrected, suspects: Mutex::default() }
+    }
+
+    /// Also those that were corrected.
+    pub(super) fn issued(&self) -> &[Run] {
+        &self.issued
+    }
+
+    pub(super) const fn is_correcting(&self) -> bool {
+        self.corrected != 0
+    }
+
+    pub fn in_force(&self) -> impl DoubleEndedIterator<Item = &Run> {
+        self.issued.iter().filter(|run| run.is_in_force() && run.id != self.corrected)
+    }
+
+    /// The statements in force with these keys. With `only_carrying`, those that amend other runs.
+    pub(super) async fn statements(
+        &self,
+        store: &mut BillingStore,
+        keys: &[String],
+        only_carrying: bool,
+    ) -> Result<Vec<Issued>, DatabaseError> {
+        let runs: Vec<u64> =
+            self.in_force().filter(|run| !only_carrying || run.totals.carried > 0).map(|run| run.id).collect();
+        if runs.is_empty() || keys.is_empty() {
+            return Ok(Vec::new());
+        }
+        let issued = |(run, statement): (u64, Statement)| {
+            let period = self.issued.iter().find(|it| it.id == run)?.period;
+            (!only_carrying || statement.carries()).then_some(Issued { run, period, statement })
+        };
+        Ok(store.statements_in_runs(&runs, keys).await?.into_iter().filter_map(issued).collect())
+    }
+
+    /// Of all buildings of `run`. `calculator` is that of the run.
+    pub(super) async fn suspects(
+        &self,
+        store: &mut BillingStore,
+        calculator: &Calculator,
+        run: &Run,
+    ) -> Result<Arc<Suspects>, DatabaseError> {
+        let known = || self.suspects.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(suspects) = known().get(&run.id) {
+            return Ok(Arc::clone(suspects));
+        }
+        let newest = self.issued.first().map_or(run.period.to, |newest| newest.period.to);
+        let may_get_readings = billing::Days { from: run.period.to, to: newest }.count() <= LATE_DAYS_MAX;
+        let mut meters = if may_get_readings { store.unmeasured_meters(run.id).await? } else { Vec::new() };
+        for edited in Vec::from_iter(store.meters_edited_since(run, &calculator.zone).await?).chunks(PAGE_METERS) {
+            meters.extend(store.buildings_of_meters(run.id, edited).await?);
+            // It may have been given to a home of the run, or have got readings of its days.
+            for meter in calculator.meters(store, edited).await? {
+                meters.extend(meter.places().map(|(_, place)| (place.building_key(), meter.place.id)));
+            }
+        }
+        let mut suspects = Suspects::new();
+        for (building, meter) in meters {
+            suspects.entry(building).or_default().meters.insert(meter);
+        }
+        let mut buildings = Vec::new();
+        for kind in [BuildingEntry::Tenancy, BuildingEntry::Cost] {
+            buildings.extend(store.buildings_entered_since(run, kind).await?.into_iter().map(|(building, _)| building));
+        }
+        for tariff in store.tariffs_entered_since(run).await? {
+            buildings.extend(buildings_with(store, run, &tariff).await?);
+        }
+        buildings.into_iter().for_each(|building| suspects.entry(building).or_default().is_whole = true);
+        let suspects = Arc::new(suspects);
+        known().insert(run.id, Arc::clone(&suspects));
+        Ok(suspects)
+    }
+
+    /// `calculator` is that of `run`.
+    pub(super) async fn examine(
+        &self,
+        store: &mut BillingStore,
+        calculator: &Calculator,
+        run: &Run,
+        suspects: &Suspects,
+    ) -> Result<Findings, DatabaseError> {
+        let is_suspect = |row: &Row| suspects.contains_key(&row.place().building_key());
+        let meters: BTreeSet<u64> = suspects.values().flat_map(|suspect| &suspect.meters).copied().collect();
+        let stored = store.rows_of_meters(run.id, &Vec::from_iter(meters.iter().copied())).await?;
+        let issued: Vec<Row> = stored.into_iter().map(|row| row.row).filter(is_suspect).collect();
+        let mut now = calculator.rows_of(store, &meters).await?;
+        now.retain(is_suspect);
+        let keys: BTreeSet<String> =
+            issued.iter().chain(&now).map(|row| row.place().statement_key(&row.account)).collect();
+        let carriers = self.statements(store, &Vec::from_iter(keys), true).await?;
+        let places = billing::changed_places(run.period, &issued, &now, &carriers);
+        let mut findings = Findings { other_begins: other_begins(run, &issued, &now), ..Findings::default() };
+        let is_whole = |place: &Place| suspects.get(&place.building_key()).is_some_and(|suspect| suspect.is_whole);
+        let whole = suspects.iter().filter(|(_, suspect)| suspect.is_whole).map(|(building, _)| *building);
+        let buildings = Vec::from_iter(whole.chain(places.iter().map(Place::building_key)).collect::<BTreeSet<_>>());
+        if buildings.is_empty() {
+            return Ok(findings);
+        }
+        let mut rows: Vec<Row> =
+            store.rows_of_buildings(run.id, &buildings).await?.into_iter().map(|row| row.row).collect();
+        let is_changed = |place: &Place| is_whole(place) || places.contains(place);
+        let further = rows.iter().filter(|row| !meters.contains(&row.meter_id) && is_changed(&row.place()));
+        let further: BTreeSet<u64> = further.map(|row| row.meter_id).collect();
+        now.extend(calculator.rows_of(store, &further).await?);
+        rows.retain(|row| !meters.contains(&row.meter_id) && !further.contains(&row.meter_id));
+        rows.extend(now.into_iter().filter(|row| buildings.contains(&row.place().building_key())));
+        let others: Vec<&Run> = self.issued.iter().filter(|other| other.is_in_force() && other.id != run.id).collect();
+        let mut calculated = Vec::new();
+        for building in calculator.buildings(store, &buildings, rows, &others).await?.values() {
+            calculated
+                .extend(billing::statements(building.terms(calculator, &[]), &building.rows, &building.households).0);
+        }
+        let mut statements = store.statements_of_buildings(run.id, &buildings).await?;
+        // The other homes have their issued rows here, without what was carried for them.
+        let is_compared = |it: &Statement| is_changed(&it.place) || it.sharing.is_some() || !it.shares.is_empty();
+        let compared: BTreeSet<String> =
+            statements.iter().chain(&calculated).filter(|it| is_compared(it)).map(|it| it.key.clone()).collect();
+        statements.retain(|it| compared.contains(&it.key));
+        calculated.retain(|it| compared.contains(&it.key));
+        let carriers = self.statements(store, &Vec::from_iter(compared), true).await?;
+        findings.differences = billing::differences(run, &calculator.tariffs, &statements, &calculated, &carriers);
+        Ok(findings)
+    }
+}
+
+/// The buildings of `run` that have a home or a meter which `tariff` selects.
+pub(crate) async fn buildings_with(
+    store: &mut BillingStore,
+    run: &Run,
+    tariff: &Tariff,
+) -> Result<Vec<PlaceKey>, DatabaseError> {
+    let all: BTreeSet<PlaceKey> = store.buildings_of(run.id).await?.into_iter().map(|(_, building)| building).collect();
+    let conditions = MeterCondition::all_of(&tariff.selector);
+    if conditions.is_empty() {
+        return Ok(all.into_iter().collect());
+    }
+    let mut selected: BTreeSet<PlaceKey> =
+        store.household_buildings(&conditions).await?.into_iter().map(|(_, it)| it).collect();
+    for meters in Vec::from_iter(store.meter_ids(&conditions, 0).await?).chunks(PAGE_METERS) {
+        selected.extend(store.buildings_of_meters(run.id, meters).await?.into_iter().map(|(building, _)| building));
+    }
+    Ok(all.intersection(&selected).copied().collect())
+}
+
+fn other_begins(run: &Run, issued: &[Row], now: &[Row]) -> Suspects {
+    let is_first = |row: &&Row| row.part == 1 && row.days.from == run.period.from;
+    let issued = by_key(issued.iter().filter(is_first), |row| (row.meter_id, row.counter));
+    let mut suspects = Suspects::new();
+    for row in now.iter().filter(is_first) {
+        if issued.get(&(row.meter_id, row.counter)).into_iter().flatten().any(|old| old.begin != row.begin) {
+            suspects.entry(row.place().building_key()).or_default().meters.insert(row.meter_id);
+        }
+    }
+    suspects
+}
+
+impl Calculator {
+    /// The same for the period and the meters of `run`.
+    pub(super) fn of_run(&self, run: &Run) -> Self {
+        Self { period: run.period, selector: run.selector(), ..self.clone() }
+    }
+
+    /// As a run would have them.
+    pub(super) async fn rows_of(
+        &self,
+        store: &mut BillingStore,
+        meters: &BTreeSet<u64>,
+    ) -> Result<Vec<Row>, DatabaseError> {
+        let mut rows = Vec::new();
+        for page in Vec::from_iter(meters.iter().copied()).chunks(PAGE_METERS) {
+            let bills = self.billed(store, page).await?.into_iter().flat_map(|(_, bills)| bills);
+            rows.extend(bills.flat_map(|bill| bill.rows).map(|(row, _)| row));
+        }
+        Ok(rows)
+    }
+}

@@ -1,0 +1,255 @@
+//! What the issued runs mean for some buildings of a draft: statements to compare with, differences to carry, and advances to deduct.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use billing::{BUILDING, Days, Difference, Issued, LateAdvance, Place, PlaceKey, Precedents, Row, Run, Statement};
+use mysql::{AdvanceSpan, BillingStore, DatabaseError};
+use raft_store::planted::Bug;
+use raft_store::state::level::FeatureLevel;
+
+use super::Calculator;
+use super::charging::Building;
+use super::histories::{NEAR_DAYS, widened};
+use super::meters::by_key;
+use super::past::{Past, Suspects};
+
+/// The issued runs that have statements in some buildings.
+#[derive(Debug)]
+pub(super) struct RunsOfBuildings<'a> {
+    past: &'a Past,
+    buildings: BTreeMap<u64, Vec<PlaceKey>>,
+}
+
+impl<'a> RunsOfBuildings<'a> {
+    pub async fn load(store: &mut BillingStore, past: &'a Past, buildings: &[PlaceKey]) -> Result<Self, DatabaseError> {
+        let runs: Vec<u64> = past.issued().iter().map(|run| run.id).collect();
+        let mut by_run = BTreeMap::<u64, Vec<PlaceKey>>::new();
+        if !runs.is_empty() {
+            for (run, building) in store.runs_with_buildings(&runs, buildings).await? {
+                by_run.entry(run).or_default().push(building);
+            }
+        }
+        Ok(Self { past, buildings: by_run })
+    }
+
+    /// The newest period first.
+    pub fn in_force(&self) -> Vec<&'a Run> {
+        self.past.in_force().filter(|run| self.buildings.contains_key(&run.id)).collect()
+    }
+
+    fn of(&self, run: &Run) -> &[PlaceKey] {
+        self.buildings.get(&run.id).map_or(&[], Vec::as_slice)
+    }
+
+    /// Makes `statements`, which are of `buildings`, go on from the issued ones. `corrected` are those that they replace.
+    pub async fn follow(
+        &self,
+        store: &mut BillingStore,
+        calculator: &Calculator,
+        buildings: &BTreeMap<PlaceKey, Building>,
+        mut statements: Vec<Statement>,
+        corrected: &[Statement],
+    ) -> Result<Vec<Statement>, DatabaseError> {
+        let period = calculator.period;
+        let rows = || buildings.values().flat_map(|building| &building.rows);
+        let mut late_keys = self.keys_with_late_advances(store, period).await?;
+        if self.past.is_correcting() {
+            let keys: Vec<String> = statements.iter().map(|statement| statement.key.clone()).collect();
+            let mut carriers = self.past.statements(store, &keys, true).await?;
+            carriers.retain(|_| !Bug::DifferenceTwice.is_planted());
+            statements
+                .iter_mut()
+                .for_each(|statement| statement.take_back_carried(&calculator.tariffs, period, &carriers));
+            late_keys.extend(keys);
+        }
+        let mut suspects = Suspects::new();
+        for row in rows().filter(|row| row.has_remark("begin-differs")) {
+            suspects.entry(row.place().building_key()).or_default().meters.insert(row.meter_id);
+        }
+        let mut differences = self.differences(store, calculator, suspects, corrected).await?;
+        differences.retain(|_| !Bug::DifferenceDropped.is_planted());
+        late_keys.retain(|_| !Bug::LateAdvanceLost.is_planted());
+        if calculator.state.level < FeatureLevel::CARRIED_CHARGES {
+            differences.iter_mut().for_each(|difference| difference.charges = None);
+        }
+        let late = self.past.late_advances(store, &Vec::from_iter(late_keys), Some(period)).await?;
+        differences.extend(billing::deduct_late(late, period, &mut statements));
+        let has_whole_buildings = calculator.selected_levels().is_some_and(|levels| levels <= BUILDING);
+        differences
+            .retain(|difference| has_whole_buildings || statements.iter().any(|it| it.place == difference.place));
+        let mut differences = by_key(differences, |difference| difference.place.building_key());
+
+        let earlier = self.in_force().into_iter().filter(|run| run.period.to <= period.from).collect();
+        let later = self.in_force().into_iter().rev().filter(|run| period.to <= run.period.from).collect();
+        let before = self.nearest(store, earlier, &statements).await?;
+        let after = self.nearest(store, later, &statements).await?;
+        let needs_earlier =
+            |building: &Building| billing::earlier_meters(building.terms(calculator, &[]), &building.rows);
+        let meters: BTreeSet<u64> = buildings.values().flat_map(needs_earlier).collect();
+        let compared: Vec<&Row> = rows().filter(|row| meters.contains(&row.meter_id)).collect();
+        let earlier_rows =
+            by_key(self.earlier_rows(store, calculator, &compared).await?, |row| row.place().building_key());
+
+        let mut followed = Vec::new();
+        for (key, mut own) in by_key(statements, |statement| statement.place.building_key()) {
+            billing::carry(&calculator.tariffs, differences.remove(&key).unwrap_or_default(), &mut own);
+            if let Some(building) = buildings.get(&key) {
+                let precedents = Precedents {
+                    before: before.get(&key).map_or(&[], Vec::as_slice),
+                    after: after.get(&key).map_or(&[], Vec::as_slice),
+                    earlier_rows: earlier_rows.get(&key).map_or(&[], Vec::as_slice),
+                };
+                billing::doubt(building.terms(calculator, &[]), &building.rows, precedents, &mut own);
+            }
+            followed.extend(own);
+        }
+        Ok(followed)
+    }
+
+    /// For each home of `statements`, by building: those of the first of `runs` that has it.
+    async fn nearest(
+        &self,
+        store: &mut BillingStore,
+        runs: Vec<&Run>,
+        statements: &[Statement],
+    ) -> Result<BTreeMap<PlaceKey, Vec<Issued>>, DatabaseError> {
+        let mut wanted: BTreeSet<&Place> = statements.iter().map(|statement| &statement.place).collect();
+        let mut found = Vec::new();
+        for run in runs {
+            let mut buildings: BTreeSet<PlaceKey> = wanted.iter().map(|place| place.building_key()).collect();
+            buildings.retain(|building| self.of(run).contains(building));
+            if buildings.is_empty() {
+                continue;
+            }
+            let mut own = store.statements_of_buildings(run.id, &Vec::from_iter(buildings)).await?;
+            own.retain(|statement| statement.days > 0 && wanted.contains(&statement.place));
+            wanted.retain(|place| own.iter().all(|statement| statement.place != **place));
+            found.extend(own.into_iter().map(|statement| Issued { run: run.id, period: run.period, statement }));
+        }
+        Ok(by_key(found, |issued| issued.statement.place.building_key()))
+    }
+
+    /// Of the runs before the period of `calculator`. `suspects` have begun that period otherwise than the last run ended. What the
+    /// `corrected` statements have carried is open again.
+    async fn differences(
+        &self,
+        store: &mut BillingStore,
+        calculator: &Calculator,
+        mut suspects: Suspects,
+        corrected: &[Statement],
+    ) -> Result<Vec<Difference>, DatabaseError> {
+        let mut differences = Vec::new();
+        for run in self.in_force().into_iter().filter(|run| run.period.to <= calculator.period.from) {
+            let calculator = calculator.of_run(run);
+            let known = self.past.suspects(store, &calculator, run).await?;
+            let mut own = Suspects::new();
+            for building in self.of(run) {
+                let mut suspect = known.get(building).cloned().unwrap_or_default();
+                suspect.meters.extend(suspects.get(building).into_iter().flat_map(|passed| &passed.meters));
+                let mut replaced =
+                    corrected.iter().filter(|old| old.carries() && old.place.building_key() == *building);
+                suspect.is_whole |= replaced.any(|old| old.amended_days().any(|day| run.period.contains(day)));
+                own.extend((suspect.is_whole || !suspect.meters.is_empty()).then_some((*building, suspect)));
+            }
+            if !own.is_empty() {
+                let findings = self.past.examine(store, &calculator, run, &own).await?;
+                differences.extend(findings.differences);
+                // Another run of the same days may have other meters of the building.
+                let ended = store
+                    .buildings_of_meters(run.id, &Vec::from_iter(own.values().flat_map(|it| &it.meters).copied()))
+                    .await?;
+                for (building, meter) in ended {
+                    suspects.entry(building).or_default().meters.remove(&meter);
+                }
+                for (building, passed) in findings.other_begins {
+                    suspects.entry(building).or_default().meters.extend(passed.meters);
+                }
+            }
+        }
+        Ok(differences)
+    }
+
+    /// Those with an advance that was entered after the run of its day, or is for a day between the last run and the end of `period`.
+    async fn keys_with_late_advances(
+        &self,
+        store: &mut BillingStore,
+        period: Days,
+    ) -> Result<BTreeSet<String>, DatabaseError> {
+        let runs: Vec<&Run> = self.past.issued().iter().filter(|run| self.buildings.contains_key(&run.id)).collect();
+        let Some(first) = runs.iter().map(|run| run.period.from).min() else { return Ok(BTreeSet::new()) };
+        let since =
+            |run: &&Run| AdvanceSpan { days: Days { from: first, to: run.period.to }, entered_after: run.drafted_at };
+        let mut spans: BTreeSet<AdvanceSpan> = runs.iter().map(since).collect();
+        let buildings: BTreeSet<PlaceKey> = self.buildings.values().flatten().copied().collect();
+        // A later run has taken the advances of these days for its own.
+        let to = if runs.iter().any(|run| period.to <= run.period.from) { period.to } else { period.from };
+        for building in &buildings {
+            let ends = runs.iter().filter(|run| self.of(run).contains(building)).map(|run| run.period.to);
+            let between = ends.filter(|end| *end <= period.from).max().and_then(|from| Days::new(from, to).ok());
+            spans.extend(between.map(|days| AdvanceSpan { days, entered_after: 0 }));
+        }
+        Ok(store
+            .keys_with_advances(&Vec::from_iter(spans), Some(&Vec::from_iter(buildings)))
+            .await?
+            .into_iter()
+            .collect())
+    }
+
+    /// The rows that `meters` had a year before the period of `calculator`: as they were issued, or else by their readings.
+    async fn earlier_rows(
+        &self,
+        store: &mut BillingStore,
+        calculator: &Calculator,
+        meters: &[&Row],
+    ) -> Result<Vec<Row>, DatabaseError> {
+        let period = calculator.period.a_year_earlier();
+        let mut wanted: BTreeSet<u64> = meters.iter().map(|row| row.meter_id).collect();
+        let mut rows = Vec::new();
+        for run in self.in_force().into_iter().filter(|run| run.period == period && !meters.is_empty()) {
+            let buildings: BTreeSet<PlaceKey> = meters.iter().map(|row| row.place().building_key()).collect();
+            rows.extend(
+                store.rows_of_buildings(run.id, &Vec::from_iter(buildings)).await?.into_iter().map(|row| row.row),
+            );
+        }
+        let billed: BTreeSet<PlaceKey> = rows.iter().map(|row| row.place().building_key()).collect();
+        for row in meters.iter().filter(|row| billed.contains(&row.place().building_key())) {
+            wanted.remove(&row.meter_id);
+        }
+        // A meter without a reading at the begin would be looked for in all later ones.
+        let begin = widened(Days { from: period.from, to: period.from }, NEAR_DAYS);
+        let mut read = BTreeSet::new();
+        for (counter, rows) in by_key(meters.iter().filter(|row| wanted.contains(&row.meter_id)), |row| row.counter) {
+            let ids: BTreeSet<u64> = rows.iter().map(|row| row.meter_id).collect();
+            read.extend(
+                store
+                    .registers(counter, &Vec::from_iter(ids), begin, &calculator.zone)
+                    .await?
+                    .iter()
+                    .map(|it| it.meter),
+            );
+        }
+        rows.extend(Calculator { period, ..calculator.clone() }.rows_of(store, &read).await?);
+        Ok(rows)
+    }
+}
+
+impl Past {
+    /// What is left to deduct for the statements with `keys`, beside the advances for the days of the `draft`.
+    pub(super) async fn late_advances(
+        &self,
+        store: &mut BillingStore,
+        keys: &[String],
+        draft: Option<Days>,
+    ) -> Result<Vec<LateAdvance>, DatabaseError> {
+        let mut late = Vec::new();
+        for keys in keys.chunks(super::PAGE_METERS) {
+            let advances = by_key(store.advances_of_statements(keys, u32::MAX).await?, billing::Advance::statement_key);
+            for (key, issued) in
+                by_key(self.statements(store, keys, false).await?, |issued| issued.statement.key.clone())
+            {
+                late.extend(billing::late_advances(advances.get(&key).map_or(&[], Vec::as_slice), &issued, draft));
+            }
+        }
+        Ok(late)
+    }
+}

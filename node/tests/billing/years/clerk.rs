@@ -1,0 +1,220 @@
+//! A clerk who learns things late, mistypes readings and periods, and does what hearth asks for.
+
+use std::collections::BTreeMap;
+
+use jiff::ToSpan as _;
+use jiff::civil::Date;
+use proptest::prelude::RngExt as _;
+use proptest::test_runner::TestRng;
+use serde_json::Value;
+
+use super::truth::{END, FIRST_READ, Truth, random};
+use crate::billing::office::{Clerk, items, pick};
+
+fn date(day: i64) -> Date {
+    jiff::civil::date(2025, 1, 1) + day.days()
+}
+
+#[derive(Debug)]
+enum Entry {
+    /// A line of a file of readings.
+    Reading(String),
+    Command(String),
+}
+
+pub struct Work<'a> {
+    clerk: &'a Clerk,
+    random: TestRng,
+    /// The days on which one period ends and the next begins.
+    ends: Vec<i64>,
+    /// By the day on which each is entered.
+    entries: BTreeMap<i64, Vec<Entry>>,
+}
+
+impl<'a> Work<'a> {
+    pub fn new(clerk: &'a Clerk, truth: &Truth, seed: u64) -> Self {
+        let mut random = random(seed + 1_000);
+        let mut ends = vec![0];
+        while ends.last().is_some_and(|last| *last < END - 60) {
+            ends.push(ends.last().unwrap_or(&0) + random.random_range(18..50));
+        }
+        ends.push(END);
+        let mut work = Self { clerk, random, ends, entries: BTreeMap::new() };
+        work.plan_prices(truth);
+        (0..truth.homes.len()).for_each(|home| work.plan_accounts(truth, home));
+        (0..truth.homes.len()).for_each(|home| work.plan_readings(truth, home));
+        work
+    }
+
+    /// All is known before the last run.
+    fn enter(&mut self, day: i64, entry: Entry) {
+        self.entries.entry(day.min(END)).or_default().push(entry);
+    }
+
+    /// `day`, or with this chance one that is some runs later.
+    fn perhaps_late(&mut self, day: i64, chance: f64) -> i64 {
+        day + if self.random.random_bool(chance) { self.random.random_range(20..90) } else { 0 }
+    }
+
+    fn plan_prices(&mut self, truth: &Truth) {
+        for price in &truth.prices {
+            let known = self.perhaps_late(price.from, if price.from == 0 { 0.0 } else { 0.3 });
+            let values = format!(
+                "--currency EUR --per year --fixed 365 --heat-price 0.{} --tax {}",
+                price.cents_per_kwh, price.tax_percent
+            );
+            self.enter(known, Entry::Command(format!("tariff set standard --from {} {values}", date(price.from))));
+        }
+    }
+
+    fn plan_accounts(&mut self, truth: &Truth, home: usize) {
+        let place = format!("household set community=Elm building=1 household={home}");
+        self.enter(0, Entry::Command(format!("{place} --account {} --area 80", truth.account(home, 0))));
+        let mut known_moves = vec![(0, 0)];
+        for day in &truth.homes[home].moves {
+            let known = self.perhaps_late(*day, 0.3).max(known_moves.last().map_or(0, |(_, known)| *known));
+            known_moves.push((*day, known));
+            self.enter(
+                known,
+                Entry::Command(format!("{place} --from {} --account {}", date(*day), truth.account(home, *day))),
+            );
+        }
+        for advance in truth.advances.iter().filter(|advance| advance.home == home) {
+            let account_known = known_moves.iter().rfind(|(day, _)| *day <= advance.day).map_or(0, |(_, known)| *known);
+            let known = self.perhaps_late(advance.day, 0.4).max(account_known);
+            let command = |euros: i64| {
+                let account = truth.account(home, advance.day);
+                Entry::Command(format!(
+                    "account advance {account} --day {} --amount {euros} --currency EUR",
+                    date(advance.day)
+                ))
+            };
+            let is_mistyped = self.random.random_bool(0.2);
+            if is_mistyped {
+                self.enter(known, command(advance.euros + 30));
+            }
+            let mended = if is_mistyped { self.perhaps_late(known, 1.0) } else { known };
+            self.enter(mended, command(advance.euros));
+        }
+    }
+
+    /// Around the end of a period the meter may be silent for a while, or its reading is wrong and is corrected later.
+    fn plan_readings(&mut self, truth: &Truth, number: usize) {
+        let home = &truth.homes[number];
+        let mut arrivals: BTreeMap<i64, i64> = (FIRST_READ..=END + 5).map(|day| (day, day)).collect();
+        let mut errors = BTreeMap::new();
+        let is_near_exchange = |end: &i64| home.exchange.is_some_and(|exchange| (exchange - end).abs() < 15);
+        for end in self.ends.clone().into_iter().filter(|end| (1..END).contains(end) && !is_near_exchange(end)) {
+            let known = self.perhaps_late(end, 1.0);
+            match self.random.random_range(0..5) {
+                0 => arrivals.extend((end - self.random.random_range(2..9)..=end + 3).map(|day| (day, known))),
+                1 => {
+                    errors.insert(end, self.random.random_range(-15..=15));
+                    let value = home.register(end);
+                    self.enter(
+                        known,
+                        Entry::Command(format!(
+                            "reading correct m{number} {value} --time {} --reason photo",
+                            date(end)
+                        )),
+                    );
+                }
+                _ => {}
+            }
+        }
+        for (day, known) in arrivals {
+            let value = home.register(day) + errors.get(&day).unwrap_or(&0);
+            let entry = if home.exchange == Some(day) {
+                Entry::Command(format!(
+                    "meter exchange m{number} --time {} --final {value} --first 0 --reason due",
+                    date(day)
+                ))
+            } else {
+                Entry::Reading(format!("m{number},{},{value}\n", date(day)))
+            };
+            self.enter(known, entry);
+        }
+    }
+
+    pub fn play(mut self) {
+        let mut issued: Vec<String> = Vec::new();
+        for (from, to) in self.ends.clone().into_iter().zip(self.ends.clone().into_iter().skip(1)) {
+            self.enter_until(to);
+            if self.random.random_bool(0.4) {
+                self.correct_any();
+            }
+            let slip = if issued.is_empty() { 0 } else { [-1, 1, 0, 0, 0][self.random.random_range(0..5)] };
+            let draft =
+                |slip: i64| self.finish(&format!("billing draft --from {} --to {}", date(from + slip), date(to)));
+            issued.push(draft(slip).or_else(|| draft(0)).expect("the right period is issued"));
+        }
+        self.correct_any();
+    }
+
+    fn enter_until(&mut self, day: i64) {
+        let later = self.entries.split_off(&(day + 1));
+        let mut readings = String::new();
+        let mut commands = Vec::new();
+        for entry in std::mem::replace(&mut self.entries, later).into_values().flatten() {
+            match entry {
+                Entry::Reading(line) => readings += &line,
+                Entry::Command(command) => commands.push(command),
+            }
+        }
+        self.clerk.write("readings.csv", &format!("meter,time,energy [kWh]\n{readings}"));
+        self.clerk.run("billing import readings readings.csv --reason 'from the meters'");
+        commands.iter().for_each(|command| drop(self.clerk.run(command)));
+    }
+
+    /// Without being asked to.
+    fn correct_any(&mut self) {
+        let runs = self.clerk.list("billing list", "runs", "state corrected_by id");
+        let in_force: Vec<&str> = runs.iter().filter_map(|run| run.strip_prefix("issued|0|")).collect();
+        if let Some(run) = in_force.get(self.random.random_range(0..in_force.len().max(1))) {
+            self.finish(&format!("billing correct {run}"));
+        }
+    }
+
+    /// Drafts a run by `command` and gets it issued. `None` if hearth says that its period is wrong.
+    fn finish(&self, command: &str) -> Option<String> {
+        let clerk = self.clerk;
+        let mut run = clerk.json(command);
+        let id = pick(&run, "id");
+        let doubt = |run: &Value, code: &str| {
+            items(&run["totals"]["doubts"])
+                .iter()
+                .map(|doubt| doubt["what"].clone())
+                .find(|what| pick(what, "code").starts_with(code))
+        };
+        if doubt(&run, "days-unbilled").is_some() {
+            clerk.run(&format!("billing discard {id} --yes"));
+            return None;
+        }
+        for _ in 0..self.ends.len() {
+            let Some(needed) = doubt(&run, "correction-needed") else { break };
+            self.finish(&format!("billing correct {}", pick(&needed, "parameters/run")));
+            run = clerk.json(&format!("billing draft {id}"));
+        }
+        assert_eq!(doubt(&run, "correction-needed"), None, "corrections do not end");
+        if pick(&run, "totals/held") != "0" {
+            for row in items(&clerk.json(&format!("billing rows {id} --status held"))["rows"]) {
+                clerk.run(&format!(
+                    "billing settle {id} {} --part {} --accept --reason seen",
+                    pick(row, "row/meter"),
+                    pick(row, "row/part")
+                ));
+            }
+        }
+        if doubt(&run, "").is_some() {
+            clerk.run(&format!("billing confirm {id} --all --reason 'as the contract says'"));
+        }
+        let issued = clerk.command(&format!("billing issue {id} --yes")).output().expect("hearth runs");
+        if issued.status.success() {
+            return Some(id);
+        }
+        let why = String::from_utf8_lossy(&issued.stderr);
+        assert!(why.contains("is billed already"), "{command}: {why}");
+        clerk.run(&format!("billing discard {id} --yes"));
+        None
+    }
+}

@@ -1,0 +1,106 @@
+//! Random years of a clerk's work. In the end every account has been charged what one run over the whole time would charge.
+//!
+//! ```text
+//!   truth: what really happened, and what that costs --> entries, each on time or late --> clerk: drafts, mends, corrects, issues
+//! ```
+
+mod clerk;
+mod truth;
+
+use std::collections::BTreeMap;
+
+use self::clerk::Work;
+use self::truth::{HOMES, Truth};
+use super::office::{Clerk, Office, items, pick};
+use crate::harness::hearth;
+
+/// In cents.
+#[derive(Debug, Default)]
+struct Billed {
+    statements: i64,
+    total: i64,
+    advances: i64,
+    /// For whoever has to find a fault.
+    charges: Vec<String>,
+}
+
+fn cents(text: &str) -> i64 {
+    text.replace('.', "").parse().unwrap_or_default()
+}
+
+/// By account, of the runs in force.
+fn billed(clerk: &Clerk) -> BTreeMap<String, Billed> {
+    let mut accounts = BTreeMap::<String, Billed>::new();
+    for run in
+        items(&clerk.json("billing list")["runs"]).iter().filter(|run| pick(run, "state corrected_by") == "issued|0")
+    {
+        for statement in items(&clerk.json(&format!("billing statements {}", pick(run, "id")))["statements"]) {
+            let account = accounts.entry(pick(statement, "account")).or_default();
+            account.statements += 1;
+            let charge =
+                |charge| format!("{}:{}", pick(run, "id"), pick(charge, "item from to quantity amount remarks"));
+            account.charges.extend(items(&statement["charges"]).iter().map(charge));
+            account.total += cents(&pick(statement, "total"));
+            account.advances += cents(&pick(statement, "advances"));
+        }
+    }
+    accounts
+}
+
+/// What is wrong after the year of `seed`, on a node with this planted `bug`. `None` without a database server.
+async fn play(seed: u64, bug: &str) -> Option<Vec<String>> {
+    let meters: Vec<String> = (0..HOMES).map(|home| format!("m{home},Elm,1,{home},")).collect();
+    let mut office = Office::open(&meters).await?;
+    if !bug.is_empty() {
+        office.node.kill();
+        let mut serve = hearth();
+        serve.args(["serve", "--config"]).arg(&office.node.config).env("HEARTH_PLANTED_BUG", bug);
+        office.node.spawn(&mut serve);
+        office.until_writing().await;
+    }
+    let truth = Truth::of(seed);
+    Work::new(&office.admin, &truth, seed).play();
+    let billed = billed(&office.admin);
+    let mut wrong = Vec::new();
+    for (account, due) in truth.accounts() {
+        let found = billed.get(&account);
+        // `due.total` is in hundredths of a cent.
+        let is_right =
+            |it: &Billed| (100 * it.total - due.total).abs() <= 100 * it.statements && it.advances == due.advances;
+        wrong.extend(
+            (!found.is_some_and(is_right)).then(|| format!("seed {seed}: {account} has {found:?}, and owes {due:?}")),
+        );
+    }
+    let listed = office.admin.run("billing list");
+    wrong.extend(listed.contains("out of date").then_some(listed));
+    Some(wrong)
+}
+
+#[tokio::test]
+async fn all_runs_of_a_year_charge_what_one_would() {
+    let Some(wrong) = play(1, "").await else { return };
+    assert_eq!(wrong, [""; 0]);
+}
+
+#[tokio::test]
+#[ignore = "takes minutes: make test-years"]
+async fn further_years() {
+    let number = |name: &str| std::env::var(name).ok().and_then(|text| text.parse::<u64>().ok());
+    let first = number("FIRST_SEED").unwrap_or(2);
+    for seed in first..first + number("SEEDS").unwrap_or(10) {
+        assert_eq!(play(seed, "").await.expect("a database server"), [""; 0]);
+    }
+}
+
+#[tokio::test]
+#[ignore = "takes minutes: make test-years"]
+async fn each_law_finds_its_planted_bug() {
+    for bug in ["difference-dropped", "difference-twice", "late-advance-lost", "gap-unnoticed", "bill-overlap"] {
+        let mut is_found = false;
+        for seed in 1..=5 {
+            is_found = is_found
+                || play(seed, bug).await.expect("a database server").iter().any(|wrong| wrong.contains("owes"));
+        }
+        assert!(is_found, "{bug}");
+    }
+}

@@ -1,0 +1,121 @@
+//! What really happened in a year, and what each account owes for it. It uses nothing of the product: days are numbers from
+//! 1 January 2025, and money is whole numbers.
+
+use std::collections::BTreeMap;
+
+use proptest::prelude::RngExt as _;
+use proptest::test_runner::{RngAlgorithm, TestRng};
+
+pub const HOMES: usize = 4;
+pub const FIRST_READ: i64 = -70;
+pub const END: i64 = 300;
+/// The fixed charge is 365 a year.
+const FIXED_CENTS_A_DAY: i64 = 100;
+
+pub fn random(seed: u64) -> TestRng {
+    TestRng::from_seed(RngAlgorithm::ChaCha, &[seed.to_le_bytes(); 4].concat())
+}
+
+#[derive(Debug)]
+pub struct Home {
+    /// kWh of each day from `FIRST_READ` on.
+    daily: Vec<i64>,
+    /// The days on which a new account moves in.
+    pub moves: Vec<i64>,
+    /// The day on which a new device begins with zero.
+    pub exchange: Option<i64>,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub struct Price {
+    pub from: i64,
+    pub cents_per_kwh: i64,
+    pub tax_percent: i64,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub struct Advance {
+    pub home: usize,
+    pub day: i64,
+    pub euros: i64,
+}
+
+#[derive(Debug)]
+pub struct Truth {
+    pub homes: Vec<Home>,
+    pub prices: Vec<Price>,
+    pub advances: Vec<Advance>,
+}
+
+#[derive(Debug, Default)]
+pub struct Due {
+    /// With tax, in hundredths of a cent.
+    pub total: i64,
+    /// Cents.
+    pub advances: i64,
+}
+
+impl Home {
+    fn used(&self, from: i64, to: i64) -> i64 {
+        self.daily.iter().take((to - FIRST_READ) as usize).skip((from - FIRST_READ) as usize).sum()
+    }
+
+    /// What the device showed that was there on the day before `day`.
+    pub fn register(&self, day: i64) -> i64 {
+        match self.exchange.filter(|exchange| *exchange < day) {
+            Some(exchange) => self.used(exchange, day),
+            None => 9_000 + self.used(FIRST_READ, day),
+        }
+    }
+}
+
+impl Truth {
+    pub fn of(seed: u64) -> Self {
+        let mut random = random(seed);
+        let mut home = |_| {
+            let usual = random.random_range(25..40);
+            let mut moves: Vec<i64> =
+                (0..random.random_range(0..3)).map(|_| random.random_range(20..END - 20)).collect();
+            moves.sort_unstable();
+            moves.dedup();
+            Home {
+                daily: (FIRST_READ..END + 20).map(|_| usual + random.random_range(-8..=8)).collect(),
+                exchange: random.random_bool(0.5).then(|| random.random_range(20..END - 20)),
+                moves,
+            }
+        };
+        let homes = (0..HOMES).map(&mut home).collect();
+        let mut price = |from| Price {
+            from,
+            cents_per_kwh: random.random_range(12..19),
+            tax_percent: if random.random_bool(0.3) { 7 } else { 19 },
+        };
+        let prices = [0, 70 + (seed % 40) as i64, 181].map(&mut price).to_vec();
+        let days = (0..HOMES).flat_map(|home| (0..5).map(move |nth| (home, 60 * nth)));
+        let mut advance = |(home, day): (usize, i64)| Advance {
+            home,
+            day: day + random.random_range(0..60),
+            euros: random.random_range(50..200),
+        };
+        Self { homes, prices, advances: days.map(&mut advance).collect() }
+    }
+
+    pub fn account(&self, home: usize, day: i64) -> String {
+        format!("A{home}-{}", self.homes[home].moves.iter().filter(|moved| **moved <= day).count())
+    }
+
+    pub fn accounts(&self) -> BTreeMap<String, Due> {
+        let mut accounts = BTreeMap::<String, Due>::new();
+        for (number, home) in self.homes.iter().enumerate() {
+            for day in 0..END {
+                let price = self.prices.iter().rfind(|price| price.from <= day).expect("a price");
+                let net = FIXED_CENTS_A_DAY + home.used(day, day + 1) * price.cents_per_kwh;
+                accounts.entry(self.account(number, day)).or_default().total += net * (100 + price.tax_percent);
+            }
+        }
+        for advance in &self.advances {
+            accounts.entry(self.account(advance.home, advance.day)).or_default().advances += 100 * advance.euros;
+        }
+        accounts
+    }
+}
