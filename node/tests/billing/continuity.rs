@@ -216,6 +216,8 @@ fn a_draft_is_stale_only_by_what_concerns_it(case: &Case<'_>) {
     case.clerk.run(&format!("billing draft {run}"));
     case.clerk.run("tariff set elsewhere --for building=gap --from 2025-11-01 --currency EUR --heat-price 0.15");
     case.clerk.run("account advance gap-1 --day 2025-11-05 --amount 10 --currency EUR");
-    case.set_tariff("--from 2026-01-01 --heat-price 0.15 --keep");
+    case.set_tariff("--from 2026-01-01 --per year --fixed 114 --unit MWh --heat-price 150 --keep");
+    let kept = case.set_tariff("--from 2026-02-01 --heat-price 160 --keep");
+    assert!(kept.contains("114 EUR/year") && kept.contains("160 EUR/MWh"), "{kept}");
     case.clerk.run(&format!("billing issue {run} --yes"));
 }

@@ -63,8 +63,8 @@ pub struct Set {
     /// Currency, such as EUR or CNY
     #[arg(long, value_name = "CODE", required_unless_present = "keep")]
     currency: Option<String>,
-    /// What --fixed, --area-price and --cap are for; month if absent; term: from --from to --to
-    #[arg(long, value_parser = ["month", "year", "term"])]
+    /// What --fixed, --area-price and --cap are for; term: from --from to --to
+    #[arg(long, default_value = "month", default_value_if("keep", "true", None), value_parser = ["month", "year", "term"])]
     per: Option<String>,
     /// Price per home
     #[arg(long, value_name = "PRICE")]
@@ -78,8 +78,8 @@ pub struct Set {
     /// Price per --unit of cooling
     #[arg(long, value_name = "PRICE")]
     cooling_price: Option<String>,
-    /// Unit of --heat-price and --cooling-price; kWh if absent
-    #[arg(long, value_parser = UNITS)]
+    /// Unit of --heat-price and --cooling-price
+    #[arg(long, default_value = "kWh", default_value_if("keep", "true", None), value_parser = UNITS)]
     unit: Option<String>,
     /// The most that a home pays, per square metre
     #[arg(long, value_name = "PRICE")]
