@@ -225,7 +225,7 @@ test("an issued run says that it is out of date, and the next one carries that o
   await answer(page, { from: "2024-12-01", heatPrice: "10" });
   await press(page, "Runs", ".billing-tabs");
   await draft(page, "Birch Court", { first: "2024-12-01", last: "2024-12-02" });
-  await reads(page, ".billing-doubts", "Tariff B charges 10 EUR per kWh, after 0.14 statements");
+  await reads(page, ".billing-doubts", "Tariff B charges 10 EUR per kWh, after 0.1. 4 statements");
   await reads(page, ".billing-to-do", "1 statement carries a difference");
   await looksRight(page);
   await press(page, "Confirm…");

@@ -83,7 +83,9 @@ async fn the_costs_and_devices_of_a_building_are_held_against_each_other_and_the
 
     clerk.is_refused("meter assign 3-a rating_factor=x --also-from-today --reason typo", "rating_factor");
     clerk.is_refused("meter assign 3-a household=4 --also-from-today --reason typo", "only the labels");
+    clerk.run("meter assign 3-a household=4 --to 2023-02-01 --reason 'it was moved'");
     clerk.run("meter assign 3-a rating_factor=1.17 --also-from-today --reason typo");
+    clerk.says("billing edits 3-a", &["household=4, rating_factor=1.17", "household=3, rating_factor=1.17"]);
     office.until("SELECT COUNT(*) FROM meter WHERE name = '3-a' AND labels LIKE '%1.17%'").await;
     clerk.run(&format!("cost remove supplier {BUILDING} --from 2025-03-01 --yes"));
     cost("supplier", "--from 2025-04-01 --last-day 2025-12-31 --amount 5000 --kind fuel");

@@ -30,8 +30,8 @@ export function Doubts({ run, onChange }: { run: Run; onChange: () => void }) {
           <li key={doubt.key}>
             <Mark kind={doubt.confirmedBy ? "sure" : "late"} />
             <span>
-              {doubtText(doubt)}
-              <span class="under">
+              {doubtText(doubt)}.{" "}
+              <span class="small dim">
                 {w.inStatements(doubt.statements)}
                 {doubt.confirmedBy && ` · ${w.confirmedBy(doubt.confirmedBy, doubt.reason)}`}
               </span>

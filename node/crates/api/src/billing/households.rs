@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use base::clock::cluster_now;
 use billing::{Days, HouseholdEntry, Labels, Place, PlaceKey};
+use consumption::bills::Meter;
 use jiff::civil::{Date, date};
 use mysql::{BillingStore, Change, HouseholdFilter, MeterCondition};
 use protocol::api::admin as api;
@@ -16,7 +17,7 @@ use raft_store::state::registry::{MeterSpec, MeterUpdate};
 use tonic::Status;
 
 use super::edits::stored_meter;
-use super::shared::{failed, page};
+use super::shared::{everything, failed, page};
 use crate::Admin;
 use crate::errors::not_found;
 use crate::sorting::order;
@@ -60,27 +61,59 @@ impl Admin {
             .meters
             .get(&MeterId(id))
             .map(|meter| registry.labels(meter).map(|(name, value)| (name.to_owned(), value.to_owned())).collect());
-        let labels = changed(present.unwrap_or(meter.labels), &request).map_err(Message::invalid_argument)?;
-        let shown = listed(labels.iter().map(|(name, value)| (name.as_str(), Some(value.as_str()))));
-        let act = coded!(act::MeterAssigned { meter: meter.name, from: day_or_beginning(from), to, labels: shown });
-        let terms = self
-            .area()
-            .into_iter()
-            .flat_map(Selector::terms)
-            .filter(|(name, _)| !Selector::METER_FIELDS.contains(name));
-        let area: Selector = terms.map(|(name, wanted)| (name.to_owned(), wanted.to_owned())).collect();
-        if !area.selects_by(|name| labels.get(name).map(String::as_str)) {
-            return Err(self.outside_area(&act, &Place::of(&labels).path()));
+        let parts = if request.also_from_today {
+            self.labels_during(&mut store, id, days).await?
+        } else {
+            vec![(days, present.unwrap_or(meter.labels))]
+        };
+        let mut changes = Vec::new();
+        for (days, labels) in parts {
+            let labels = changed(labels, &request).map_err(Message::invalid_argument)?;
+            let shown = listed(labels.iter().map(|(name, value)| (name.as_str(), Some(value.as_str()))));
+            let from = day_or_beginning(Some(days.from).filter(|from| *from != BEGINNING));
+            let act = coded!(act::MeterAssigned { meter: meter.name, from, to: days.to, labels: shown });
+            self.check_labels_in_area(&labels, &act)?;
+            changes.push((Change::Assignment { days, labels }, act));
         }
         if request.also_from_today {
             self.relabel(&meter.name, &request).await?;
         }
-        store.begin().await.map_err(failed)?;
-        let change = Change::Assignment { days, labels };
-        let edit = store.add_edit((id, None), &change, &act, &author).await.map_err(failed)?;
-        store.request_analysis_of_edit((edit.id, id), &change, &self.zone()).await.map_err(failed)?;
-        self.record_and_commit(&mut store, act).await?;
-        Ok(edit)
+        let mut last = api::Edit::default();
+        for (change, act) in changes {
+            store.begin().await.map_err(failed)?;
+            last = store.add_edit((id, None), &change, &act, &author).await.map_err(failed)?;
+            store.request_analysis_of_edit((last.id, id), &change, &self.zone()).await.map_err(failed)?;
+            self.record_and_commit(&mut store, act).await?;
+        }
+        Ok(last)
+    }
+
+    fn check_labels_in_area(&self, labels: &Labels, act: &Message) -> Result<(), Status> {
+        let terms = self.area().into_iter().flat_map(Selector::terms);
+        let of_labels = terms.filter(|(name, _)| !Selector::METER_FIELDS.contains(name));
+        let area: Selector = of_labels.map(|(name, wanted)| (name.to_owned(), wanted.to_owned())).collect();
+        let is_inside = area.selects_by(|name| labels.get(name).map(String::as_str));
+        if is_inside { Ok(()) } else { Err(self.outside_area(act, &Place::of(labels).path())) }
+    }
+
+    /// `days`, cut where the labels of the meter changed: a new rating factor must not undo its moves.
+    async fn labels_during(
+        &self,
+        store: &mut BillingStore,
+        id: u64,
+        days: Days,
+    ) -> Result<Vec<(Days, Labels)>, Status> {
+        let calculator = self.calculator(store, days, everything()).await?;
+        let meters = calculator.meters(store, &[id]).await.map_err(failed)?;
+        let mut parts: Vec<(Days, Labels)> = Vec::new();
+        for (number, labels) in meters.iter().flat_map(Meter::daily_labels).enumerate() {
+            let to = days.day(number + 1);
+            match parts.last_mut().filter(|(_, same)| same == labels) {
+                Some((part, _)) => part.to = to,
+                None => parts.push((Days { from: days.day(number), to }, labels.clone())),
+            }
+        }
+        Ok(parts)
     }
 
     /// Gives the meter the labels of `request` in the registry.
