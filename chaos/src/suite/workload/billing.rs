@@ -9,10 +9,12 @@ use protocol::api::admin::billing_client::BillingClient;
 use protocol::api::admin::meters_client::MetersClient;
 use protocol::api::admin::reports_client::ReportsClient;
 use protocol::api::admin::{
-    BillRequest, BillRow, DraftRunRequest, ListRunRowsRequest, ListRunsRequest, Run, RunRequest, SetMeterEnabledRequest,
+    BillRequest, BillRow, ConfirmRunRequest, Doubt, DraftRunRequest, ListRunRowsRequest, ListRunsRequest, Run,
+    RunRequest, SetMeterEnabledRequest,
 };
-use protocol::codes::{Message, error};
-use tonic::{Code, Response, Status};
+use protocol::codes::{Message, error, remark};
+use tonic::metadata::MetadataValue;
+use tonic::{Code, Request, Response, Status};
 
 use super::Client;
 use crate::clock::Stamp;
@@ -136,13 +138,30 @@ async fn draft(console: Console, request: DraftRunRequest) -> Result<Response<u6
 /// After a restore, the clerk confirms that nobody was billed twice. The checker sees whether that is so in the database.
 async fn issue(console: Console, run: u64) -> Result<Response<Run>, Status> {
     let mut billing = BillingClient::new(console);
-    let request = RunRequest { run, ..Default::default() };
-    match billing.issue_run(request).await {
-        Err(refusal) if Message::from(&refusal).code == error::LaterRunsMayExist::CODE => {
-            billing.issue_run(RunRequest { bill_again: true, ..request }).await
+    let mut request = RunRequest { run, ..Default::default() };
+    let mut is_confirmed = false;
+    loop {
+        let answer = billing.issue_run(request).await;
+        let code = answer.as_ref().err().map(|refusal| Message::from(refusal).code).unwrap_or_default();
+        if code == error::LaterRunsMayExist::CODE && !request.bill_again {
+            request.bill_again = true;
+        } else if code == error::RunDoubted::CODE && !is_confirmed {
+            confirm_gaps(&mut billing, run).await?;
+            is_confirmed = true;
+        } else {
+            return answer;
         }
-        answer => answer,
     }
+}
+
+/// The clients leave days out. Any other doubt is a mistake of hearth, and keeps the run from being issued.
+async fn confirm_gaps(billing: &mut BillingClient<Console>, run: u64) -> Result<(), Status> {
+    let totals = billing.get_run(RunRequest { run, ..Default::default() }).await?.into_inner().totals;
+    let is_gap = |doubt: &Doubt| doubt.what.as_ref().is_some_and(|what| what.code == remark::DaysUnbilled::CODE);
+    let doubts = totals.unwrap_or_default().doubts.into_iter().filter(is_gap).map(|doubt| doubt.key).collect();
+    let mut request = Request::new(ConfirmRunRequest { run, doubts });
+    request.metadata_mut().insert_bin("hearth-reason-bin", MetadataValue::from_bytes(b"those days are not billed"));
+    billing.confirm_run(request).await.map(drop)
 }
 
 async fn with_amounts(console: Console, run: &Run) -> Result<Response<BillingRun>, Status> {
