@@ -3,7 +3,7 @@
 
 use jiff::ToSpan as _;
 
-use super::office::{Clerk, Office, items, pick};
+use super::office::{Clerk, Office, Reading, daily, items, pick};
 
 /// What a register shows so many days after 1 November 2025; `None`: it was not read.
 type Register = fn(i64) -> Option<i64>;
@@ -18,7 +18,7 @@ fn with_cold_week(day: i64) -> i64 {
 }
 
 /// The name, building and home of each meter.
-const METERS: [(&str, &str, Register); 19] = [
+const METERS: [(&str, &str, Register); 25] = [
     ("cents", "cents,1", |day| Some(steady(day))),
     ("dropped", "dropped,1", |day| Some(steady(day))),
     ("estimate", "estimate,1", |day| (day <= 24).then(|| steady(day))),
@@ -39,6 +39,12 @@ const METERS: [(&str, &str, Register); 19] = [
     ("main", "losses,", |day| Some(60_000 + 63 * day + 25 * (day + 7).max(0))),
     ("below-1", "losses,1", |day| Some(steady(day))),
     ("below-2", "losses,2", |day| Some(steady(day) + 7)),
+    ("early", "early,1", |day| Some(steady(day))),
+    ("area", "area,1", |day| Some(steady(day))),
+    ("copy-a", "copy-a,1", |_| None),
+    ("copy-b", "copy-b,1", |_| None),
+    ("placed", "unplaced,1", |day| Some(steady(day))),
+    ("unplaced", "unplaced,", |day| Some(9_000 + 30 * day)),
     ("other", "other,1", |day| Some(steady(day))),
 ];
 
@@ -125,7 +131,9 @@ async fn a_run_goes_on_from_the_issued_ones() {
     case("gap").issue("2025-10");
     case("gap").is_stopped("--from 2025-11-02 --to 2025-12-01", "the days from 2025-11-01 until 2025-11-02");
     a_late_advance_is_deducted_once(&case("advance"));
+    an_advance_before_the_first_run_is_not_lost(&case("early"));
     an_account_that_has_ended_needs_a_correction(&case("ended"));
+    a_first_price_and_a_new_area_are_compared(&case("area"));
 
     assert_eq!(case("weak").november_rows(), ["held"]);
     assert_eq!(case("megawatt").november_rows(), ["manual", "held"]);
@@ -138,6 +146,8 @@ async fn a_run_goes_on_from_the_issued_ones() {
     case("losses").set_tariff("--from 2025-01-01 --currency EUR --heat-price 0.14 --allocation meters");
     case("losses").is_stopped("--month 2025-11", "main counted 157 % of the heat of the homes, after 112 %");
     a_draft_is_stale_only_by_what_concerns_it(&case("other"));
+    one_device_is_not_billed_by_two_runs(&office, &case("copy-a"), &case("copy-b"));
+    an_added_label_outdates_an_issued_run(&office, &case("unplaced")).await;
 }
 
 fn a_price_in_cents_is_stopped_and_an_ordinary_rise_passes(case: &Case<'_>) {
@@ -198,6 +208,24 @@ fn a_late_advance_is_deducted_once(case: &Case<'_>) {
     assert_eq!(case.statement(&case.issue("2026-01"), "advances late_advances"), "|");
 }
 
+fn an_advance_before_the_first_run_is_not_lost(case: &Case<'_>) {
+    case.clerk.run("account advance early-1 --day 2025-10-05 --amount 70 --currency EUR");
+    case.is_stopped("--month 2025-11", "account early-1 from 2025-10-05 until 2025-11-01 (70.00 EUR)");
+    assert_eq!(case.statement(&case.issue("2025-10"), "advances"), "70.00");
+    assert_eq!(case.statement(&case.issue("2025-11"), "advances"), "");
+    case.clerk.run("account advance early-1 --day 2025-09-05 --amount 60 --currency EUR");
+    case.is_stopped("--month 2025-12", "account early-1 from 2025-09-05 until 2025-10-01 (60.00 EUR)");
+}
+
+fn a_first_price_and_a_new_area_are_compared(case: &Case<'_>) {
+    case.set_tariff("--from 2025-01-01 --currency EUR --area-price 0.5 --heat-price 14");
+    assert_eq!(case.doubts(&case.draft("--month 2025-10")), ["price-unusual"]);
+    case.set_tariff("--from 2025-01-01 --currency EUR --area-price 0.5 --heat-price 0.14");
+    case.issue("2025-10");
+    case.clerk.run("household set community=Elm building=area household=1 --from 2025-11-01 --area 800");
+    assert_eq!(case.doubts(&case.draft("--month 2025-11")), ["area-changed"]);
+}
+
 fn an_account_that_has_ended_needs_a_correction(case: &Case<'_>) {
     case.clerk.run("household set community=Elm building=ended household=1 --from 2025-12-01 --account E-2");
     let november = case.issue("2025-11");
@@ -220,4 +248,23 @@ fn a_draft_is_stale_only_by_what_concerns_it(case: &Case<'_>) {
     let kept = case.set_tariff("--from 2026-02-01 --heat-price 160 --keep");
     assert!(kept.contains("114 EUR/year") && kept.contains("160 EUR/MWh"), "{kept}");
     case.clerk.run(&format!("billing issue {run} --yes"));
+}
+
+fn one_device_is_not_billed_by_two_runs(office: &Office, first: &Case<'_>, second: &Case<'_>) {
+    let readings = Vec::from_iter(daily(-30..=35, steady).into_iter().map(|it| Reading { device: "71234567", ..it }));
+    office.store(&[("copy-a", readings.clone()), ("copy-b", readings)]);
+    let run = second.draft("--month 2025-11");
+    let issued = first.issue("2025-11");
+    second.clerk.is_refused(&format!("billing issue {run} --yes"), &format!("(issue of run {issued})"));
+    second.clerk.run(&format!("billing draft {run}"));
+    second.clerk.is_refused(&format!("billing issue {run} --yes"), "copy-a and copy-b are one device");
+    second.clerk.run(&format!("billing settle {run} copy-b --amount 0 --reason 'it is copy-a'"));
+    second.clerk.run(&format!("billing issue {run} --yes"));
+}
+
+async fn an_added_label_outdates_an_issued_run(office: &Office, case: &Case<'_>) {
+    let run = case.issue("2025-11");
+    case.clerk.run("meter set unplaced household=1 --yes");
+    office.until("SELECT COUNT(*) FROM meter WHERE name = 'unplaced' AND household = '1'").await;
+    case.clerk.says(&format!("billing show {run}"), &["out of date (1 statement, 149.94 EUR too little)"]);
 }

@@ -53,7 +53,8 @@ fn doubts(clerk: &Clerk) -> Vec<String> {
 async fn the_costs_and_devices_of_a_building_are_held_against_each_other_and_the_year_before() {
     let Some(office) = Office::open(&meters()).await else { return };
     let clerk = &office.user("carla", "--role clerk");
-    let homes: String = (1..=8).map(|flat| format!("Elm,3,{flat},A-{flat},75\n")).collect();
+    let homes: String =
+        (1..=8).map(|flat| format!("Elm,3,{flat},A-{flat},{}\n", if flat == 8 { 750 } else { 75 })).collect();
     for (kind, text) in
         [("households", format!("community,building,household,account,area\n{homes}")), ("readings", readings())]
     {
@@ -70,13 +71,14 @@ async fn the_costs_and_devices_of_a_building_are_held_against_each_other_and_the
 
     let expected = [
         "3-a has the rating factor 11.7, where the usual one of its building is 1.17",
+        "Elm / 3 / 8 has 750 m², where the usual home of its building has 75 m²",
         "no invoice for fuel of Elm / 3 covers the days from 2025-10-01 until 2026-01-01: enter it",
         "the invoices \"Gas\" and \"supplier\" for fuel of Elm / 3 both cover the days from 2025-03-01 until 2025-04-01",
         "the share of Elm / 3 / 1 in its building is 17 % of that a year earlier: check 1-a, 1-b, 1-c",
         "the share of Elm / 3 / 2 in its building is 17 % of that a year earlier: check 2-water",
     ];
     assert_eq!(doubts(clerk), expected);
-    clerk.is_refused("billing issue 1 --yes", "has 5 doubts");
+    clerk.is_refused("billing issue 1 --yes", "has 6 doubts");
     // 30,000 of its 61,020 kWh.
     let gas = clerk.list("billing statements 1", "statements", "sharing/costs/2/name sharing/costs/2/amount");
     assert_eq!(gas.first().map(String::as_str), Some("Gas|4110.62"));
@@ -87,6 +89,8 @@ async fn the_costs_and_devices_of_a_building_are_held_against_each_other_and_the
     clerk.run("meter assign 3-a rating_factor=1.17 --also-from-today --reason typo");
     clerk.says("billing edits 3-a", &["household=4, rating_factor=1.17", "household=3, rating_factor=1.17"]);
     office.until("SELECT COUNT(*) FROM meter WHERE name = '3-a' AND labels LIKE '%1.17%'").await;
+    clerk.write("file.csv", "community,building,household,area\nElm,3,8,75\n");
+    clerk.run("billing import households file.csv");
     clerk.run(&format!("cost remove supplier {BUILDING} --from 2025-03-01 --yes"));
     cost("supplier", "--from 2025-04-01 --last-day 2025-12-31 --amount 5000 --kind fuel");
     for meter in ["1-a", "1-b", "1-c", "2-water"] {
@@ -101,6 +105,10 @@ async fn the_costs_and_devices_of_a_building_are_held_against_each_other_and_the
     // Shared costs are never carried.
     cost("repair", "--from 2025-02-03 --last-day 2025-02-03 --amount 400");
     clerk.says("billing show 1", &["out of date (8 statements, 100.00 EUR too little)", "hearth billing correct 1"]);
+
+    cost("repair", "--from 2026-01-05 --last-day 2026-01-05 --amount 30000");
+    clerk.says("billing draft --month 2026-01", &["30000.00 EUR"]);
+    assert!(clerk.list("billing statements 2", "statements", "doubts").iter().any(|it| it.contains("costs-changed")));
 
     clerk.run("mail calculate 2025-12");
     let messages = clerk.list("mail list 2025-12", "messages", "account state answer");

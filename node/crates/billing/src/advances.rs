@@ -130,6 +130,21 @@ pub fn late_advances(advances: &[Advance], issued: &[Issued], draft: Option<Days
     })
 }
 
+/// Doubts the advances for days before the first statement of their home and account: no run deducts them until those days are
+/// billed. `advances` and `issued` are all of that home and account, and `statements` those of the `draft`.
+pub fn doubt_early_advances(advances: &[Advance], issued: &[Issued], draft: Days, statements: &mut [Statement]) {
+    let first_billed = issued.iter().map(|it| it.period.from).fold(draft.from, Date::min);
+    let early = || advances.iter().filter(|advance| advance.day < first_billed);
+    let Some(first) = early().min_by_key(|advance| advance.day) else { return };
+    let Advance { account, currency, day, .. } = first;
+    let amount = money(early().filter(|it| it.currency == *currency).map(|it| it.amount).sum(), currency);
+    let key = first.statement_key();
+    let of_home = statements.iter_mut().filter(|statement| statement.place == first.place);
+    if let Some(holder) = of_home.max_by_key(|statement| statement.key == key) {
+        holder.doubts.push(coded!(remark::AdvanceUnbilled { account, amount, currency, day, first_billed }));
+    }
+}
+
 /// Returns what only a correction can deduct, because its account has ended before `period`.
 pub fn deduct_late(late: Vec<LateAdvance>, period: Days, statements: &mut [Statement]) -> Vec<Difference> {
     let mut left = Vec::new();

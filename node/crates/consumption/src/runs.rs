@@ -40,6 +40,7 @@ pub async fn calculate<F: Future<Output = ()>>(
 ) -> Result<usize, RunError> {
     let meters = draft.calculator.meter_ids(store).await?;
     report("meters", 0, meters.len()).await;
+    draft.load_issued_devices(store).await?;
     let mut has_contents = true;
     while has_contents {
         go_on(store, run).await?;

@@ -6,7 +6,7 @@ use mysql::{BillingStore, BuildingEntry, DatabaseError};
 use protocol::coded;
 use protocol::codes::Message;
 
-use crate::bills::{Calculator, PAGE_METERS, buildings_with};
+use crate::bills::{Calculator, DeviceIndex, PAGE_METERS, buildings_with};
 
 pub(crate) fn stale(run: u64, cause: &str, what: &str) -> Message {
     coded!(error::RunStale { run, cause, what })
@@ -68,6 +68,9 @@ async fn depends_on(
     other: &Run,
     runs: &[Run],
 ) -> Result<bool, DatabaseError> {
+    if other.period.meets(run.period) && share_a_device(store, run, other).await? {
+        return Ok(true);
+    }
     if !store.share_a_building(run.id, other.id).await? {
         return Ok(false);
     }
@@ -93,4 +96,11 @@ async fn depends_on(
         }
     }
     Ok(true)
+}
+
+async fn share_a_device(store: &mut BillingStore, run: &Run, other: &Run) -> Result<bool, DatabaseError> {
+    let with_other = DeviceIndex::default();
+    with_other.add_run(store, other.id).await?;
+    let duplicates = with_other.add_run(store, run.id).await?;
+    Ok(duplicates > 0 && duplicates > DeviceIndex::default().add_run(store, run.id).await?)
 }

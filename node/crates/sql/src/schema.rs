@@ -61,6 +61,7 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (27, "flag bitmaps", include_str!("../../../../migrations/0027_flag_bitmaps.sql")),
     (28, "flag summaries", include_str!("../../../../migrations/0028_flag_summaries.sql")),
     (29, "cost kinds", include_str!("../../../../migrations/0029_cost_kinds.sql")),
+    (30, "label additions", include_str!("../../../../migrations/0030_label_additions.sql")),
 ];
 
 /// The feature level that each migration waits for: the lowest at which every node can work with its result.
@@ -95,6 +96,7 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,
+    FeatureLevel::CARRIED_CHARGES,
     FeatureLevel::CARRIED_CHARGES,
 ];
 

@@ -1,7 +1,7 @@
 //! What a person has to look at beside a draft's rows: its doubts, and the issued runs that are out of date.
 
 use billing::Days;
-use consumption::bills::Past;
+use consumption::bills::IssuedRuns;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
@@ -43,11 +43,13 @@ impl Admin {
         request: api::ListOutdatedRunsRequest,
     ) -> Result<api::ListRunsReply, Status> {
         let mut store = self.billing_store().await?;
-        let past = Past::new(store.runs().await.map_err(failed)?, 0);
+        let issued_runs = IssuedRuns::new(store.runs().await.map_err(failed)?, 0);
         let calculator = self.calculator(&mut store, Days::month(self.today()), everything()).await?;
         let mut runs = Vec::new();
-        for run in past.in_force().filter(|run| [0, run.id].contains(&request.run) && self.covers(&run.selector())) {
-            let outdated = past.outdated(&mut store, &calculator, run).await.map_err(failed)?;
+        for run in
+            issued_runs.in_force().filter(|run| [0, run.id].contains(&request.run) && self.covers(&run.selector()))
+        {
+            let outdated = issued_runs.outdated(&mut store, &calculator, run).await.map_err(failed)?;
             runs.extend(outdated.map(|outdated| api::Run { outdated: Some(outdated), ..run.clone().into() }));
         }
         Ok(api::ListRunsReply { runs })

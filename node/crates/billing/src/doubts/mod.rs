@@ -25,7 +25,7 @@ const OTHERS_MIN: usize = 3;
 
 /// What the statements of one building are held against.
 #[derive(Debug, Clone, Copy, Default)]
-pub struct Precedents<'a> {
+pub struct Baseline<'a> {
     /// For each home, those of the nearest issued run before this one, and after it.
     pub before: &'a [Issued],
     pub after: &'a [Issued],
@@ -34,26 +34,26 @@ pub struct Precedents<'a> {
 }
 
 /// `rows` and `statements` are of one building.
-pub fn doubt(terms: Terms<'_>, rows: &[Row], precedents: Precedents<'_>, statements: &mut [Statement]) {
+pub fn doubt(terms: Terms<'_>, rows: &[Row], baseline: Baseline<'_>, statements: &mut [Statement]) {
     let usual_area = median(statements.iter().filter(|it| it.place.is_home()).filter_map(|it| it.area).collect());
     for statement in statements.iter_mut().filter(|statement| statement.days > 0) {
         let of_home = |issued: &&Issued| issued.statement.place == statement.place && issued.statement.days > 0;
-        let before = precedents.before.iter().filter(of_home).max_by_key(|it| it.statement.period.to);
-        let after = precedents.after.iter().filter(of_home).min_by_key(|it| it.statement.period.from);
+        let before = baseline.before.iter().filter(of_home).max_by_key(|it| it.statement.period.to);
+        let after = baseline.after.iter().filter(of_home).min_by_key(|it| it.statement.period.from);
         let mut doubts = Vec::new();
         doubts.extend(
             before.into_iter().chain(after).filter_map(|it| unbilled_days(terms.tariffs, terms.period, statement, it)),
         );
         // A new home has the prices of its neighbours.
         let like =
-            before.or(precedents.before.iter().find(|it| it.statement.place.is_home() == statement.place.is_home()));
+            before.or(baseline.before.iter().find(|it| it.statement.place.is_home() == statement.place.is_home()));
         doubts.extend(prices::check(terms.tariffs, statement, like.map(|it| &it.statement)));
         doubts.extend(area(statement, before.map(|it| &it.statement), usual_area));
         statement.first_billed_meters = first_billed(rows, statement, before.map(|it| &it.statement));
         statement.doubts.extend(doubts);
     }
-    let of_building = costs::check(terms, statements, precedents.before).into_iter().map(|doubt| (None, doubt));
-    let of_homes = devices::check(rows).into_iter().chain(shares::check(terms, rows, precedents.earlier_rows));
+    let of_building = costs::check(terms, statements, baseline.before).into_iter().map(|doubt| (None, doubt));
+    let of_homes = devices::check(rows).into_iter().chain(shares::check(terms, rows, baseline.earlier_rows));
     for (place, doubt) in of_building.chain(of_homes.map(|(row, doubt)| (Some(row.place()), doubt))) {
         let of_home = statements.iter().position(|statement| Some(&statement.place) == place.as_ref());
         statements.get_mut(of_home.unwrap_or(0)).into_iter().for_each(|statement| statement.doubts.push(doubt.clone()));

@@ -5,16 +5,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use billing::{Balance, Counter, PlaceKey, Row, Run, RunRow, RunState, Statement, Tally, Terms, Unit};
+use billing::{Balance, Counter, PlaceKey, Row, Run, RunRow, RunState, RunningTotals, Statement, Terms, Unit};
 use mysql::{BillingStore, DatabaseError, MeterCondition};
 use protocol::api::admin::RunTotals;
 use protocol::coded;
 use protocol::meter::Quality;
 
+use super::continuation::RunsOfBuildings;
+use super::duplicate_devices::DeviceIndex;
+use super::issued_runs::IssuedRuns;
 use super::meters::by_key;
-use super::past::Past;
-use super::precedents::RunsOfBuildings;
-use super::twins::Twins;
 use super::{Calculator, MeterBill};
 
 #[derive(Debug)]
@@ -23,9 +23,9 @@ pub struct Draft {
     run: u64,
     /// 0: none.
     corrects: u64,
-    past: Past,
-    twins: Twins,
-    tally: Mutex<Tally>,
+    issued_runs: IssuedRuns,
+    devices: DeviceIndex,
+    running: Mutex<RunningTotals>,
     /// `None` where release 0.2.0 has changed the draft, and so lost it.
     last_serial: Option<AtomicU32>,
 }
@@ -76,42 +76,51 @@ impl Calculator {
 
 impl Draft {
     pub async fn new(store: &mut BillingStore, calculator: Calculator, run: &Run) -> Result<Self, DatabaseError> {
-        let past = Past::new(store.runs().await?, run.corrects);
-        let tally = Mutex::new(Tally::new(&run.totals, past.issued().iter().map(|issued| &issued.totals)));
+        let issued_runs = IssuedRuns::new(store.runs().await?, run.corrects);
+        let running =
+            Mutex::new(RunningTotals::new(&run.totals, issued_runs.issued().iter().map(|issued| &issued.totals)));
         let last_serial = Some(run.totals.last_serial).filter(|last| *last > 0 || run.state == RunState::Drafting);
         Ok(Self {
             calculator,
             run: run.id,
             corrects: run.corrects,
-            past,
-            twins: Twins::default(),
-            tally,
+            issued_runs,
+            devices: DeviceIndex::default(),
+            running,
             last_serial: last_serial.map(AtomicU32::new),
         })
     }
 
-    fn tally(&self) -> MutexGuard<'_, Tally> {
-        self.tally.lock().unwrap_or_else(PoisonError::into_inner)
+    fn running(&self) -> MutexGuard<'_, RunningTotals> {
+        self.running.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Numbers them in the order of places, and counts them in the totals. Those that are among `replaced` keep their numbers.
     pub fn number(&self, statements: &mut [Statement], replaced: &[Statement]) {
-        let mut tally = self.tally();
-        replaced.iter().for_each(|old| tally.remove(old));
+        let mut running = self.running();
+        replaced.iter().for_each(|old| running.remove(old));
         statements.sort_by_cached_key(|statement| (statement.place.sort_key(), statement.period.from));
         for statement in statements {
             let kept = replaced.iter().find(|old| old.key == statement.key).map(|old| old.number.clone());
             let next =
                 || Some(format!("{}-{:06}", self.run, self.last_serial.as_ref()?.fetch_add(1, Ordering::Relaxed) + 1));
             statement.number = kept.or_else(next).unwrap_or_default();
-            tally.add(statement);
+            running.add(statement);
         }
     }
 
     pub async fn totals(&self, store: &mut BillingStore, run: &Run) -> Result<RunTotals, DatabaseError> {
         let last_serial = self.last_serial.as_ref().map_or(0, |last| last.load(Ordering::Relaxed));
         let of_tables = store.totals(run).await?;
-        Ok(self.tally().complete(RunTotals { last_serial, device_labels: run.totals.device_labels, ..of_tables }))
+        Ok(self.running().complete(RunTotals { last_serial, device_labels: run.totals.device_labels, ..of_tables }))
+    }
+
+    /// Comes before the rows of a whole draft, so that they are held against those that other runs have billed for the same days.
+    pub async fn load_issued_devices(&self, store: &mut BillingStore) -> Result<(), DatabaseError> {
+        for run in self.issued_runs.in_force().filter(|run| run.period.meets(self.calculator.period)) {
+            self.devices.add_run(store, run.id).await?;
+        }
+        Ok(())
     }
 
     pub async fn rows(&self, store: &mut BillingStore, ids: &[u64]) -> Result<Vec<RunRow>, DatabaseError> {
@@ -119,9 +128,12 @@ impl Draft {
         for (counter, bills) in self.calculator.billed(store, ids).await? {
             rows.extend(Calculator::with_evidence(store, &bills, counter).await?);
         }
-        rows.iter_mut().for_each(|row| self.twins.check(&mut row.row));
+        for RunRow { row, .. } in &mut rows {
+            let duplicate = self.devices.add(row);
+            row.remarks.extend(duplicate);
+        }
         let before: Vec<&Run> =
-            self.past.in_force().filter(|run| run.period.to == self.calculator.period.from).collect();
+            self.issued_runs.in_force().filter(|run| run.period.to == self.calculator.period.from).collect();
         for run in before {
             let ends: BTreeMap<_, _> = store.end_values(run, ids).await?.into_iter().collect();
             for row in
@@ -165,7 +177,7 @@ impl Draft {
             return Ok(Charged::default());
         }
         let calculator = &self.calculator;
-        let issued = RunsOfBuildings::load(store, &self.past, buildings).await?;
+        let issued = RunsOfBuildings::load(store, &self.issued_runs, buildings).await?;
         let rows = store.rows_of_buildings(self.run, buildings).await?.into_iter().map(|row| row.row).collect();
         let all = calculator.buildings(store, buildings, rows, &issued.in_force()).await?;
         let advances =

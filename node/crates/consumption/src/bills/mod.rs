@@ -5,26 +5,26 @@
 //!   histories   its readings and edits, validated by `vee` --------------------------+--> rows --> draft, monthly: by `billing`
 //!   neighbours  the histories of meters near it, where it has a gap -----------------+
 //!   references  what `corroboration` compares each row with -------------------------+
-//!   charging    from rows to statements      past, precedents, outdated   what issued runs mean for a draft, and for themselves
+//!   charging    from rows to statements      issued_runs, continuation, outdated   what issued runs mean for a draft, and for themselves
 //! ```
 
 mod charging;
 mod comparison;
+mod continuation;
 mod days;
 mod draft;
 mod due_dates;
+mod duplicate_devices;
 mod histories;
 mod hours;
+mod issued_runs;
 mod meters;
 mod monthly;
 mod neighbours;
 mod outdated;
-mod past;
-mod precedents;
 mod references;
 mod remarks;
 mod rows;
-mod twins;
 
 use std::sync::Arc;
 
@@ -34,13 +34,14 @@ pub use comparison::{Comparison, comparisons};
 use corroboration::Season;
 pub use days::DailyUse;
 pub use draft::Draft;
+pub(crate) use duplicate_devices::DeviceIndex;
 use histories::Loader;
 pub use histories::Registers;
+pub use issued_runs::IssuedRuns;
+pub(crate) use issued_runs::buildings_with;
 use jiff::civil::Date;
 pub use meters::Meter;
 use mysql::{BillingStore, DatabaseError, PlantZone};
-pub use past::Past;
-pub(crate) use past::buildings_with;
 use raft_store::state::State;
 use raft_store::state::plant::Selector;
 use references::PeerGroups;

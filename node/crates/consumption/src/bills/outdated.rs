@@ -7,13 +7,13 @@ use mysql::{AdvanceSpan, BillingStore, DatabaseError};
 use protocol::api::admin as api;
 
 use super::Calculator;
-use super::past::{Past, Suspects};
+use super::issued_runs::{Candidates, IssuedRuns};
 
 /// Buildings that are examined together, and in all for one run: somebody waits for a list.
 const PAGE_BUILDINGS: usize = 25;
 const BUILDINGS_MAX: usize = 250;
 
-impl Past {
+impl IssuedRuns {
     /// `None` if `run` holds, or later runs have carried all that differs. `calculator` is of any period.
     pub async fn outdated(
         &self,
@@ -22,12 +22,13 @@ impl Past {
         run: &Run,
     ) -> Result<Option<api::Outdated>, DatabaseError> {
         let calculator = calculator.of_run(run);
-        let suspects = self.suspects(store, &calculator, run).await?;
-        let examined: Vec<_> = suspects.iter().take(BUILDINGS_MAX).collect();
+        let candidates = self.candidates(store, &calculator, run).await?;
+        let examined: Vec<_> = candidates.iter().take(BUILDINGS_MAX).collect();
         let mut stakes = Vec::<(String, Option<Money>)>::new();
         let mut needs_correction = false;
         for page in examined.chunks(PAGE_BUILDINGS) {
-            let page: Suspects = page.iter().map(|(building, suspect)| (**building, (*suspect).clone())).collect();
+            let page: Candidates =
+                page.iter().map(|(building, candidate)| (**building, (*candidate).clone())).collect();
             for difference in self.examine(store, &calculator, run, &page).await?.differences {
                 needs_correction |= difference.charges.is_none();
                 stakes.push((difference.key, difference.stake));
@@ -37,7 +38,8 @@ impl Past {
             store.keys_with_advances(&[AdvanceSpan { days: run.period, entered_after: run.drafted_at }], None).await?;
         let own = if keys.is_empty() { Vec::new() } else { store.statements_with_keys(run.id, &keys).await? };
         let keys: Vec<String> = own.into_iter().map(|statement| statement.key).collect();
-        for late in self.late_advances(store, &keys, None).await? {
+        let accounts = self.accounts(store, &keys).await?;
+        for late in accounts.iter().filter_map(|it| billing::late_advances(&it.advances, &it.issued, None)) {
             stakes.push((late.key, Some(Money::new(-late.amount.amount, &late.amount.currency))));
         }
         let mut sums = BTreeMap::<&str, [Decimal; 2]>::new();
@@ -58,7 +60,7 @@ impl Past {
             too_little: texts(|[too_little, _]| *too_little),
             too_much: texts(|[_, too_much]| *too_much),
             needs_correction,
-            is_partial: suspects.len() > BUILDINGS_MAX,
+            is_partial: candidates.len() > BUILDINGS_MAX,
         }))
     }
 }

@@ -84,10 +84,7 @@ impl<'a> Reader<'a> {
         let mut text = |column| report.check(row, column, row.cell(column).text());
         let place: Vec<_> = BUILDING_LABELS.iter().map(|label| Some(((*label).to_owned(), text(*label)?))).collect();
         let (name, part) = (text("name"), text("part"));
-        let kind = text("kind").map(|text| {
-            let known = KINDS.iter().find(|(_, words)| words.contains(&key(&text).as_str()));
-            known.map_or(text, |(kind, _)| kind.name().to_owned())
-        });
+        let kind = text("kind").map(|text| known_kind(&text, row, report));
         let from = report.check(row, "from", day(&self.first_days, row, "from"));
         let last = report.check(row, "to", day(&self.last_days, row, "to"));
         let (amount, currency) = self.amounts.read(row, report)?;
@@ -106,6 +103,21 @@ impl<'a> Reader<'a> {
             currency,
             amount: amount.normalize().to_string(),
         })
+    }
+}
+
+/// Empty for another word: a file may have a column of that name for its own purposes.
+fn known_kind(text: &str, row: Row<'_>, report: &mut Report) -> String {
+    let word = key(text);
+    match KINDS.iter().find(|(kind, words)| word == kind.name() || words.contains(&word.as_str())) {
+        Some((kind, _)) => kind.name().to_owned(),
+        None => {
+            let is_noted = report.0.notes.iter().any(|note| note.code == "cost-kind-unknown");
+            if !word.is_empty() && !is_noted {
+                report.note(row, "kind", coded!(file::CostKindUnknown { text }));
+            }
+            String::new()
+        }
     }
 }
 

@@ -98,17 +98,26 @@ impl BillingStore {
         let from = self.session.moment(zone.bounds(run.period.from).0.saturating_sub(BOUNDARY_MS))?;
         let to = self.session.moment(zone.bounds(run.period.to).0 + BOUNDARY_MS)?;
         meters.extend(self.select::<u64>(&sql, vec![from, to], only).await?);
+        meters.extend(self.meters_labelled_since(run).await?);
         Ok(meters)
     }
 
-    /// The meters of all imports and assignments that were made or withdrawn since, whatever their times.
+    /// The meters that have gained a label of their place or their device since.
+    async fn meters_labelled_since(&mut self, run: &Run) -> Result<Vec<u64>, DatabaseError> {
+        let sql = format!("SELECT meter_id FROM label_addition WHERE added_at > {}", self.drafted(run)?);
+        self.select_if_there(&sql, Vec::new(), only).await
+    }
+
+    /// The meters of all imports, assignments and added labels that were made or withdrawn since, whatever their times.
     pub async fn meters_imported_or_assigned_since(&mut self, run: &Run) -> Result<Vec<u64>, DatabaseError> {
         let is_newer = format!("{EDIT_CHANGED} > {}", self.drafted(run)?);
         let sql = format!(
             "SELECT meter_id FROM billing_edit e WHERE kind = 'assignment' AND {is_newer} UNION SELECT i.meter_id FROM billing_edit e \
              STRAIGHT_JOIN imported_reading i FORCE INDEX (by_edit) ON i.edit_id = e.edit_id WHERE e.kind = 'import' AND {is_newer} ORDER BY 1"
         );
-        self.select(&sql, Vec::new(), only).await
+        let mut meters = self.select(&sql, Vec::new(), only).await?;
+        meters.extend(self.meters_labelled_since(run).await?);
+        Ok(meters)
     }
 
     /// The name of a meter of a draft that was edited after its rows were calculated.

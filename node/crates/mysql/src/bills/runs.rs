@@ -146,8 +146,7 @@ impl BillingStore {
         Ok(totals)
     }
 
-    /// A checksum of the present labels that say what the run's devices are. One that is only added holds for the past too, and
-    /// leaves no other trace.
+    /// A checksum of the present labels that say what the run's devices are.
     pub async fn device_labels(&mut self, run: u64) -> Result<u32, DatabaseError> {
         let labels = billing::Device::LABELS.map(|label| format!("'$.{label}'")).join(", ");
         let sql = format!(

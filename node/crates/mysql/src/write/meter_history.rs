@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use billing::{Labels, Place, is_move};
+use billing::{Device, Labels, Place, is_move};
 use jiff::civil::Date;
 use sql::connection::{DatabaseError, OnDuplicate, Session, Table, if_table_exists};
 use sql::row;
@@ -20,7 +20,9 @@ pub(super) async fn keep_former_labels(
     next: &BTreeMap<u64, Labels>,
     today: Date,
 ) -> Result<Vec<Request>, DatabaseError> {
-    let (mut rows, mut requests) = (Vec::new(), Vec::new());
+    let mut rows = Vec::new();
+    let mut requests = Vec::new();
+    let mut additions = Vec::new();
     for stored in places(session, &list(next.keys())).await? {
         let changed = next.get(&stored.id).filter(|labels| **labels != stored.labels);
         let Some(changed) = changed else { continue };
@@ -30,7 +32,13 @@ pub(super) async fn keep_former_labels(
         if has_moved {
             let labels = serde_json::json!(stored.labels).to_string();
             rows.push(row! { meter_id: stored.id, to_day: today.to_string(), labels });
+        } else if is_past_changed || Device::LABELS.iter().any(|it| changed.get(*it) != stored.labels.get(*it)) {
+            additions.push(format!("({}, UTC_TIMESTAMP(3))", stored.id));
         }
+    }
+    if !additions.is_empty() {
+        let sql = format!("REPLACE INTO label_addition (meter_id, added_at) VALUES {}", additions.join(", "));
+        if_table_exists(session.execute(&sql).await)?;
     }
     if_table_exists(HISTORY.insert(session, rows).await).map(|_| requests)
 }

@@ -41,10 +41,26 @@ interface Props {
   onPick: (key: string) => void;
 }
 
+/** Where a register is taken to have gone after its last reading. */
+interface Estimate {
+  from: BillReading;
+  to: Pick<BillReading, "at" | "value" | "valueInUnit">;
+}
+
+function estimatesOf({ curve, rows }: MeterExplanation): Estimate[] {
+  return rows.flatMap(({ row }) => {
+    if (row?.end === undefined || !row.remarks.some((remark) => remark.code === "last-read")) return [];
+    const to = { at: row.endAt, value: row.end, valueInUnit: row.endInUnit };
+    const from = curve.findLast((reading) => reading.verdict === "used" && reading.at < to.at);
+    return from && from.value <= to.value ? [{ from, to }] : [];
+  });
+}
+
 export function Curve(props: Props) {
   const { curve, unit } = props.meter;
   if (curve.length === 0) return <p class="dim">{w.noReadings}</p>;
-  const scale = bands(curve.map((reading) => reading.value));
+  const estimates = estimatesOf(props.meter);
+  const scale = bands([...curve, ...estimates.map(({ to }) => to)].map((point) => point.value));
   const kinds = Object.keys(SHAPES).filter((kind) => curve.some((reading) => kindOf(reading) === kind));
   const label = w.curve(curve.length, unitName(unit));
   return (
@@ -57,6 +73,14 @@ export function Curve(props: Props) {
             {kindName(kind)}
           </span>
         ))}
+        {estimates.length > 0 && (
+          <span>
+            <svg class="g" width="16" height="12" aria-hidden="true">
+              <path class="curve-line estimate" d="M0 6h16" />
+            </svg>
+            {w.estimate}
+          </span>
+        )}
         {scale.length > 1 && <span>{w.broken}</span>}
       </figcaption>
       <Drawing height={HEIGHT} label={label}>
@@ -84,12 +108,14 @@ function Plot({ meter, picked, onPick, scale, width }: Props & { scale: readonly
   const days = rows.flatMap(({ row }) => (row ? [row.from, row.to] : [])).sort();
   const billed = moments({ first: days[0] ?? "", last: dayBefore(days.at(-1) ?? "") }, zone);
   const [from, to] = [Math.min(curve[0]!.at, billed?.from ?? Infinity), Math.max(curve.at(-1)!.at, billed?.to ?? 0)];
-  const labels = labelled(scale).map((value) => ({ value, text: decimal(curve.find((reading) => reading.value === value)!.valueInUnit) }));
+  const estimates = estimatesOf(meter);
+  const points = [...curve, ...estimates.map(({ to }) => to)];
+  const labels = labelled(scale).map((value) => ({ value, text: decimal(points.find((point) => point.value === value)!.valueInUnit) }));
   const left = 12 + LETTER_WIDTH * Math.max(...labels.map(({ text }) => text.length));
   const right = width - 8;
   const x = (at: number) => Math.round(10 * (left + 6 + ((right - left - 6) * (at - from)) / (to - from || 1))) / 10;
   const y = (value: number) => yOf(heightOf(scale, value));
-  const point = (reading: BillReading) => `${x(reading.at)} ${y(reading.value)}`;
+  const point = (reading: Estimate["to"]) => `${x(reading.at)} ${y(reading.value)}`;
   const used = curve.filter((reading) => reading.verdict === "used");
   const bandOf = (reading: BillReading) => scale.findIndex((band) => reading.value <= band.most);
   // A register that begins again from zero has not counted its way down.
@@ -130,6 +156,7 @@ function Plot({ meter, picked, onPick, scale, width }: Props & { scale: readonly
       </text>
       <path class="curve-line" d={line(false).join("")} />
       <path class="curve-line across" d={line(true).join("")} />
+      <path class="curve-line estimate" d={estimates.map(({ from, to }) => `M${point(from)}L${point(to)}`).join("")} />
       {kinds.map((kind) => {
         const shapes = curve.filter((reading) => kindOf(reading) === kind).map((reading) => `M${point(reading)}${SHAPES[kind]}`);
         return shapes.length > 0 && <path key={kind} class={`curve-${kind}`} d={shapes.join("")} />;

@@ -83,6 +83,7 @@ export const w = words({
     `Zählerstand in ${unit}: ${counted(readings, "Ablesung", "Ablesungen")}`,
   ],
   broken: ["the scale is broken at dotted lines", "点线处刻度不连续", "die Skala ist an gepunkteten Linien unterbrochen"],
+  estimate: ["estimate", "估算", "Schätzung"],
   noReadings: ["There are no readings in or around this period.", "该周期及其前后没有读数。", "In und um diesen Zeitraum gibt es keine Ablesungen."],
   details: ["Readings and edits", "读数和修改记录", "Ablesungen und Änderungen"],
   readings: ["Readings behind the amount", "用量所依据的读数", "Zugrunde liegende Ablesungen"],

@@ -15,6 +15,7 @@ fn costs_are_read_as_offices_write_them() {
     for file in [
         "building,name,first day,last day,amount,currency,part\n3,Pump,2026-01-01,2026-12-31,-1234.5,eur,hot-water",
         "Gebäude;Kostenart;von;bis;Betrag (€);Zuordnung;Lieferant\n3;Pump;01.01.2026;31.12.2026;-1.234,50;Warmwasser;Meier",
+        "building;name;from;to;amount;part;kind\n3;Pump;2026-01-01;2026-12-31;-1234,50 €;Hot water;invoice",
         "building;name;from;to;amount;part\n3;Pump;2026-01-01;2026-12-31;-1234,50 €;Hot water",
     ] {
         assert_eq!(costs(file), expected, "{file}");

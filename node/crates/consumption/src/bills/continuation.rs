@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use billing::{BUILDING, Days, Difference, Issued, LateAdvance, Place, PlaceKey, Precedents, Row, Run, Statement};
+use billing::{Advance, BUILDING, Baseline, Days, Difference, Issued, Place, PlaceKey, Row, Run, Statement};
+use jiff::civil::Date;
 use mysql::{AdvanceSpan, BillingStore, DatabaseError};
 use raft_store::planted::Bug;
 use raft_store::state::level::FeatureLevel;
@@ -10,31 +11,35 @@ use raft_store::state::level::FeatureLevel;
 use super::Calculator;
 use super::charging::Building;
 use super::histories::{NEAR_DAYS, widened};
+use super::issued_runs::{Candidates, IssuedRuns};
 use super::meters::by_key;
-use super::past::{Past, Suspects};
 
 /// The issued runs that have statements in some buildings.
 #[derive(Debug)]
 pub(super) struct RunsOfBuildings<'a> {
-    past: &'a Past,
+    issued_runs: &'a IssuedRuns,
     buildings: BTreeMap<u64, Vec<PlaceKey>>,
 }
 
 impl<'a> RunsOfBuildings<'a> {
-    pub async fn load(store: &mut BillingStore, past: &'a Past, buildings: &[PlaceKey]) -> Result<Self, DatabaseError> {
-        let runs: Vec<u64> = past.issued().iter().map(|run| run.id).collect();
+    pub async fn load(
+        store: &mut BillingStore,
+        issued_runs: &'a IssuedRuns,
+        buildings: &[PlaceKey],
+    ) -> Result<Self, DatabaseError> {
+        let runs: Vec<u64> = issued_runs.issued().iter().map(|run| run.id).collect();
         let mut by_run = BTreeMap::<u64, Vec<PlaceKey>>::new();
         if !runs.is_empty() {
             for (run, building) in store.runs_with_buildings(&runs, buildings).await? {
                 by_run.entry(run).or_default().push(building);
             }
         }
-        Ok(Self { past, buildings: by_run })
+        Ok(Self { issued_runs, buildings: by_run })
     }
 
     /// The newest period first.
     pub fn in_force(&self) -> Vec<&'a Run> {
-        self.past.in_force().filter(|run| self.buildings.contains_key(&run.id)).collect()
+        self.issued_runs.in_force().filter(|run| self.buildings.contains_key(&run.id)).collect()
     }
 
     fn of(&self, run: &Run) -> &[PlaceKey] {
@@ -53,36 +58,41 @@ impl<'a> RunsOfBuildings<'a> {
         let period = calculator.period;
         let rows = || buildings.values().flat_map(|building| &building.rows);
         let mut late_keys = self.keys_with_late_advances(store, period).await?;
-        if self.past.is_correcting() {
+        if self.issued_runs.is_correcting() {
             let keys: Vec<String> = statements.iter().map(|statement| statement.key.clone()).collect();
-            let mut carriers = self.past.statements(store, &keys, true).await?;
+            let mut carriers = self.issued_runs.statements(store, &keys, true).await?;
             carriers.retain(|_| !Bug::DifferenceTwice.is_planted());
             statements
                 .iter_mut()
                 .for_each(|statement| statement.take_back_carried(&calculator.tariffs, period, &carriers));
             late_keys.extend(keys);
         }
-        let mut suspects = Suspects::new();
+        let mut candidates = Candidates::new();
         for row in rows().filter(|row| row.has_remark("begin-differs")) {
-            suspects.entry(row.place().building_key()).or_default().meters.insert(row.meter_id);
+            candidates.entry(row.place().building_key()).or_default().meters.insert(row.meter_id);
         }
-        let mut differences = self.differences(store, calculator, suspects, corrected).await?;
+        let mut differences = self.differences(store, calculator, candidates, corrected).await?;
         differences.retain(|_| !Bug::DifferenceDropped.is_planted());
         late_keys.retain(|_| !Bug::LateAdvanceLost.is_planted());
         if calculator.state.level < FeatureLevel::CARRIED_CHARGES {
             differences.iter_mut().for_each(|difference| difference.charges = None);
         }
-        let late = self.past.late_advances(store, &Vec::from_iter(late_keys), Some(period)).await?;
+        let earlier = self.in_force().into_iter().filter(|run| run.period.to <= period.from).collect();
+        let later = self.in_force().into_iter().rev().filter(|run| period.to <= run.period.from).collect();
+        let before = self.nearest(store, earlier, &statements).await?;
+        let after = self.nearest(store, later, &statements).await?;
+        late_keys.extend(new_keys_with_earlier_advances(store, period, &statements, &before).await?);
+        let mut late = Vec::new();
+        for account in self.issued_runs.accounts(store, &Vec::from_iter(late_keys)).await? {
+            late.extend(billing::late_advances(&account.advances, &account.issued, Some(period)));
+            billing::doubt_early_advances(&account.advances, &account.issued, period, &mut statements);
+        }
         differences.extend(billing::deduct_late(late, period, &mut statements));
         let has_whole_buildings = calculator.selected_levels().is_some_and(|levels| levels <= BUILDING);
         differences
             .retain(|difference| has_whole_buildings || statements.iter().any(|it| it.place == difference.place));
         let mut differences = by_key(differences, |difference| difference.place.building_key());
 
-        let earlier = self.in_force().into_iter().filter(|run| run.period.to <= period.from).collect();
-        let later = self.in_force().into_iter().rev().filter(|run| period.to <= run.period.from).collect();
-        let before = self.nearest(store, earlier, &statements).await?;
-        let after = self.nearest(store, later, &statements).await?;
         let needs_earlier =
             |building: &Building| billing::earlier_meters(building.terms(calculator, &[]), &building.rows);
         let meters: BTreeSet<u64> = buildings.values().flat_map(needs_earlier).collect();
@@ -94,12 +104,12 @@ impl<'a> RunsOfBuildings<'a> {
         for (key, mut own) in by_key(statements, |statement| statement.place.building_key()) {
             billing::carry(&calculator.tariffs, differences.remove(&key).unwrap_or_default(), &mut own);
             if let Some(building) = buildings.get(&key) {
-                let precedents = Precedents {
+                let baseline = Baseline {
                     before: before.get(&key).map_or(&[], Vec::as_slice),
                     after: after.get(&key).map_or(&[], Vec::as_slice),
                     earlier_rows: earlier_rows.get(&key).map_or(&[], Vec::as_slice),
                 };
-                billing::doubt(building.terms(calculator, &[]), &building.rows, precedents, &mut own);
+                billing::doubt(building.terms(calculator, &[]), &building.rows, baseline, &mut own);
             }
             followed.extend(own);
         }
@@ -129,40 +139,40 @@ impl<'a> RunsOfBuildings<'a> {
         Ok(by_key(found, |issued| issued.statement.place.building_key()))
     }
 
-    /// Of the runs before the period of `calculator`. `suspects` have begun that period otherwise than the last run ended. What the
+    /// Of the runs before the period of `calculator`. `candidates` have begun that period otherwise than the last run ended. What the
     /// `corrected` statements have carried is open again.
     async fn differences(
         &self,
         store: &mut BillingStore,
         calculator: &Calculator,
-        mut suspects: Suspects,
+        mut candidates: Candidates,
         corrected: &[Statement],
     ) -> Result<Vec<Difference>, DatabaseError> {
         let mut differences = Vec::new();
         for run in self.in_force().into_iter().filter(|run| run.period.to <= calculator.period.from) {
             let calculator = calculator.of_run(run);
-            let known = self.past.suspects(store, &calculator, run).await?;
-            let mut own = Suspects::new();
+            let known = self.issued_runs.candidates(store, &calculator, run).await?;
+            let mut own = Candidates::new();
             for building in self.of(run) {
-                let mut suspect = known.get(building).cloned().unwrap_or_default();
-                suspect.meters.extend(suspects.get(building).into_iter().flat_map(|passed| &passed.meters));
+                let mut candidate = known.get(building).cloned().unwrap_or_default();
+                candidate.meters.extend(candidates.get(building).into_iter().flat_map(|passed| &passed.meters));
                 let mut replaced =
                     corrected.iter().filter(|old| old.carries() && old.place.building_key() == *building);
-                suspect.is_whole |= replaced.any(|old| old.amended_days().any(|day| run.period.contains(day)));
-                own.extend((suspect.is_whole || !suspect.meters.is_empty()).then_some((*building, suspect)));
+                candidate.is_whole |= replaced.any(|old| old.amended_days().any(|day| run.period.contains(day)));
+                own.extend((candidate.is_whole || !candidate.meters.is_empty()).then_some((*building, candidate)));
             }
             if !own.is_empty() {
-                let findings = self.past.examine(store, &calculator, run, &own).await?;
-                differences.extend(findings.differences);
+                let recalculation = self.issued_runs.examine(store, &calculator, run, &own).await?;
+                differences.extend(recalculation.differences);
                 // Another run of the same days may have other meters of the building.
                 let ended = store
                     .buildings_of_meters(run.id, &Vec::from_iter(own.values().flat_map(|it| &it.meters).copied()))
                     .await?;
                 for (building, meter) in ended {
-                    suspects.entry(building).or_default().meters.remove(&meter);
+                    candidates.entry(building).or_default().meters.remove(&meter);
                 }
-                for (building, passed) in findings.other_begins {
-                    suspects.entry(building).or_default().meters.extend(passed.meters);
+                for (building, passed) in recalculation.other_begins {
+                    candidates.entry(building).or_default().meters.extend(passed.meters);
                 }
             }
         }
@@ -175,10 +185,12 @@ impl<'a> RunsOfBuildings<'a> {
         store: &mut BillingStore,
         period: Days,
     ) -> Result<BTreeSet<String>, DatabaseError> {
-        let runs: Vec<&Run> = self.past.issued().iter().filter(|run| self.buildings.contains_key(&run.id)).collect();
-        let Some(first) = runs.iter().map(|run| run.period.from).min() else { return Ok(BTreeSet::new()) };
-        let since =
-            |run: &&Run| AdvanceSpan { days: Days { from: first, to: run.period.to }, entered_after: run.drafted_at };
+        let runs: Vec<&Run> =
+            self.issued_runs.issued().iter().filter(|run| self.buildings.contains_key(&run.id)).collect();
+        if runs.is_empty() {
+            return Ok(BTreeSet::new());
+        }
+        let since = |run: &&Run| AdvanceSpan { days: until(run.period.to), entered_after: run.drafted_at };
         let mut spans: BTreeSet<AdvanceSpan> = runs.iter().map(since).collect();
         let buildings: BTreeSet<PlaceKey> = self.buildings.values().flatten().copied().collect();
         // A later run has taken the advances of these days for its own.
@@ -233,23 +245,53 @@ impl<'a> RunsOfBuildings<'a> {
     }
 }
 
-impl Past {
-    /// What is left to deduct for the statements with `keys`, beside the advances for the days of the `draft`.
-    pub(super) async fn late_advances(
+/// All days before `to`.
+fn until(to: Date) -> Days {
+    Days { from: jiff::civil::date(1970, 1, 1), to }
+}
+
+/// The keys with an advance for a day before `period` and without a statement `before`, in the buildings where `statements` have such a key.
+async fn new_keys_with_earlier_advances(
+    store: &mut BillingStore,
+    period: Days,
+    statements: &[Statement],
+    before: &BTreeMap<PlaceKey, Vec<Issued>>,
+) -> Result<Vec<String>, DatabaseError> {
+    let billed: BTreeSet<&String> = before.values().flatten().map(|issued| &issued.statement.key).collect();
+    let new = statements.iter().filter(|statement| !billed.contains(&statement.key));
+    let buildings: BTreeSet<PlaceKey> = new.map(|statement| statement.place.building_key()).collect();
+    if buildings.is_empty() {
+        return Ok(Vec::new());
+    }
+    let earlier = AdvanceSpan { days: until(period.from), entered_after: 0 };
+    let mut keys = store.keys_with_advances(&[earlier], Some(&Vec::from_iter(buildings))).await?;
+    keys.retain(|key| !billed.contains(key));
+    Ok(keys)
+}
+
+/// What one account has paid for one home, and its statements in force.
+#[derive(Debug)]
+pub(super) struct AccountHistory {
+    pub advances: Vec<Advance>,
+    pub issued: Vec<Issued>,
+}
+
+impl IssuedRuns {
+    /// One for each of the statement `keys`.
+    pub(super) async fn accounts(
         &self,
         store: &mut BillingStore,
         keys: &[String],
-        draft: Option<Days>,
-    ) -> Result<Vec<LateAdvance>, DatabaseError> {
-        let mut late = Vec::new();
+    ) -> Result<Vec<AccountHistory>, DatabaseError> {
+        let mut accounts = Vec::new();
         for keys in keys.chunks(super::PAGE_METERS) {
-            let advances = by_key(store.advances_of_statements(keys, u32::MAX).await?, billing::Advance::statement_key);
-            for (key, issued) in
-                by_key(self.statements(store, keys, false).await?, |issued| issued.statement.key.clone())
-            {
-                late.extend(billing::late_advances(advances.get(&key).map_or(&[], Vec::as_slice), &issued, draft));
-            }
+            let mut advances = by_key(store.advances_of_statements(keys, u32::MAX).await?, Advance::statement_key);
+            let mut issued = by_key(self.statements(store, keys, false).await?, |issued| issued.statement.key.clone());
+            accounts.extend(keys.iter().map(|key| AccountHistory {
+                advances: advances.remove(key).unwrap_or_default(),
+                issued: issued.remove(key).unwrap_or_default(),
+            }));
         }
-        Ok(late)
+        Ok(accounts)
     }
 }

@@ -1,7 +1,7 @@
 //! Finds where issued runs differ from what would be calculated now. To calculate all of them again would take too long, so:
 //!
 //! ```text
-//!   suspects: rows that were not measured, edits and entries since --> their rows, again --> homes with other amounts --> statements
+//!   candidates: rows that were not measured, edits and entries since --> their rows, again --> homes with other amounts --> statements
 //! ```
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,37 +18,37 @@ const LATE_DAYS_MAX: i32 = 732;
 
 /// What may have changed in one building of an issued run.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Suspect {
+pub(super) struct Candidate {
     pub meters: BTreeSet<u64>,
     /// A household, a cost or a tariff.
     pub is_whole: bool,
 }
 
-pub(super) type Suspects = BTreeMap<PlaceKey, Suspect>;
+pub(super) type Candidates = BTreeMap<PlaceKey, Candidate>;
 
 /// The issued runs of the plant.
 #[derive(Debug)]
-pub struct Past {
+pub struct IssuedRuns {
     /// The newest period first.
     issued: Vec<Run>,
     /// The run that the draft corrects, whose statements count no longer; 0: none.
     corrected: u64,
-    suspects: Mutex<BTreeMap<u64, Arc<Suspects>>>,
+    candidates: Mutex<BTreeMap<u64, Arc<Candidates>>>,
 }
 
 /// What one issued run has come to in some buildings.
 #[derive(Debug, Default)]
-pub(super) struct Findings {
+pub(super) struct Recalculation {
     pub differences: Vec<Difference>,
     /// The meters that began the run with another value, so that the run before has ended wrongly too.
-    pub other_begins: Suspects,
+    pub other_begins: Candidates,
 }
 
-impl Past {
+impl IssuedRuns {
     pub fn new(mut runs: Vec<Run>, corrected: u64) -> Self {
         runs.retain(|run| run.state == RunState::Issued);
         runs.sort_by_key(|run| std::cmp::Reverse(run.period.to));
-        Self { issued: runs, corrected, suspects: Mutex::default() }
+        Self { issued: runs, corrected, candidates: Mutex::default() }
     }
 
     /// Also those that were corrected.
@@ -84,15 +84,15 @@ impl Past {
     }
 
     /// Of all buildings of `run`. `calculator` is that of the run.
-    pub(super) async fn suspects(
+    pub(super) async fn candidates(
         &self,
         store: &mut BillingStore,
         calculator: &Calculator,
         run: &Run,
-    ) -> Result<Arc<Suspects>, DatabaseError> {
-        let known = || self.suspects.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(suspects) = known().get(&run.id) {
-            return Ok(Arc::clone(suspects));
+    ) -> Result<Arc<Candidates>, DatabaseError> {
+        let known = || self.candidates.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(candidates) = known().get(&run.id) {
+            return Ok(Arc::clone(candidates));
         }
         let newest = self.issued.first().map_or(run.period.to, |newest| newest.period.to);
         let may_get_readings = billing::Days { from: run.period.to, to: newest }.count() <= LATE_DAYS_MAX;
@@ -104,9 +104,9 @@ impl Past {
                 meters.extend(meter.places().map(|(_, place)| (place.building_key(), meter.place.id)));
             }
         }
-        let mut suspects = Suspects::new();
+        let mut candidates = Candidates::new();
         for (building, meter) in meters {
-            suspects.entry(building).or_default().meters.insert(meter);
+            candidates.entry(building).or_default().meters.insert(meter);
         }
         let mut buildings = Vec::new();
         for kind in [BuildingEntry::Tenancy, BuildingEntry::Cost] {
@@ -115,10 +115,10 @@ impl Past {
         for tariff in store.tariffs_entered_since(run).await? {
             buildings.extend(buildings_with(store, run, &tariff).await?);
         }
-        buildings.into_iter().for_each(|building| suspects.entry(building).or_default().is_whole = true);
-        let suspects = Arc::new(suspects);
-        known().insert(run.id, Arc::clone(&suspects));
-        Ok(suspects)
+        buildings.into_iter().for_each(|building| candidates.entry(building).or_default().is_whole = true);
+        let candidates = Arc::new(candidates);
+        known().insert(run.id, Arc::clone(&candidates));
+        Ok(candidates)
     }
 
     /// `calculator` is that of `run`.
@@ -127,24 +127,26 @@ impl Past {
         store: &mut BillingStore,
         calculator: &Calculator,
         run: &Run,
-        suspects: &Suspects,
-    ) -> Result<Findings, DatabaseError> {
-        let is_suspect = |row: &Row| suspects.contains_key(&row.place().building_key());
-        let meters: BTreeSet<u64> = suspects.values().flat_map(|suspect| &suspect.meters).copied().collect();
+        candidates: &Candidates,
+    ) -> Result<Recalculation, DatabaseError> {
+        let is_candidate = |row: &Row| candidates.contains_key(&row.place().building_key());
+        let meters: BTreeSet<u64> = candidates.values().flat_map(|candidate| &candidate.meters).copied().collect();
         let stored = store.rows_of_meters(run.id, &Vec::from_iter(meters.iter().copied())).await?;
-        let issued: Vec<Row> = stored.into_iter().map(|row| row.row).filter(is_suspect).collect();
+        let issued: Vec<Row> = stored.into_iter().map(|row| row.row).filter(is_candidate).collect();
         let mut now = calculator.rows_of(store, &meters).await?;
-        now.retain(is_suspect);
+        now.retain(is_candidate);
         let keys: BTreeSet<String> =
             issued.iter().chain(&now).map(|row| row.place().statement_key(&row.account)).collect();
         let carriers = self.statements(store, &Vec::from_iter(keys), true).await?;
         let places = billing::changed_places(run.period, &issued, &now, &carriers);
-        let mut findings = Findings { other_begins: other_begins(run, &issued, &now), ..Findings::default() };
-        let is_whole = |place: &Place| suspects.get(&place.building_key()).is_some_and(|suspect| suspect.is_whole);
-        let whole = suspects.iter().filter(|(_, suspect)| suspect.is_whole).map(|(building, _)| *building);
+        let mut recalculation =
+            Recalculation { other_begins: other_begins(run, &issued, &now), ..Recalculation::default() };
+        let is_whole =
+            |place: &Place| candidates.get(&place.building_key()).is_some_and(|candidate| candidate.is_whole);
+        let whole = candidates.iter().filter(|(_, candidate)| candidate.is_whole).map(|(building, _)| *building);
         let buildings = Vec::from_iter(whole.chain(places.iter().map(Place::building_key)).collect::<BTreeSet<_>>());
         if buildings.is_empty() {
-            return Ok(findings);
+            return Ok(recalculation);
         }
         let mut rows: Vec<Row> =
             store.rows_of_buildings(run.id, &buildings).await?.into_iter().map(|row| row.row).collect();
@@ -168,8 +170,8 @@ impl Past {
         statements.retain(|it| compared.contains(&it.key));
         calculated.retain(|it| compared.contains(&it.key));
         let carriers = self.statements(store, &Vec::from_iter(compared), true).await?;
-        findings.differences = billing::differences(run, &calculator.tariffs, &statements, &calculated, &carriers);
-        Ok(findings)
+        recalculation.differences = billing::differences(run, &calculator.tariffs, &statements, &calculated, &carriers);
+        Ok(recalculation)
     }
 }
 
@@ -192,16 +194,16 @@ pub(crate) async fn buildings_with(
     Ok(all.intersection(&selected).copied().collect())
 }
 
-fn other_begins(run: &Run, issued: &[Row], now: &[Row]) -> Suspects {
+fn other_begins(run: &Run, issued: &[Row], now: &[Row]) -> Candidates {
     let is_first = |row: &&Row| row.part == 1 && row.days.from == run.period.from;
     let issued = by_key(issued.iter().filter(is_first), |row| (row.meter_id, row.counter));
-    let mut suspects = Suspects::new();
+    let mut candidates = Candidates::new();
     for row in now.iter().filter(is_first) {
         if issued.get(&(row.meter_id, row.counter)).into_iter().flatten().any(|old| old.begin != row.begin) {
-            suspects.entry(row.place().building_key()).or_default().meters.insert(row.meter_id);
+            candidates.entry(row.place().building_key()).or_default().meters.insert(row.meter_id);
         }
     }
-    suspects
+    candidates
 }
 
 impl Calculator {

@@ -18,7 +18,7 @@ const KEY_DIGITS: usize = 6;
 const FURTHER: &str = "doubts-further";
 
 #[derive(Debug, Clone, Default)]
-pub struct Tally {
+pub struct RunningTotals {
     totals: api::RunTotals,
     /// Confirmations of this draft before it was calculated again, and of the runs in force.
     confirmed: Vec<api::Doubt>,
@@ -39,7 +39,7 @@ fn add_money(sums: &mut HashMap<String, String>, currency: &str, amount: Decimal
     sums.extend((!sum.is_zero()).then(|| (currency.to_owned(), money(sum, currency).to_string())));
 }
 
-impl Tally {
+impl RunningTotals {
     /// Goes on from `totals`. What a person has confirmed in the totals of `issued` runs is not asked again.
     pub fn new<'a>(totals: &'a api::RunTotals, issued: impl Iterator<Item = &'a api::RunTotals>) -> Self {
         let inherited = issued.flat_map(|totals| &totals.doubts).filter(|doubt| !is_further(doubt));
@@ -121,17 +121,17 @@ mod tests {
 
     #[test]
     fn a_cause_is_one_doubt_whose_confirmation_outlasts_a_new_calculation() {
-        let mut tally = Tally::default();
-        (0..LISTED + 3).chain([0, 0]).for_each(|cause| tally.add(&with_doubt(cause)));
-        let mut totals = tally.complete(api::RunTotals::default());
+        let mut running = RunningTotals::default();
+        (0..LISTED + 3).chain([0, 0]).for_each(|cause| running.add(&with_doubt(cause)));
+        let mut totals = running.complete(api::RunTotals::default());
         let counts: Vec<u64> = totals.doubts.iter().map(|doubt| doubt.statements).collect();
         assert_eq!((counts.len(), counts.first(), counts.last()), (LISTED + 1, Some(&3), Some(&3)));
 
         totals.doubts.iter_mut().for_each(|doubt| doubt.confirmed_by = "li".to_owned());
-        let mut tally = Tally::new(&totals, std::iter::empty());
-        (1..LISTED + 3).for_each(|cause| tally.remove(&with_doubt(cause)));
-        tally.add(&with_doubt(1_000));
-        let doubts = tally.complete(api::RunTotals::default()).doubts;
+        let mut running = RunningTotals::new(&totals, std::iter::empty());
+        (1..LISTED + 3).for_each(|cause| running.remove(&with_doubt(cause)));
+        running.add(&with_doubt(1_000));
+        let doubts = running.complete(api::RunTotals::default()).doubts;
         assert_eq!(Vec::from_iter(doubts.iter().map(|doubt| doubt.confirmed_by.as_str())), ["li", ""]);
     }
 }
