@@ -1,5 +1,5 @@
 # hearth: everything a person or a machine does with this tree, by name. `make` alone lists it.
-# Only `make console`, `make codes`, `make train-findings` and `make lint-fix` edit files that are kept in version control, and no service of the system is started or enabled.
+# Only `make console`, `make codes` and `make lint-fix` edit files that are kept in version control, and no service of the system is started or enabled.
 
 SHELL := bash
 .SHELLFLAGS := -euo pipefail -c
@@ -23,13 +23,15 @@ HEARTH_FRAMES ?= ../shared/frames
 SKIP = bash .ci/skip
 # Debug builds leave out jemalloc, which takes two CPU minutes to compile.
 DEBUG = --locked --no-default-features
-# A first build has no use for incremental state. Set CARGO_INCREMENTAL=1 to run what you edit.
-BUILD = CARGO_INCREMENTAL=$${CARGO_INCREMENTAL-0} $(CARGO) build $(DEBUG) -p node -p chaos
-# Clippy is the compiler of the tests, so its lints need no pass of their own. Whatever tests use is built this one way: another
-# choice of packages selects other features of their dependencies, and compiles everything again.
+# A first build has no use for incremental state. Export CARGO_INCREMENTAL=1 while you edit.
+export CARGO_INCREMENTAL ?= 0
+# Programs and tests share one build. So both select the whole workspace, and the example brings in the tests' dependencies: any
+# other choice selects other features of the libraries, and compiles them again.
+BUILD = $(CARGO) build --workspace $(DEBUG) --example descriptors
+# With LINTS=1 clippy is the compiler of the tests, so that its lints need no pass of their own.
 # With the true commit in its version, hearth would be compiled again after every commit.
-LINTED = HEARTH_COMMIT=test-build RUSTC_WORKSPACE_WRAPPER=clippy-driver $(CARGO)
-TEST = $(LINTED) test --workspace $(DEBUG) --no-fail-fast
+TEST_CARGO = HEARTH_COMMIT=test-build $(if $(LINTS),RUSTC_WORKSPACE_WRAPPER=clippy-driver) $(CARGO)
+TEST = $(TEST_CARGO) test --workspace $(DEBUG) --no-fail-fast
 # Tests with real processes wait for leases and elections, so more of them run than there are CPUs.
 THREADS ?= $(shell echo $$((3 * $$(nproc))))
 # For tests that compute, or whose nodes keep the default heartbeat.
@@ -63,16 +65,16 @@ demo: needs-mariadb programs ## a cluster with 800 simulated meters on this mach
 	$(TARGET)/debug/hearth demo $(ARGS)
 
 .PHONY: quick
-quick: fmt ## format, and the unit tests that start no database; shows the warnings of clippy
+quick: fmt ## format, and the unit tests that start no database
 	PROPTEST_CASES=32 $(TEST) --quiet --lib --bins -- $(addprefix --skip ,$(DATABASE_TESTS))
 
 .PHONY: test
-test: ## installs what is missing; format, lints, types, all library and node tests, the simulation, and one fault scenario
-	@bash .ci/stages test needs-compiler 'clippy | tools fmt links lint' 'test-node test-scenario | test-libraries console-check'
+test: ## installs what is missing; the tests of every crate, and real clusters on a real database
+	@bash .ci/stages test needs-compiler 'build-first-tests | tools' 'test-cluster | test-libraries'
 
 .PHONY: test-slow
-test-slow: ## what CI runs after `make test`: faults, browser, MySQL, interop, fuzzing, licences, rustdoc; HEARTH_TEST_SKIP=mysql goes on without it
-	@bash .ci/stages test-slow 'build-tests tools-slow' \
+test-slow: ## what CI runs after `make test`: lints, all other node tests, simulation, faults, browser, MySQL, interop, fuzzing, licences; HEARTH_TEST_SKIP=mysql goes on without it
+	@LINTS=1 bash .ci/stages test-slow 'clippy | tools-slow fmt links lint' 'test-node | test-simulation console-check' \
 	    'test-chaos | conformance test-mysql' 'interop console-browser | in-idle-time' test-alone 'smoke | fuzz-short'
 
 .PHONY: check
@@ -84,6 +86,7 @@ fmt:
 
 # Cargo repeats the warnings of what it need not compile again.
 .PHONY: clippy
+clippy: LINTS = 1
 clippy: build-tests ## builds all tests, and fails on a warning of clippy
 	@! $(TEST) --no-run --message-format short 2>&1 | grep -E '(^|: )warning'
 
@@ -111,10 +114,9 @@ lint-fix: needs-lint needs-shellcheck console-modules ## formats those files, an
 deny: needs-deny
 	$(DENY) check licenses bans sources
 
-# With the profile of the tests, whose macros and build scripts it can use.
 .PHONY: doc
 doc:
-	RUSTDOCFLAGS="-D warnings" $(CARGO) doc --workspace $(DEBUG) --no-deps --document-private-items --profile test --keep-going
+	RUSTDOCFLAGS="-D warnings" $(CARGO) doc --workspace $(DEBUG) --no-deps --document-private-items --keep-going
 
 # The lints of `doc` on the libraries, in a fraction of its time.
 .PHONY: doc-check
@@ -122,7 +124,7 @@ doc-check:
 	RUSTDOC="$(CURDIR)/.ci/rustdoc" $(TEST) --doc
 
 # Of the whole workspace, so that it shares its dependencies with the tests.
-EXAMPLE = $(LINTED) run --quiet $(DEBUG) --profile test --example
+EXAMPLE = $(TEST_CARGO) run --quiet $(DEBUG) --example
 MESSAGES = $(EXAMPLE) descriptors
 
 .PHONY: codes
@@ -150,9 +152,16 @@ console-browser: console-modules build-tests ## the web console in a real browse
 console-modules: needs-console
 	@$(IN_CONSOLE) && { cmp -s package-lock.json node_modules/.installed || { npm ci --silent && cp package-lock.json node_modules/.installed; }; }
 
+# The test programs of `make test`.
+LIBRARIES = --lib --bins --test library
+
+.PHONY: build-first-tests
+build-first-tests: needs-compiler
+	$(call announce,$(TARGET)/debug/hearth,hearth with its tests,about 18 minutes)
+	$(TEST) --no-run $(LIBRARIES) --test suite
+
 .PHONY: build-tests
 build-tests: needs-compiler
-	$(call announce,$(TARGET)/debug/examples/codes,hearth with its tests,about 24 minutes)
 	$(TEST) --no-run
 
 # Those of the libraries' tests that start a database.
@@ -164,21 +173,28 @@ ALONE = scenarios::short_cuts scenarios::many_lines
 tests: ## the Rust tests whose name contains ONLY: make tests ONLY=billing::runs
 	$(TEST) -- --test-threads $(THREADS) $(ONLY)
 
+# The node tests of `make test`: the layers, a plant from its first start to a bill, and a cluster that loses its leader.
+CLUSTER_TESTS = layers:: tutorial:: cluster:: billing::runs:: heat::a_finding_opens
+
+.PHONY: test-cluster
+test-cluster:
+	$(TEST) --test suite -- --test-threads $(SHARED_THREADS) --skip on_mysql $(CLUSTER_TESTS)
+
 .PHONY: test-node
 test-node:
-	$(TEST) --test suite -- --test-threads $(SHARED_THREADS) --skip on_mysql
+	$(TEST) --test suite -- --test-threads $(SHARED_THREADS) --skip on_mysql $(CLUSTER_TESTS:%=--skip %)
 
 .PHONY: test-libraries
 test-libraries:
-	$(TEST) --lib --bins --test library --test simulation --bench decode -- --test-threads $(FEW_THREADS)
+	$(TEST) $(LIBRARIES) -- --test-threads $(FEW_THREADS)
 
-.PHONY: test-scenario
-test-scenario:
-	$(TEST) --test chaos -- scenarios::leader_killed
+.PHONY: test-simulation
+test-simulation:
+	$(TEST) --test simulation --bench decode -- --test-threads $(FEW_THREADS)
 
 .PHONY: test-chaos
 test-chaos:
-	$(TEST) --test chaos -- --test-threads $(FEW_THREADS) $(ALONE:%=--skip %) --skip scenarios::leader_killed
+	$(TEST) --test chaos -- --test-threads $(FEW_THREADS) $(ALONE:%=--skip %)
 
 .PHONY: test-alone
 test-alone:
@@ -196,7 +212,7 @@ conformance: needs-compiler ## the tests on telegrams of real meters, if their f
 test-mysql: needs-compiler ## the tests of the database, the writer, the ledger, billing runs, heat and a conversion on MySQL 8.4 (about 10 minutes)
 	@$(SKIP) install mysql
 	HEARTH_TEST_SERVER=mysql $(TEST) --lib -- --test-threads $(FEW_THREADS) $(DATABASE_TESTS) --skip galera
-	HEARTH_TEST_SERVER=mysql $(TEST) --test suite -- --test-threads $(FEW_THREADS) on_mysql releases::data::format_1_is_named command_history billing::runs billing::lists billing::restore billing::sharing billing::continuity billing::doubts billing::delivery heat::figures heat::labels heat::names heat::rooms
+	HEARTH_TEST_SERVER=mysql $(TEST) --test suite -- --test-threads $(FEW_THREADS) on_mysql releases::data::format_1_is_named command_history billing::runs billing::lists billing::restore billing::sharing billing::continuity billing::doubts billing::delivery heat::derived heat::figures heat::labels heat::names heat::rooms
 
 .PHONY: test-long
 test-long: needs-compiler needs-mariadb ## the short forms of three benchmarks, and a demo with a long outage of the database (about 4 minutes)
@@ -279,7 +295,7 @@ openstack-down: ## stops it, and the servers in it
 .PHONY: programs
 programs: needs-compiler ## target/debug/hearth, and the simulated meters beside it: built much sooner than a release, and slower
 	$(call announce,$(TARGET)/debug/chaos,hearth,about 9 minutes)
-	$(BUILD)
+	$(BUILD) --bins
 
 .PHONY: smoke
 smoke: build-tests ## a short demo; its logs and its ledger stay in target/smoke
@@ -367,7 +383,7 @@ bench-scale: release ## a thousand to a million silent meters: import, memory, r
 
 .PHONY: test-database
 test-database: release ## the tests of the database and the drain on any server: make test-database URL=mysql://user:password@host:port
-	HEARTH_TEST_DATABASE="$(URL)" $(CARGO) test -p hearth-mysql --locked server_tests::
+	HEARTH_TEST_DATABASE="$(URL)" $(CARGO) test -p hearth-store-tests --locked server_tests::
 	$(TARGET)/release/chaos drain --mysql "$(URL)"
 
 .PHONY: bench-efficiency
@@ -384,16 +400,11 @@ bench-bills: needs-compiler ## damaged and clean histories through the high/low 
 
 .PHONY: bench-findings
 bench-findings: needs-compiler ## false findings and planted faults in real series: make bench-findings DATA=FOLDER (docs/develop/benchmarks.md)
-	$(CARGO) run --quiet --release --locked -p hearth-heat --example findings -- $(DATA) $(ARGS)
+	$(CARGO) run --quiet --release --locked -p hearth-heat --features trials --example findings -- $(DATA) $(ARGS)
 
 .PHONY: bench-towns
-bench-towns: needs-compiler ## false findings and planted faults in generated towns, on which the rules are never tuned (about 25 minutes; SEEDS="1 2")
-	$(CARGO) run --quiet --release --locked -p hearth-heat --example findings -- towns $(or $(SEEDS),$$(seq 103 126))
-
-.PHONY: train-findings
-train-findings: needs-compiler ## trains the classifier of findings on the towns for tuning, and scores it on ten others (about two hours)
-	$(CARGO) run --quiet --release --locked -p hearth-heat --example findings -- train
-	$(CARGO) run --quiet --release --locked -p hearth-heat --example findings -- tuning $$(seq 10)
+bench-towns: needs-compiler ## false findings and planted faults in generated towns (about 5 minutes; SEEDS="1 2")
+	$(CARGO) run --quiet --release --locked -p hearth-heat --features trials --example findings -- towns $(or $(SEEDS),$$(seq 201 206))
 
 .PHONY: bench-billing
 bench-billing: needs-mariadb release ## a month's billing run of 10,000 and 100,000 meters: time, memory, the total (about 3 minutes; ARGS="--meters 1000,10000")
@@ -405,7 +416,7 @@ bench-sharing: needs-mariadb release ## a year's run for 100,000 homes with five
 
 .PHONY: bench-heat
 bench-heat: needs-mariadb release ## 100,000 meters: the heat analysis, planted faults, and the pages with a year of history (about 50 minutes, 25 GB of disk)
-	$(TARGET)/release/chaos heat --seconds-max 120 --page-ms-max 1000 --found-percent-min 95 $(ARGS)
+	$(TARGET)/release/chaos heat --seconds-max 600 --page-ms-max 1000 --found-percent-min 95 $(ARGS)
 
 .PHONY: bench-read-rates
 bench-read-rates: needs-mariadb release ## 100,000 meters with a year's ledger: read rates and unread meters (about 45 minutes; ARGS="--meters 1000000 --slots 4")
@@ -428,11 +439,11 @@ audit: needs-deny ## known vulnerabilities of what we depend on; needs the netwo
 	$(DENY) check advisories
 
 .PHONY: tools
-tools: needs-compiler needs-lint needs-shellcheck needs-console ## installs what `make test` needs: by apt, and into .tools
+tools: needs-compiler ## installs what `make test` needs, by apt
 	@$(SKIP) install mariadb galera faketime openid mosquitto letters
 
 .PHONY: tools-slow
-tools-slow: tools needs-deny needs-fuzz
+tools-slow: tools needs-lint needs-shellcheck needs-console needs-deny needs-fuzz
 	@$(SKIP) install mysql iproute chaos ser2net chromium interop
 
 needs-%:

@@ -75,7 +75,7 @@ pub enum Command {
     /// Verify the archive of old readings
     #[command(subcommand)]
     Archive(archive::Command),
-    /// Dump, restore, move or take over the database; resume after a restore, accept a loss, approve a large deletion
+    /// Dump, restore, move, verify or take over the database; resume after a restore, accept a loss, approve a large deletion
     #[command(subcommand)]
     Database(database::Command),
     /// Run a demo cluster with simulated meters on this machine

@@ -9,17 +9,19 @@ pub const DEFAULT: &str = "info,openraft=error,openraft::raft=off,raft_log=warn,
 pub const QUIET: &str = "warn,openraft=error,openraft::raft=off";
 const CRATES: [&str; 11] =
     ["base", "security", "lists", "cluster", "mysql", "sql", "polling", "control", "writer", "status", "alarms"];
-/// Targets of release 0.2.0, and what they are called now.
-const MOVED: [(&str, &str); 17] = [
+/// Targets of earlier releases, and what they are called now.
+const MOVED: [(&str, &str); 20] = [
     ("cluster::cloud", "cloud"),
     ("cluster::spool", "spool"),
+    ("consumption::analysis", "analysis"),
+    ("consumption::heat_analyser", "analysis::analyser"),
     ("control::admin", "api"),
-    ("control::analysis", "consumption::analysis"),
+    ("control::analysis", "analysis"),
     ("control::bills", "consumption::bills"),
     ("control::leader", "writer"),
     ("control::leader::alarms", "alarms"),
     ("control::leader::fleet", "fleet"),
-    ("control::leader::heat_analyser", "consumption::heat_analyser"),
+    ("control::leader::heat_analyser", "analysis::analyser"),
     ("control::leader::ledger", "writer::slot_ledger"),
     ("control::leader::writer", "writer::pipeline"),
     ("control::leader_status", "status::leader_status"),
@@ -27,6 +29,7 @@ const MOVED: [(&str, &str); 17] = [
     ("control::status", "status"),
     ("mysql::connection", "sql::connection"),
     ("mysql::dump", "sql::dump"),
+    ("mysql::ledger", "ledger"),
     ("mysql::schema", "sql::schema"),
 ];
 

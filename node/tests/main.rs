@@ -27,6 +27,7 @@ mod growth;
 mod harness;
 mod heat;
 mod interop;
+mod layers;
 mod libreoffice;
 mod line_tools;
 mod lists;

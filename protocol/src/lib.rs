@@ -23,6 +23,7 @@ pub mod golden;
 pub mod heard;
 mod json_text;
 pub mod kmp;
+pub mod labels;
 pub mod lorawan;
 mod main_register;
 pub mod mbus;

@@ -67,6 +67,8 @@ bugs! {
     LateAdvanceLost = "late-advance-lost",
     /// Days between two runs are not noticed.
     GapUnnoticed = "gap-unnoticed",
+    /// A late record leaves the stored counts of slots as they are.
+    CountsNotOutdated = "counts-not-outdated",
     /// Changes of billing data are kept only in the database.
     JournalSkipped = "journal-skipped",
     /// A delivery is acknowledged while its records still wait in memory.

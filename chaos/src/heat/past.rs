@@ -8,13 +8,11 @@ use mysql_async::{Conn, Opts};
 
 const YEAR_DAYS: u32 = 365;
 /// Each with the column by which its rows are copied in parts, and the table that lists its values.
-const TABLES: [(&str, &str, &str); 6] = [
+const TABLES: [(&str, &str, &str); 4] = [
     ("heat_meter_day", "meter_id", "meter"),
     ("reading_day", "meter_id", "meter"),
     ("heat_place_day", "place_id", "heat_place"),
     ("heat_unit_day", "place_id", "heat_place"),
-    ("heat_name_day", "place_id", "heat_name_part"),
-    ("heat_label_day", "place_id", "(SELECT DISTINCT sum_id AS place_id FROM heat_label_sum) sums"),
 ];
 const IDS_AT_ONCE: usize = 500;
 

@@ -5,7 +5,7 @@ use protocol::api::admin as api;
 use protocol::api::admin::heat_client::HeatClient;
 use protocol::api::admin::readings_client::ReadingsClient;
 
-use super::Pages;
+use super::{Pages, RARE};
 use crate::clock::Stamp;
 use crate::programs::Console;
 
@@ -38,11 +38,11 @@ impl Pages {
         }
         let pilot_in_region = format!("pilot=yes,{}", terms.first().context("a home has no place")?);
         for selector in ["unit=1", "household=1-101", "pilot=yes", &pilot_in_region, "dialect=mbus"] {
-            calls.push((format!("heat of {selector}"), figures(selector, 30)));
+            calls.push((format!("{RARE}heat of {selector}"), figures(selector, 30)));
             // As many homes as the console asks for.
             let year =
                 api::GetHeatRequest { selector: selector.to_owned(), days: 365, limit: 200, ..Default::default() };
-            calls.push((format!("heat of {selector}, a year"), call!(heat(), get_heat, year)));
+            calls.push((format!("{RARE}heat of {selector}, a year"), call!(heat(), get_heat, year)));
         }
         let (id, meter) = (finding.id, finding.meter);
         let year = api::GetHeatRequest { meter: meter.clone(), days: 365, ..Default::default() };

@@ -4,18 +4,20 @@ use protocol::api::admin as api;
 use protocol::api::admin::ledger_client::LedgerClient;
 use protocol::api::admin::readings_client::ReadingsClient;
 
-use super::Pages;
 use super::meters::DAY_MS;
+use super::{Pages, RARE};
 use crate::programs::Console;
 
 /// Days up to now, the selector, and the groups.
-const SUMMARIES: [(u64, &str, &str); 28] = [
+const SUMMARIES: [(u64, &str, &str); 6] = [
     (7, "", "day"),
     (7, "", "reason"),
     (7, "region=1", "day"),
     (7, "region=1", "reason"),
     (7, "region=1,station=1", "day"),
     (7, "line=line-1", "meter"),
+];
+const RARE_SUMMARIES: [(u64, &str, &str); 22] = [
     (1, "", "station"),
     (1, "station=1*", "line"),
     (2, "", "region,hour"),
@@ -40,10 +42,8 @@ const SUMMARIES: [(u64, &str, &str); 28] = [
     (365, "household=7,building=1", "meter"),
 ];
 /// The same with the order.
-const UNREAD: [(u64, &str, &str); 11] = [
-    (1, "", ""),
-    (7, "", ""),
-    (7, "station=1", ""),
+const UNREAD: [(u64, &str, &str); 3] = [(1, "", ""), (7, "", ""), (7, "station=1", "")];
+const RARE_UNREAD: [(u64, &str, &str); 8] = [
     (1, "", "-slots"),
     (7, "", "-slots"),
     (7, "", "meter"),
@@ -69,6 +69,11 @@ const READINGS: [(&str, &str); 11] = [
     ("household=7,building=1", "low-battery"),
 ];
 
+/// Each question with the beginning of its name.
+fn with_prefixes<T: Copy>(daily: &[T], rare: &[T]) -> impl Iterator<Item = (&'static str, T)> {
+    daily.iter().map(|question| ("", *question)).chain(rare.iter().map(|question| (RARE, *question)))
+}
+
 impl Pages {
     /// Places are named by numbers. `midnight` is the plant's last one, Unix ms.
     pub fn of_ledger(console: &Console, midnight: u64) -> Self {
@@ -80,16 +85,17 @@ impl Pages {
                 ..Default::default()
             })
         };
-        let summaries = SUMMARIES.map(|(days, selector, groups)| {
+        let summaries = with_prefixes(&SUMMARIES, &RARE_SUMMARIES).map(|(prefix, (days, selector, groups))| {
             let by = groups.split(',').map(str::to_owned).collect();
             let request =
                 api::LedgerSummaryRequest { span: span(days, selector), by, limit: 100, ..Default::default() };
-            (format!("rate, {days:>3} d [{selector}] {groups}"), call!(ledger(), summary, request))
+            (format!("{prefix}rate, {days:>3} d [{selector}] {groups}"), call!(ledger(), summary, request))
         });
-        let unread = UNREAD.map(|(days, selector, order)| {
-            let (span, sort) = (span(days, selector), order.to_owned());
+        let unread = with_prefixes(&UNREAD, &RARE_UNREAD).map(|(prefix, (days, selector, order))| {
+            let span = span(days, selector);
+            let sort = order.to_owned();
             let request = api::UnreadRequest { span, sort, limit: 200, only_missed: true, ..Default::default() };
-            (format!("unread, {days} d [{selector}] {order}"), call!(ledger(), unread, request))
+            (format!("{prefix}unread, {days} d [{selector}] {order}"), call!(ledger(), unread, request))
         });
         let readings = READINGS.map(|(selector, flag)| {
             let request = api::ListReadingsRequest {
@@ -101,6 +107,6 @@ impl Pages {
             };
             (format!("readings [{selector}] {flag}"), call!(ReadingsClient::new(console.clone()), list, request))
         });
-        Self(summaries.into_iter().chain(unread).chain(readings).collect())
+        Self(summaries.chain(unread).chain(readings).collect())
     }
 }

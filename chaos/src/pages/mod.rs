@@ -10,6 +10,10 @@ use tokio::time::{Instant, sleep};
 /// From one round of all pages to the next.
 const EVERY: Duration = Duration::from_secs(10);
 
+/// Begins the name of a question across the whole plant that is no part of daily work.
+const RARE: &str = "rare: ";
+const RARE_MS_MAX: u64 = 20_000;
+
 /// Makes the call of a page.
 type Call = Box<dyn Fn() -> BoxFuture<'static, Result<(), tonic::Status>> + Send + Sync>;
 
@@ -65,9 +69,10 @@ impl Times {
         self.0.get(page)?.iter().try_fold(0, |longest, took| Some(longest.max((*took)?)))
     }
 
-    /// The pages of which a call failed, or took longer.
+    /// The pages of which a call failed, or took longer. Rare questions have their own limit.
     pub fn slower_than(&self, most_ms: u64) -> impl Iterator<Item = &String> {
-        self.0.keys().filter(move |page| self.longest(page).is_none_or(|ms| ms > most_ms))
+        let limit = move |page: &str| if page.starts_with(RARE) { RARE_MS_MAX } else { most_ms };
+        self.0.keys().filter(move |page| self.longest(page).is_none_or(|ms| ms > limit(page)))
     }
 
     /// For people.
@@ -77,7 +82,7 @@ impl Times {
             took.sort_unstable();
             let [median, longest] = [took.get(took.len() / 2), took.last()].map(|ms| ms.copied().unwrap_or(0));
             format!(
-                "  {page:<36} median {median} ms   longest {longest} ms   failed {} of {}",
+                "  {page:<42} median {median} ms   longest {longest} ms   failed {} of {}",
                 all.len() - took.len(),
                 all.len()
             )

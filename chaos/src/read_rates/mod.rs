@@ -39,7 +39,7 @@ pub struct Options {
     /// The buffer pool of the private server, MiB
     #[arg(long, default_value_t = 6144)]
     pool_mib: u32,
-    /// Fail if the data of a page take longer
+    /// Fail if the data of a page of daily work take longer, or a rare question takes over 20 s
     #[arg(long, value_name = "MS")]
     page_ms_max: Option<u64>,
 }
@@ -83,7 +83,7 @@ pub async fn run(hearth: &Path, options: &Options, dir: &Path) -> Result<Report>
     for _ in 0..PAGE_ROUNDS {
         all.open_once(&mut pages).await;
     }
-    // From sums, and from packs.
+    // Without a selector, and with one.
     for selector in ["", "unit=*"] {
         check_year(node, options, midnight, selector).await?;
     }

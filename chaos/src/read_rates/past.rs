@@ -15,6 +15,9 @@ pub const YEAR_DAYS: i64 = 365;
 const TALLIED_DAYS: i64 = 8;
 const ROWS_AT_ONCE: u32 = 100_000;
 const WAIT_LIMIT: Duration = Duration::from_secs(3_600);
+/// When the leader's last pass over the open hours began.
+const PACKED_AT: &str =
+    "(SELECT '1970-01-01' + INTERVAL after_meter DIV 1000 SECOND FROM keeper_progress WHERE duty = 'packed')";
 const IS_MISSED: &str = "(meter_id % 100 = 0 OR CRC32(CONCAT(meter_id, slot)) % 1000 = 0)";
 /// Half of the meters have one model, and two more are mixed in at random.
 const MODEL: &str = "ELT(1 + CRC32(meter_id) % 4, 'mbus', 'mbus', 'mbus-diehl-sharky', 'mbus-itron-cf55')";
@@ -61,7 +64,7 @@ impl Past {
              INSERT INTO schedule_slot SELECT 1, {begin}, {end}, {end}, 2, NULL FROM seq_0_to_{last}; \
              INSERT INTO duty SELECT meter_id, @first, @end, 1, line_id, {MODEL} FROM meter ORDER BY meter_id; \
              INSERT INTO reading_latest SELECT meter_id, @midnight, 1 FROM meter ORDER BY meter_id; \
-             UPDATE ledger_horizon SET begins = @begins; DELETE FROM recent_day; DELETE FROM slot_total; \
+             UPDATE ledger_horizon SET begins = @begins; DELETE FROM slot_pack; DELETE FROM slot_total; \
              INSERT INTO slot_total SELECT DISTINCT @begins, meter_id DIV 10000, '', 1, 0, 0, 0, 0, 0 FROM meter; \
              UPDATE keeper_progress SET day = UTC_DATE() + INTERVAL 1 DAY, after_meter = 1 WHERE duty LIKE '%-flags'; \
              REPLACE INTO keeper_progress VALUES ('rolled', @today, 0, '{zone}'), ('tallied', @today - INTERVAL 1 DAY, 0, '{zone}')"
@@ -88,38 +91,22 @@ impl Past {
 
     pub async fn until_counted(&mut self) -> Result<()> {
         self.until(&format!(
-            "(SELECT day = @today FROM keeper_progress WHERE duty = 'summed') AND NOT EXISTS (SELECT 1 FROM rollup_due) \
+            "(SELECT day = @today FROM keeper_progress WHERE duty = 'tallied') AND NOT EXISTS (SELECT 1 FROM rollup_due) \
              AND (SELECT MAX(after_meter) = 0 FROM keeper_progress WHERE duty LIKE '%-flags') \
-             AND EXISTS (SELECT 1 FROM recent_day WHERE counted_at > UTC_TIMESTAMP() - INTERVAL 10 MINUTE) \
              AND (SELECT MAX(begins) > UTC_TIMESTAMP() - INTERVAL 35 MINUTE FROM slot_total) \
-             AND ({} < 100000 OR EXISTS (SELECT 1 FROM open_total WHERE counted_at > UTC_TIMESTAMP() - INTERVAL 2 MINUTE))",
-            self.options.meters
+             AND (SELECT COUNT(*) > 0 AND MIN(is_final) FROM slot_pack WHERE ends > @begins AND ends <= @midnight) \
+             AND {PACKED_AT} > UTC_TIMESTAMP() - INTERVAL 10 MINUTE"
         ))
         .await
     }
 
-    /// Every earlier day of the year gets yesterday's counts. Waits until the node has added them to the week.
+    /// Every earlier day of the year gets yesterday's counts.
     pub async fn lengthen(&mut self) -> Result<()> {
-        let month = "day - INTERVAL DAY(day) - 1 DAY";
-        self.run(&format!(
+        self.run(
             "UPDATE ledger_horizon SET begins = @first; \
-             CREATE TEMPORARY TABLE sums SELECT * FROM slot_sum WHERE span IN (1, 4); DELETE FROM slot_sum; \
-             CREATE TEMPORARY TABLE days SELECT DATE(@today - INTERVAL seq DAY) AS day FROM seq_1_to_{YEAR_DAYS}"
-        ))
+             CREATE TEMPORARY TABLE packs SELECT * FROM slot_pack WHERE ends > @begins AND ends <= @midnight",
+        )
         .await?;
-        let week = format!("{month} + INTERVAL LEAST((DAY(day) - 1) DIV 7, 3) WEEK");
-        for (span, source, first) in [(1, 1, "day"), (2, 1, &week), (3, 1, month), (4, 4, "day")] {
-            let spans = format!("SELECT CAST({first} AS CHAR), COUNT(*) FROM days GROUP BY 1");
-            for (day, n) in self.conn.query::<(String, u32), _>(spans).await? {
-                self.run(&format!(
-                    "INSERT INTO slot_sum SELECT '{day}', {span}, group_id, node_id, reason, unaccounted * {n}, on_time * {n}, \
-                     late * {n}, backfilled * {n}, missed * {n} FROM sums WHERE span = {source}"
-                ))
-                .await?;
-            }
-        }
-        self.run("CREATE TEMPORARY TABLE packs SELECT * FROM slot_pack WHERE ends > @begins AND ends <= @midnight")
-            .await?;
         for days in (1..YEAR_DAYS).rev() {
             self.run(&format!(
                 "REPLACE INTO slot_pack SELECT ends - INTERVAL {days} DAY, minutes, block, 1, counts FROM packs"
@@ -137,8 +124,7 @@ impl Past {
             ))
             .await?;
         }
-        self.run("SET @copied = UTC_TIMESTAMP(3)").await?;
-        self.until("EXISTS (SELECT 1 FROM recent_day WHERE counted_at > @copied)").await
+        Ok(())
     }
 
     async fn run(&mut self, statements: &str) -> Result<()> {

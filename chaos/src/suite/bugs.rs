@@ -41,6 +41,7 @@ pub const BUGS: &[Bug] = &[
     bug("push-ack-before-sync", "pushed-once", &[Kill]),
     bug("checksum-ignored", "true-values", &[GarbledReplies]),
     bug("missed-not-recorded", "slots-accounted", &[Kill, PowerLossAll]),
+    bug("counts-not-outdated", "true-counts", &[Kill]),
     bug("valve-not-read-back", "command-outcomes", &[Kill]),
     bug("deadline-ignored", "command-outcomes", &[Kill, Freeze, PowerLossAll]),
     bug("bill-from-zero", "true-bill", &[Kill]),

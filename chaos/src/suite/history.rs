@@ -109,6 +109,16 @@ pub struct History {
     pub command_rows: Vec<(u64, String)>,
     /// The table `audit`: what was done.
     pub audit_rows: Vec<String>,
+    /// What `hearth database verify` has found after the last fault.
+    #[serde(default)]
+    pub derived: Vec<ComparedTables>,
+}
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct ComparedTables {
+    pub tables: Vec<String>,
+    pub entries: usize,
+    pub wrong: usize,
 }
 
 /// Days are counted from 1970.

@@ -14,7 +14,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::fault::Need;
 use super::history::{History, Ms, PlayedEpisode, Span, now};
-use super::radio_plant::{self, EAST, MAST, SOURCE};
+use super::radio_plant::{self, BACKLOG_METER, EAST, MAST, SOURCE};
 use super::retry::retry;
 use super::schedule::{Schedule, Step};
 use super::testbed::{PATIENCE, Programs, Testbed};
@@ -47,7 +47,7 @@ async fn play_on(bed: &Testbed, field: Field, schedule: &Schedule) -> Result<()>
     // With a planted bug, a refusal can be right.
     let must_bill = has_billing && !has_planted_bug;
     until_healed(bed, now(), false).await.context("the cluster does not come up")?;
-    let token = workload::prepare(bed, &field, schedule.mixed_versions).await?;
+    let radio = workload::prepare(bed, &field, schedule.mixed_versions).await?;
     if must_bill {
         workload::bill_first_day(bed).await?;
     }
@@ -63,7 +63,7 @@ async fn play_on(bed: &Testbed, field: Field, schedule: &Schedule) -> Result<()>
         tokio::join!(play_episodes(bed, &field, schedule), sleep(LENGTH_MIN));
         stop.cancel();
     };
-    tokio::join!(faults, workload::run(bed, schedule.steps().map(|step| step.lasts).sum(), token.as_deref(), &stop));
+    tokio::join!(faults, workload::run(bed, schedule.steps().map(|step| step.lasts).sum(), radio.as_ref(), &stop));
 
     let note = |result: Result<()>| {
         bed.recorder.with(|history| history.unfinished.extend(result.err().map(|error| format!("{error:#}"))));
@@ -78,6 +78,9 @@ async fn play_on(bed: &Testbed, field: Field, schedule: &Schedule) -> Result<()>
         note(workload::until_all_archived(bed).await);
     }
     read_tables(bed).await?;
+    if let Some(radio) = &radio {
+        note(workload::compare_counts(bed, radio.past).await);
+    }
     if has_billing && bed.recorder.with(|history| history.unfinished.is_empty()) {
         if must_bill {
             note(workload::bill_last_day(bed).await);
@@ -182,7 +185,10 @@ async fn until_closed(bed: &Testbed, ended: Ms) -> Result<()> {
 async fn read_tables(bed: &Testbed) -> Result<()> {
     let database = &bed.database;
     let horizon = horizon(bed).await?;
-    let tables = judge::database::read(&database.url().await).await?;
+    let mut tables = judge::database::read(&database.url().await).await?;
+    tables.rows.retain(|row| row.meter != BACKLOG_METER);
+    tables.missed.retain(|row| row.meter != BACKLOG_METER);
+    tables.schedules.duties.remove(BACKLOG_METER);
     let meters = database.query("SELECT meter_id, name FROM meter").await?;
     let commands = database.query("SELECT command_id, idempotency_key FROM command").await?;
     let audit = database.query("SELECT what FROM audit WHERE is_done").await?;

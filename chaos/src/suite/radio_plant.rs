@@ -22,6 +22,10 @@ pub const WEST: &str = "west";
 /// Publishes to the broker.
 pub const MAST: &str = "mast";
 
+/// Its telegrams are all late, and it is none of [`meters`].
+pub const BACKLOG_METER: &str = "backlog";
+pub const BACKLOG_INTERVAL_S: u32 = 300;
+
 /// From one telegram of a meter to its next.
 pub const TRANSMIT_EVERY: Ms = 1_500;
 const INTERVAL_S: u32 = 4;
@@ -55,8 +59,15 @@ pub fn source(seed: u64) -> Source {
         offset_s: meter.offset_s(),
         ..meter.transmitter(seed).spec(&meter.name, SOURCE, INTERVAL_S)
     };
-    let keys = meters.iter().map(|meter| meter.transmitter(seed).key()).collect();
-    Source { name: SOURCE, meters: meters.iter().map(spec).collect(), keys }
+    let backlog = backlog_transmitter(seed);
+    let keys = meters.iter().map(|meter| meter.transmitter(seed).key()).chain([backlog.key()]).collect();
+    let meters = meters.iter().map(spec).chain([backlog.spec(BACKLOG_METER, SOURCE, BACKLOG_INTERVAL_S)]).collect();
+    Source { name: SOURCE, meters, keys }
+}
+
+/// An odd serial number gives it a counter that does not wrap.
+pub fn backlog_transmitter(seed: u64) -> Transmitter {
+    Transmitter::new(seed, FIRST_SERIAL + 999, HEAT)
 }
 
 impl RadioMeter {

@@ -35,6 +35,8 @@ pub enum Command {
     TakeOver(TakeOver),
     #[command(flatten)]
     Decide(cli::database::Decision),
+    #[command(flatten)]
+    Derived(cli::database_verify::Command),
 }
 
 #[derive(Debug, clap::Args)]
@@ -53,6 +55,9 @@ pub fn run(command: Command, global: &client::Global, out: client::output::Out) 
         Command::Restore(args) => client::with_runtime(database_dump::restore(args, out)),
         Command::Move(args) => client::with_runtime(database_move::run(&args, out)),
         Command::TakeOver(args) => client::with_runtime(take_over(args)),
+        Command::Derived(command) => {
+            client::with_session(global, async |session| cli::database_verify::run(command, session, out).await)
+        }
         Command::Decide(decision) => {
             client::with_session(global, async |session| cli::database::run(decision, session, out).await)
         }

@@ -1,4 +1,4 @@
-//! Selectors that name a unit or a home in so many buildings that their sums are stored.
+//! Selectors that name a unit or a home in many buildings.
 
 use protocol::api::admin as api;
 
@@ -7,7 +7,7 @@ use super::town::{DAYS, KWH, Town};
 
 const BUILDINGS: i64 = 202;
 
-/// Of the last ten days: kWh, kWh per m2, and the number of places within. The stored sums must give what the meters give, which
+/// Of the last ten days: kWh, kWh per m2, and the number of places within. The places must give what the meters give, which
 /// are added up one by one if the selector is also about a line.
 async fn total(town: &Town, selector: &str) -> (f64, Option<f64>, u32) {
     town.until_analysed().await;
@@ -20,7 +20,7 @@ async fn total(town: &Town, selector: &str) -> (f64, Option<f64>, u32) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_sums_of_a_common_name_follow_readings_areas_and_moves_and_go_when_it_is_rare() {
+async fn the_heat_of_a_common_name_follows_readings_areas_and_moves() {
     let Some(town) = Town::open(1, "").await else { return };
     let row = |n| format!("h{n},T,{n},A,left,nowhere,mbus,{},daily 00:00\n", 10 + n);
     let rows: String = (1..=BUILDINGS).map(row).collect();
@@ -41,7 +41,6 @@ async fn the_sums_of_a_common_name_follow_readings_areas_and_moves_and_go_when_i
     // Each day that is rolled up would have all meters analysed again, at any point of the test.
     town.server.sql("UPDATE rollup_due SET marked_at = marked_at + INTERVAL 1 DAY").expect("they wait");
     town.analyse().await;
-    town.until("SELECT COUNT(*) = 64 FROM heat_name_part").await;
     assert_eq!(total(&town, "unit=A").await, (20_200.0, None, 202));
     assert_eq!(total(&town, "household=left").await, (20_200.0, None, 0));
     assert_eq!(total(&town, "household=*").await, (22_000.0, None, 0), "with the homes of other names");
@@ -56,11 +55,9 @@ async fn the_sums_of_a_common_name_follow_readings_areas_and_moves_and_go_when_i
     assert_eq!(total(&town, "unit=A").await, (20_165.0, Some(2.0), 202));
     assert_eq!(total(&town, "unit=*").await, (20_205.0, Some(2.0), 203));
 
-    // They are what is read, but only if every place of the name is selected.
     town.run(&format!("meter assign h3 station=U --from {} --reason wrong", town.day(DAYS + 100)));
     town.until_analysed().await;
-    town.server.sql("UPDATE heat_name_day SET energy_joule = 2 * energy_joule").expect("they are marked");
-    for (selector, kwh) in [("household=left", 40_330.0), ("unit=A", 40_330.0), ("station=T,household=left", 20_065.0)]
+    for (selector, kwh) in [("household=left", 20_165.0), ("unit=A", 20_165.0), ("station=T,household=left", 20_065.0)]
     {
         assert_eq!(super::figures(&heat(&town.heat(), selector).await).energy(), kwh, "{selector}");
     }
@@ -69,6 +66,6 @@ async fn the_sums_of_a_common_name_follow_readings_areas_and_moves_and_go_when_i
         town.run(&format!("meter set h{meter} household=right"));
         town.run(&format!("meter assign h{meter} household=right --from {} --reason wrong", town.day(DAYS + 100)));
     }
-    town.until("SELECT COUNT(DISTINCT place_id) = 32 FROM heat_name_day").await;
+    town.until("SELECT COUNT(*) FROM meter WHERE name = 'h7' AND household = 'right'").await;
     assert_eq!(total(&town, "household=left").await, (19_765.0, None, 0));
 }

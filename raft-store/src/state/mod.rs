@@ -392,7 +392,7 @@ impl State {
             return reply.into();
         }
         let selectors = [&before.plant, &self.plant].map(|plant| Some(plant.policies.get(policy?)?.selector.clone()));
-        let is_selected = |meter: &Meter| selectors.iter().flatten().any(|by| by.selects(&before.registry, meter));
+        let is_selected = |meter: &Meter| selectors.iter().flatten().any(|by| before.registry.is_selected(meter, by));
         let concerned = before.registry.meters.values().filter(|meter| policy.is_none() || is_selected(meter));
         self.update_duties(at, &before, concerned.map(|meter| meter.id));
         reply.into()

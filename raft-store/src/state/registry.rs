@@ -23,10 +23,7 @@ pub use super::meter_labels::MeterLabels;
 use super::plant::schedule::Schedule;
 use super::{Refused, Reply};
 
-/// Labels that name a place, the widest first: each has a column in the tables.
-pub const PLACES: [&str; 6] = ["region", "station", "community", "building", "unit", "household"];
-/// Together these labels name one building.
-pub const BUILDING_LABELS: &[&str] = PLACES.split_at(4).0;
+pub use protocol::labels::{BUILDING_LABELS, PLACES};
 
 /// Meters by id. The indexes and the tasks of lines share each one.
 pub type Meters = ByMeter<Arc<Meter>>;

@@ -8,12 +8,7 @@ use super::Refused;
 use super::listener::Listener;
 use super::registry::{Line, LineSpec, Meter, Registry};
 
-/// The label that says what a device measures, where that is not heat.
-pub const MEASURES: &str = "measures";
-/// The value of [`MEASURES`] for hot water.
-pub const HOT_WATER: &str = "hot-water";
-/// The label that only allocators have.
-pub const RATING_FACTOR: &str = "rating_factor";
+pub use protocol::labels::{HOT_WATER, MEASURES, RATING_FACTOR};
 
 impl LineSpec {
     /// Whether it listens, and can have meters.

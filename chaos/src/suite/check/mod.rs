@@ -3,6 +3,7 @@
 mod archive;
 mod bills;
 mod commands;
+mod counts;
 mod evidence;
 mod healing;
 mod linearizability;
@@ -46,12 +47,13 @@ const fn timed(name: &'static str, claim: &'static str, check: fn(&Evidence, &mu
 }
 
 /// Those of the guarantees page, in its order, and then the others.
-pub const PROMISES: [Promise; 20] = [
+pub const PROMISES: [Promise; 21] = [
     safety("one-sender", "Only one node transmits on a line at a time", sender::check),
     safety("stored-once", "Every accepted reading is stored exactly once", readings::stored_once),
     safety("pushed-once", "The slot of an acknowledged message has one reading, and no later one", pushed::check),
     safety("true-values", "Every stored value is what that meter said in that slot", readings::true_values),
     safety("slots-accounted", "Every due slot has a reading, or is missed with a reason", readings::slots_accounted),
+    safety("true-counts", "Every stored count equals its source, or is marked as outdated", counts::check),
     safety(
         "command-outcomes",
         "A command ends with its true outcome, and never starts after its deadline",

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
-use std::process::Stdio;
+use std::process::{Output, Stdio};
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
@@ -126,15 +126,20 @@ impl Api {
 
     /// Runs `hearth` with these arguments against the listed nodes; gives what it prints.
     pub async fn hearth(&self, args: &[&str]) -> Result<String> {
+        let output = self.hearth_output(args).await?;
+        let complaint = String::from_utf8_lossy(&output.stderr);
+        ensure!(output.status.success(), "hearth {}: {}", args.join(" "), complaint.trim());
+        Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+    }
+
+    /// The same, with any exit code.
+    pub async fn hearth_output(&self, args: &[&str]) -> Result<Output> {
         let nodes = self.nodes();
         let at = nodes.iter().filter_map(|node| self.addresses.get(node)).map(|address| format!("--at={address}"));
         let mut command = Command::new(&self.hearth);
         command.args(args).args(at).env(CONTEXTS_VARIABLE, &self.contexts).stdin(Stdio::null()).kill_on_drop(true);
-        let name = format!("hearth {}", args.join(" "));
-        let output =
-            timeout(COMMAND_LIMIT, command.output()).await.with_context(|| format!("{name} does not end"))??;
-        ensure!(output.status.success(), "{name}: {}", String::from_utf8_lossy(&output.stderr).trim());
-        Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+        let output = timeout(COMMAND_LIMIT, command.output()).await;
+        Ok(output.with_context(|| format!("hearth {} does not end", args.join(" ")))??)
     }
 }
 

@@ -202,10 +202,12 @@ fn settings(database: &Database, archive: &Path, dtu_listener: SocketAddr, has_m
         archive.display()
     );
     let newer = if has_mixed_versions { "" } else { &newer };
+    // As in a plant of thousands of meters.
+    let counts_ahead = if has_mixed_versions { "" } else { "count_ahead_meters = 0\n" };
     format!(
         "silent_probe_slots = 4\n\n\
          [mysql]\nendpoints = {:?}\nconnect_timeout = \"1s\"\n\n\
-         [lease]\nclock_limit = \"5s\"\n\n[raft]\npropose_timeout = \"5s\"\n\n[ledger]\nevery = \"1s\"\ngrace = \"10s\"\n\n\
+         [lease]\nclock_limit = \"5s\"\n\n[raft]\npropose_timeout = \"5s\"\n\n[ledger]\nevery = \"1s\"\ngrace = \"10s\"\n{counts_ahead}\n\
          [commands]\nvalve_travel = \"6s\"\n{newer}\n\
          [[dialin]]\nlisten = \"{dtu_listener}\"\nregister = [\"{{id:8d}}{{phone:11d}}\"]\nheartbeat = [\"FE\"]\n",
         database.urls

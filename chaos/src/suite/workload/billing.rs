@@ -213,7 +213,7 @@ async fn list_issued(bed: &Testbed, node: &str) -> Result<Vec<BillingRun>, Statu
 pub async fn bill_the_run(bed: &Testbed) -> Result<()> {
     let mut random = Random::new(bed.seed);
     let polled = bed.config.lines.iter().flat_map(|line| &line.named).map(|meter| meter.name.clone());
-    for name in polled.chain(radio_plant::meters().into_iter().map(|meter| meter.name)) {
+    for name in polled.chain(radio_plant::source(bed.seed).meters.into_iter().map(|meter| meter.name)) {
         retry("taking a meter out of service", async || {
             let request = SetMeterEnabledRequest { name: name.clone(), ..Default::default() };
             let disable = async |console| MetersClient::new(console).set_enabled(request).await;

@@ -1,6 +1,7 @@
 //! The clients that use the cluster while faults are injected. Each records what it asked, and what it was told.
 
 mod archive;
+mod backlog;
 mod billing;
 mod commands;
 mod imports;
@@ -17,6 +18,7 @@ use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
 pub use archive::{export_at_end, until_all_archived};
+pub use backlog::compare_counts;
 pub use billing::{bill_first_day, bill_last_day, bill_the_run, issued_runs};
 pub use commands::ask_for_outcomes;
 pub use radio::read_broker_log;
@@ -53,8 +55,15 @@ impl Client<'_> {
     }
 }
 
-/// Gives the cluster what the clients need. Returns the delivery token. The last release has no billing, archive or radio.
-pub async fn prepare(bed: &Testbed, field: &Field, has_mixed_versions: bool) -> Result<Option<String>> {
+/// What the gateways need.
+#[derive(Debug)]
+pub struct Radio {
+    token: String,
+    pub past: backlog::Past,
+}
+
+/// Gives the cluster what the clients need. With mixed versions there is no billing, archive or radio.
+pub async fn prepare(bed: &Testbed, field: &Field, has_mixed_versions: bool) -> Result<Option<Radio>> {
     registers::prepare(bed).await?;
     tokens::prepare(bed).await?;
     if has_mixed_versions {
@@ -63,11 +72,12 @@ pub async fn prepare(bed: &Testbed, field: &Field, has_mixed_versions: bool) -> 
     billing::prepare(bed, field).await?;
     residents::prepare(bed).await?;
     archive::prepare(bed).await?;
-    radio::prepare(bed).await.map(Some)
+    let token = radio::prepare(bed).await?;
+    Ok(Some(Radio { token, past: backlog::prepare(bed).await? }))
 }
 
 /// Runs all clients until `stop`. `length` is about how long that will be.
-pub async fn run(bed: &Testbed, length: Duration, token: Option<&str>, stop: &CancellationToken) {
+pub async fn run(bed: &Testbed, length: Duration, radio: Option<&Radio>, stop: &CancellationToken) {
     let client = |kind: u64, number: u64| Client {
         bed,
         number,
@@ -83,7 +93,8 @@ pub async fn run(bed: &Testbed, length: Duration, token: Option<&str>, stop: &Ca
         tokens::run(client(6, 0)),
         join_all((0..BILLING_CLIENTS).map(|number| billing::run(client(7, number), length))),
         archive::run(client(8, 0), length),
-        OptionFuture::from(token.map(|token| radio::run(|number| client(9, number), token))),
-        OptionFuture::from(token.map(|_| residents::run(client(10, 0), length))),
+        OptionFuture::from(radio.map(|radio| radio::run(|number| client(9, number), &radio.token))),
+        OptionFuture::from(radio.map(|_| residents::run(client(10, 0), length))),
+        OptionFuture::from(radio.map(|radio| backlog::run(client(11, 0), radio.past, &radio.token, length))),
     );
 }

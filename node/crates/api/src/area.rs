@@ -137,13 +137,13 @@ fn is_hidden(visible: &State, state: &State, meter: &str) -> bool {
 }
 
 fn refuse_lines(visible: &State, state: &State, area: &Selector, lines: &[LineUpdate]) -> Result<(), Message> {
-    let is_inside = |row: &LineUpdate| area.selects_line(&Line { id: LineId(0), spec: row.after.clone() });
+    let is_inside = |row: &LineUpdate| Line { id: LineId(0), spec: row.after.clone() }.is_selected_by(area);
     if let Some(row) = lines.iter().find(|row| !is_inside(row)) {
         return Err(coded!(error::OutsideArea { what: format!("line {}", row.after.name), area }));
     }
     let is_whole = |row: &LineUpdate| {
         let line = state.registry.line_named(&row.after.name);
-        line.is_none_or(|line| area.selects_line(line) && sees_whole_line(visible, state, line.id))
+        line.is_none_or(|line| line.is_selected_by(area) && sees_whole_line(visible, state, line.id))
     };
     if let Some(row) = lines.iter().find(|row| !is_whole(row)) {
         return Err(coded!(error::OutsideArea { what: format!("a part of line {}", row.after.name), area }));

@@ -17,7 +17,10 @@ use super::Admin;
 const KEEPS_LINKS: [(&str, Option<bool>); 3] = [("", None), ("keep", Some(true)), ("revoke", Some(false))];
 
 impl Database for Admin {
+    type VerifyStream = crate::client_stream::ClientStream<api::VerifiedPart>;
+
     calls! {
+        verify(api::VerifyDatabaseRequest) -> Self::VerifyStream = start_verifying;
         resume(api::ResumeDatabaseRequest) -> api::ResumeDatabaseReply = resume_database;
         acknowledge_rollback(api::AcknowledgeRollbackRequest) -> api::AcknowledgeRollbackReply = acknowledge_rollback;
         approve_deletion(api::ApproveDeletionRequest) -> api::ApproveDeletionReply = approve_deletion;

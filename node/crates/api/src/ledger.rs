@@ -4,10 +4,8 @@
 
 use base::clock::cluster_now;
 use base::timetable::Zone;
-use mysql::{
-    GROUPS, Group, LedgerSummary, MeterCondition, PlantZone, SlotFilter, UNREAD_COLUMNS, UnreadMeters, UnreadPage,
-    UnreadQuery, UnreadRow,
-};
+use ledger::{GROUPS, Group, LedgerSummary, SlotFilter, UNREAD_COLUMNS, UnreadPage, UnreadQuery, UnreadRow};
+use mysql::{MeterCondition, PlantZone};
 use protocol::api::admin as api;
 use protocol::api::admin::ledger_server::Ledger;
 use protocol::coded;
@@ -38,7 +36,8 @@ impl Admin {
         &self,
         request: api::LedgerSummaryRequest,
     ) -> Result<api::LedgerSummaryReply, Status> {
-        let (filter, by) = (self.slot_filter(request.span).await?, groups(&request.by)?);
+        let filter = self.slot_filter(request.span).await?;
+        let by = groups(&request.by)?;
         let order = ledger_groups::order(&request.sort, &by)?;
         let plant = self.plant_zone(&request.zone)?;
         let LedgerSummary { groups: counts, counted_at, has_too_many_meters } =
@@ -47,20 +46,23 @@ impl Admin {
             return Err(coded!(error::GroupsTooMany { most: GROUPS_MAX }).invalid_argument());
         }
         let (begins, horizon) = self.ledger.horizon().await.map_err(database_error)?;
-        let (total, group_count) = (Some(ledger_groups::total(&counts)), counts.len() as u32);
+        let total = Some(ledger_groups::total(&counts));
+        let group_count = counts.len() as u32;
         let groups = ledger_groups::page(counts, order, (request.offset, request.limit));
-        let (zone, counted_at) = (plant.name().to_owned(), counted_at.unwrap_or(0));
+        let zone = plant.name().to_owned();
+        let counted_at = counted_at.unwrap_or(0);
         Ok(api::LedgerSummaryReply { groups, total, horizon, begins, zone, counted_at, group_count })
     }
 
     pub(super) async fn unread(&self, request: api::UnreadRequest) -> Result<api::UnreadReply, Status> {
-        let (filter, limit) = (self.slot_filter(request.span).await?, rows(request.limit, &self.config.admin)?);
+        let filter = self.slot_filter(request.span).await?;
+        let limit = rows(request.limit, &self.config.admin)?;
         let page = match request.sort.as_str() {
             "" => UnreadPage::After(page_start(&request.page_token)?),
             sort => UnreadPage::Sorted(order(sort, UNREAD_COLUMNS)?, rows_before(&request.page_token)?),
         };
         let query = UnreadQuery { filter, with_waiting: !request.only_missed, page, limit: limit.saturating_add(1) };
-        let UnreadMeters { rows: mut found, counted_at } = self.ledger.unread(&query).await.map_err(database_error)?;
+        let mut found = self.ledger.unread(&query).await.map_err(database_error)?;
         let is_more = found.len() > limit as usize;
         found.truncate(limit as usize);
         let token = |last: &UnreadRow| match query.page {
@@ -68,11 +70,7 @@ impl Admin {
             UnreadPage::Sorted(_, before) => before.saturating_add(limit).to_string(),
         };
         let next_page_token = found.last().filter(|_| is_more).map(token).unwrap_or_default();
-        Ok(api::UnreadReply {
-            rows: found.into_iter().map(unread_message).collect(),
-            next_page_token,
-            counted_at: counted_at.unwrap_or(0),
-        })
+        Ok(api::UnreadReply { rows: found.into_iter().map(unread_message).collect(), next_page_token, counted_at: 0 })
     }
 
     async fn slot_filter(&self, span: Option<api::LedgerSpan>) -> Result<SlotFilter, Status> {
@@ -116,7 +114,8 @@ impl Admin {
 /// From when to when `span` lasts. It ends now if it names no end.
 fn bounds(span: &api::LedgerSpan, now: u64) -> Result<(u64, u64), Status> {
     // Slots that have not begun are not counted: an end that is far ahead would only cost time.
-    let (from, to) = (span.from, if span.to == 0 { now } else { span.to.min(now.saturating_add(DAY_MS)) });
+    let from = span.from;
+    let to = if span.to == 0 { now } else { span.to.min(now.saturating_add(DAY_MS)) };
     if from == 0 {
         return Err(coded!(error::SpanWithoutBegin).invalid_argument());
     }

@@ -2,8 +2,9 @@
 
 use std::cmp::Reverse;
 
+use ledger::{Group, SlotCounts};
 use lists::read_rate;
-use mysql::{Columns, Group, Order, SlotCounts};
+use mysql::{Columns, Order};
 use protocol::api::admin::LedgerGroup;
 use tonic::Status;
 
@@ -88,7 +89,7 @@ fn message(counts: SlotCounts) -> LedgerGroup {
 
 #[cfg(test)]
 mod tests {
-    use mysql::GROUPS;
+    use ledger::GROUPS;
 
     use super::*;
 

@@ -69,6 +69,7 @@ mod selection;
 mod series;
 mod sorted_meters;
 mod sorting;
+mod verify;
 mod workbooks;
 
 use std::sync::{Arc, MutexGuard};
@@ -76,6 +77,7 @@ use std::time::{Duration, Instant};
 
 use ::cluster::capacity::LineLoads;
 use ::cluster::{Applied, Cluster, ProposeError};
+use ::ledger::LedgerQuery;
 use access::Logins;
 use area::{Areas, refuse_outside, sees_whole_line};
 use base::clock::cluster_now;
@@ -87,7 +89,7 @@ use for_caller::ForCaller;
 pub use imports::checked_line;
 use kept_answers::KeptAnswers;
 use lists::UPLOAD_BYTES_MAX;
-use mysql::{ExpectedCheckpoint, LedgerQuery, Reader};
+use mysql::{ExpectedCheckpoint, Reader};
 use place_index::{PlaceIndex, PlaceIndexes};
 use protocol::api::admin as api;
 use protocol::coded;

@@ -109,7 +109,7 @@ impl<'a> LineList<'a> {
             line.spec.name.contains(&request.name_contains)
                 && (request.node == 0 || self.state.assignment.owner(line.id) == Some(NodeId(request.node)))
                 && (!request.down || self.fault(line).is_down)
-                && selector.as_ref().is_none_or(|selector| selector.selects_line(line))
+                && selector.as_ref().is_none_or(|selector| line.is_selected_by(selector))
                 && has_words(line)
         };
         if is_sorted(request) {

@@ -177,7 +177,7 @@ fn asked_line(state: &State, request: &api::ListMetersRequest) -> Result<Option<
 fn wanted<'a>(state: &'a State, request: &'a api::ListMetersRequest) -> Result<impl Fn(&Meter) -> bool + 'a, Status> {
     let selector = selector(state, &request.selector)?;
     Ok(move |meter: &Meter| {
-        let is_selected = selector.as_ref().is_none_or(|selector| selector.selects(&state.registry, meter));
+        let is_selected = selector.as_ref().is_none_or(|selector| state.registry.is_selected(meter, selector));
         is_selected && meter.name.contains(&request.name_contains)
     })
 }
@@ -258,7 +258,7 @@ fn list(
 ) -> Result<api::ListMetersReply, Status> {
     let line = asked_line(state, request)?;
     let selector = selector(state, &request.selector)?;
-    let is_selected = |meter: &Meter| selector.as_ref().is_none_or(|s| s.selects(&state.registry, meter));
+    let is_selected = |meter: &Meter| selector.as_ref().is_none_or(|s| state.registry.is_selected(meter, s));
     let show = |name: &str, meter: &Meter| {
         let is_listed = name.contains(&request.name_contains) && line.is_none_or(|line| meter.line == line);
         (is_listed && is_selected(meter)).then(|| meter_message(state, meter))

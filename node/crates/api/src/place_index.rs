@@ -92,7 +92,9 @@ impl PlaceIndex {
         let terms: Vec<_> = terms.map(|(name, value)| (name, alone(name, value))).collect();
         let lines = registry.lines.values().filter_map(|line| Some((line, *self.lines.get(&line.id)?)));
         lines
-            .filter(|(line, meters)| terms.iter().all(|(name, term)| !meters.inherit(name) || term.selects_line(line)))
+            .filter(|(line, meters)| {
+                terms.iter().all(|(name, term)| !meters.inherit(name) || line.is_selected_by(term))
+            })
             .collect()
     }
 
@@ -103,7 +105,7 @@ impl PlaceIndex {
         selector: &'a Selector,
     ) -> impl Iterator<Item = &'a Meter> + use<'a> {
         let meters = self.lines(registry, Some(selector)).into_iter().flat_map(|(line, _)| registry.meters_of(line.id));
-        meters.filter(|meter| selector.selects(registry, meter))
+        meters.filter(|meter| registry.is_selected(meter, selector))
     }
 
     /// Those of `silent` that `selector` selects, in their order. Where a line decides for all its meters, none is looked at.
@@ -118,7 +120,8 @@ impl PlaceIndex {
         silent.chunk_by(|one, next| one.why.line == next.why.line).filter_map(move |silent| {
             let (line, meters) = *lines.get(&silent.first()?.meter.line)?;
             let selector = selector.filter(|selector| !selector.names().all(|name| meters.inherit(name)));
-            let is_selected = |it: &&ListedMeter| selector.is_none_or(|selector| selector.selects(registry, &it.meter));
+            let is_selected =
+                |it: &&ListedMeter| selector.is_none_or(|selector| registry.is_selected(&it.meter, selector));
             Some(SilentOfLine { line, meters, selected: silent.iter().filter(is_selected).collect() })
         })
     }
@@ -162,7 +165,7 @@ pub(super) mod tests {
             for State { registry, .. } in &states {
                 let mut found: Vec<_> = indexes.of(String::new(), registry).selected(registry, &selector).collect();
                 found.sort_by_key(|meter| meter.id);
-                let all: Vec<_> = registry.all_meters().filter(|meter| selector.selects(registry, meter)).collect();
+                let all: Vec<_> = registry.all_meters().filter(|meter| registry.is_selected(meter, &selector)).collect();
                 assert_eq!(found, all);
             }
         }

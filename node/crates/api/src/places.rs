@@ -104,7 +104,7 @@ fn count<'a>(
             level.entry(line.spec.labels.get(label).map(String::as_str)).or_default().add(line.id, meters.count);
             continue;
         }
-        let is_within = |meter: &&Meter| within.is_none_or(|within| within.selects(registry, meter));
+        let is_within = |meter: &&Meter| within.is_none_or(|within| registry.is_selected(meter, within));
         for meter in registry.meters_of(line.id).filter(is_within) {
             level.entry(registry.label(meter, label)).or_default().add(line.id, 1);
         }
@@ -143,7 +143,7 @@ mod tests {
         fn a_place_counts_the_meters_and_lines_that_its_selector_selects(state in plants(), text in SELECTORS) {
             let counted = |text: &str| {
                 let selector: Selector = text.parse().expect("a selector");
-                let meters = state.registry.meters.values().filter(|meter| selector.selects(&state.registry, meter));
+                let meters = state.registry.meters.values().filter(|meter| state.registry.is_selected(meter, &selector));
                 let mut lines: Vec<_> = meters.map(|meter| meter.line).collect();
                 let meters = lines.len();
                 lines.dedup();

@@ -129,7 +129,7 @@ fn effect(state: &State, entry: &Entry) -> Result<api::ScheduleEffect, Status> {
 
 /// Whether the policy selects a meter and changes nothing for it, because the meter has a schedule of its own.
 fn keeps_own_schedule(state: &State, policy: &Policy, meter: &Meter) -> bool {
-    meter.schedule != MeterSchedule::Inherited && policy.selector.selects(&state.registry, meter)
+    meter.schedule != MeterSchedule::Inherited && state.registry.is_selected(meter, &policy.selector)
 }
 
 fn to_u32(count: usize) -> u32 {
@@ -143,7 +143,7 @@ fn policies(state: &State, area: Option<&Selector>) -> Vec<api::SchedulePolicy> 
     policies.sort_by_key(|policy| (policy.rank, &policy.name));
     let meters = || state.registry.all_meters();
     let message = |policy: &Policy| {
-        let selects = |meter: &&Meter| policy.selector.selects(&state.registry, meter);
+        let selects = |meter: &&Meter| state.registry.is_selected(meter, &policy.selector);
         let follows = |meter: &&Meter| state.plant.schedule_of(&state.registry, meter).1 == policy.name;
         let selected: Vec<&Meter> = meters().filter(selects).collect();
         let following = selected.iter().copied().filter(follows).count();

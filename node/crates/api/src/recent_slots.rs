@@ -44,7 +44,7 @@ fn meter_sets(
 ) -> Result<Vec<Option<RoaringTreemap>>, Status> {
     let wanted = selector(state, &request.selector)?;
     let all = (has_area || wanted.is_some()).then(|| {
-        let is_wanted = |meter: &&_| wanted.as_ref().is_none_or(|wanted| wanted.selects(&state.registry, meter));
+        let is_wanted = |meter: &&_| wanted.as_ref().is_none_or(|wanted| state.registry.is_selected(meter, wanted));
         state.registry.all_meters().filter(is_wanted).map(|meter| meter.id.0).collect()
     });
     let mut sets = vec![all];

@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use billing::{Counter, Days, Groups, ROW_FIELDS, Unit};
+use billing_store::BillingStore;
 use consumption::bills::{Calculator, PAGE_METERS};
-use mysql::{BillingStore, PlantZone};
+use mysql::PlantZone;
 use protocol::api::admin as api;
 use protocol::api::admin::reports_server::Reports;
 use protocol::coded;

@@ -158,8 +158,8 @@ impl Admin {
         let (copy, is_of_lines) = (state.clone(), field != "name");
         let is_registered = run_blocking(move || {
             let registry = &copy.registry;
-            let is_line = is_of_lines && registry.lines.values().any(|line| selector.selects_line(line));
-            Ok(is_line || registry.meters.values().any(|meter| selector.selects(registry, meter)))
+            let is_line = is_of_lines && registry.lines.values().any(|line| line.is_selected_by(&selector));
+            Ok(is_line || registry.meters.values().any(|meter| registry.is_selected(meter, &selector)))
         })
         .await?;
         let condition = MeterCondition::new(field, value);

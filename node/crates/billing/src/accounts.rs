@@ -4,7 +4,7 @@ use jiff::civil::Date;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
-use raft_store::state::plant::Selector;
+use protocol::labels::Selector;
 
 use crate::days::Days;
 use crate::households::Households;

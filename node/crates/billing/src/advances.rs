@@ -55,10 +55,12 @@ impl Advance {
 
     /// `account` is the one that `given` names.
     pub fn parse(given: &api::Advance, account: &Account) -> Result<Self, Message> {
-        let (day, currency) = (input::day("day", &given.day)?, input::currency(&given.currency)?);
+        let day = input::day("day", &given.day)?;
+        let currency = input::currency(&given.currency)?;
         given.place.keys().try_for_each(|label| Place::check_label(label))?;
         let fits = |place: &&Place| given.place.iter().all(|(label, value)| place.label(label) == Some(value.trim()));
-        let (amount, number) = (parse_money(&given.amount, &currency)?, &account.number);
+        let amount = parse_money(&given.amount, &currency)?;
+        let number = &account.number;
         let mut homes: Vec<_> = account.homes_on(day).filter(fits).collect();
         // It is removed because that day has become another tenant's.
         if homes.is_empty() && amount.is_zero() {

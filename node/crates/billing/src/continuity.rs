@@ -9,7 +9,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::civil::Date;
 use protocol::coded;
 use protocol::codes::Message;
-use raft_store::planted::Bug;
 use rust_decimal::Decimal;
 use vee::Status;
 
@@ -287,6 +286,6 @@ pub fn unbilled_days(tariffs: &Tariffs, period: Days, statement: &Statement, oth
         .split(tariffs.dates(), |day| tariffs.on(&statement.place, day).is_some())
         .iter()
         .any(|(_, is_priced)| *is_priced);
-    let is_owed = (is_priced || tariffs.0.is_empty()) && !Bug::GapUnnoticed.is_planted();
+    let is_owed = is_priced || tariffs.0.is_empty();
     is_owed.then(|| coded!(remark::DaysUnbilled { from: gap.from, to: gap.to, run: other.run }))
 }

@@ -3,7 +3,7 @@
 use jiff::civil::Date;
 use protocol::coded;
 use protocol::codes::Message;
-use raft_store::state::sources::{HOT_WATER, MEASURES, RATING_FACTOR};
+use protocol::labels::{HOT_WATER, MEASURES, RATING_FACTOR};
 use rust_decimal::Decimal;
 
 use crate::input;

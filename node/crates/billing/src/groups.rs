@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use protocol::api::admin as api;
-use raft_store::state::registry::PLACES;
+use protocol::labels::PLACES;
 use rust_decimal::Decimal;
 use vee::Status;
 

@@ -3,7 +3,7 @@
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
-use raft_store::state::plant::Selector;
+use protocol::labels::Selector;
 
 use crate::input;
 use crate::place::Place;

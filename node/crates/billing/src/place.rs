@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, HashMap};
 
 use protocol::coded;
 use protocol::codes::Message;
-use raft_store::state::plant::Selector;
-use raft_store::state::registry::PLACES;
+use protocol::labels::PLACES;
+use protocol::labels::Selector;
 use sha2::{Digest as _, Sha256};
 
 use crate::input;
@@ -15,7 +15,7 @@ pub type Labels = BTreeMap<String, String>;
 pub type PlaceKey = [u8; 16];
 
 /// The numbers of levels down to a building and to a unit.
-pub const BUILDING: usize = raft_store::state::registry::BUILDING_LABELS.len();
+pub const BUILDING: usize = protocol::labels::BUILDING_LABELS.len();
 pub(crate) const UNIT: usize = 5;
 /// Bytes of a path that decide its order.
 const SORTED_BYTES: usize = 160;

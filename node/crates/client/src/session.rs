@@ -9,6 +9,7 @@ use protocol::api::admin::alarms_client::AlarmsClient;
 use protocol::api::admin::billing_client::BillingClient;
 use protocol::api::admin::cluster_client::ClusterClient;
 use protocol::api::admin::commands_client::CommandsClient;
+use protocol::api::admin::database_client::DatabaseClient;
 use protocol::api::admin::delivery_client::DeliveryClient;
 use protocol::api::admin::fleet_client::FleetClient;
 use protocol::api::admin::heat_client::HeatClient;
@@ -78,7 +79,8 @@ impl Session {
     /// `timeout` is for each address.
     async fn open_within(login: &Login, timeout: Duration) -> Result<Self, Failure> {
         let endpoints = login.at.iter().map(|at| endpoint(at)).collect::<Result<Vec<_>, _>>()?;
-        let (mut errors, mut without_leader) = (Vec::new(), None);
+        let mut errors = Vec::new();
+        let mut without_leader = None;
         for (at, endpoint) in login.at.iter().zip(endpoints) {
             match tokio::time::timeout(timeout, connect(at, &endpoint, login)).await {
                 Ok(Ok((session, true))) => return Ok(session),
@@ -115,6 +117,11 @@ impl Session {
     /// Its calls take as long as the file or the run needs. A node that is gone is noticed by the keep-alive.
     pub fn billing(&self) -> BillingClient<Console> {
         BillingClient::new(self.unlimited.clone()).max_decoding_message_size(ANSWER_BYTES_MAX)
+    }
+
+    /// A comparison of all tables takes as long as it needs.
+    pub fn database(&self) -> DatabaseClient<Console> {
+        DatabaseClient::new(self.unlimited.clone())
     }
 
     pub fn delivery(&self) -> DeliveryClient<Console> {
@@ -241,7 +248,8 @@ pub async fn all_offsets<T>(
     what: &str,
     mut page: impl AsyncFnMut(u32) -> Result<(Vec<T>, u64), Failure>,
 ) -> Result<Vec<T>, Failure> {
-    let (mut all, most) = (Vec::new(), most.unwrap_or(usize::MAX));
+    let mut all = Vec::new();
+    let most = most.unwrap_or(usize::MAX);
     loop {
         let (rows, total) = page(u32::try_from(all.len()).unwrap_or(u32::MAX)).await?;
         let is_empty = rows.is_empty();

@@ -7,8 +7,9 @@ use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use billing::{Row, Run, RunState};
+use billing_store::BillingStore;
 use futures::future::try_join;
-use mysql::{BillingStore, PlantZone};
+use mysql::PlantZone;
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::planted::Bug;

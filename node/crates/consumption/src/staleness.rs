@@ -2,7 +2,8 @@
 //! run carries what they change.
 
 use billing::Run;
-use mysql::{BillingStore, BuildingEntry, DatabaseError};
+use billing_store::{BillingStore, BuildingEntry};
+use mysql::DatabaseError;
 use protocol::coded;
 use protocol::codes::Message;
 

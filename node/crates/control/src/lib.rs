@@ -2,6 +2,7 @@
 #![recursion_limit = "256"]
 
 pub mod backup;
+pub mod derived;
 pub mod journal;
 pub mod leader;
 pub mod valve_rules;

@@ -6,13 +6,14 @@ use billing::{
     Contact, Counter, Days, Decimal, Issuers, Item, Mailing, MonthlyUse, Place, Reach, Run, RunRow, RunState,
     Statement, Unit,
 };
+use billing_store::BillingStore;
 use consumption::bills::{Calculator, Comparison, comparisons};
 use documents::information::{self, Informed};
 use documents::statement::{self, Earlier, Printed};
 use documents::{Document, Envelope, Language};
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
-use mysql::{BillingStore, DatabaseError};
+use mysql::DatabaseError;
 use protocol::api::admin as api;
 use raft_store::state::plant::Selector;
 

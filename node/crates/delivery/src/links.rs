@@ -3,8 +3,8 @@
 use base::clock::cluster_now;
 use base::config::Config;
 use billing::Account;
+use billing_store::BillingStore;
 use jiff::civil::Date;
-use mysql::BillingStore;
 use protocol::api::admin::ResidentLink;
 use raft_store::state::restores::Links;
 use sha2::{Digest as _, Sha256};

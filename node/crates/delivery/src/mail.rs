@@ -4,11 +4,11 @@ use std::io;
 
 use base::config::Config;
 use billing::Mailing;
+use billing_store::Queued;
 use documents::{pdf, text};
 use mail_builder::MessageBuilder;
 use mail_builder::headers::address::Address;
 use mail_builder::headers::raw::Raw;
-use mysql::Queued;
 use protocol::api::admin::MessagePreview;
 
 use crate::letters::Letter;

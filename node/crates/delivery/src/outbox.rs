@@ -1,7 +1,8 @@
 //! Puts messages into the outbox, and keeps a restored database from sending any again.
 
 use billing::{Mailing, MessageState};
-use mysql::{BillingStore, DatabaseError, MailingRow, Messages};
+use billing_store::{BillingStore, MailingRow, Messages};
+use mysql::DatabaseError;
 use raft_store::state::mail::Mail;
 
 /// Begins a transaction in which nobody else changes `mailing`, whose letters have to be there. If the database has forgotten

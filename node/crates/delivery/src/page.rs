@@ -13,10 +13,10 @@ use axum::response::{Html, IntoResponse as _, Response};
 use axum::routing::get;
 use base::clock::cluster_now;
 use billing::{Account, Days, Decimal, Place, Run, Statement};
+use billing_store::{BillingStore, RoomTemperature};
 use documents::overview::{self, Home, Room};
 use documents::{html, pdf};
 use jiff::Timestamp;
-use mysql::{BillingStore, RoomTemperature};
 use raft_store::state::UnixMillis;
 use tokio::sync::Semaphore;
 

@@ -6,12 +6,13 @@ use anyhow::ensure;
 use base::clock::cluster_now;
 use base::config::Config;
 use billing::Days;
+use billing_store::BillingStore;
 use cluster::Cluster;
 use consumption::bills::Calculator;
 use jiff::Timestamp;
 use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
-use mysql::{BillingStore, DatabaseError, PlantZone, SessionPurpose};
+use mysql::{DatabaseError, PlantZone, SessionPurpose};
 use raft_store::state::State;
 use raft_store::state::plant::Selector;
 

@@ -12,7 +12,7 @@ use std::time::Duration;
 use anyhow::{Context as _, bail, ensure};
 use base::config::{Config, mail_address, name_and_address};
 use billing::{Mailing, MessageState};
-use mysql::{Attempt, BillingStore, MailingRow, Queued};
+use billing_store::{Attempt, BillingStore, MailingRow, Queued};
 use raft_store::state::Entry;
 use raft_store::state::inventory::InventoryChange;
 use smtp::{Refusal, Session, TokenCache};

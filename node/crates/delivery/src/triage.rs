@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use billing::Mailing;
-use mysql::Queued;
+use billing_store::Queued;
 use smtp::{Concern, Refusal};
 
 /// So many unclear refusals with one code, and no letter taken between them, concern the sender.

@@ -179,9 +179,14 @@ impl Kind {
         }
     }
 
-    /// Whether it says that the meter counts wrongly, and so holds its rows of a bill.
+    /// Whether the meter's readings contradict physics, so that its rows of a bill are held. A drift is only inferred from its past.
+    pub const fn holds_bill(self) -> bool {
+        matches!(self, Self::SwappedSensors | Self::StuckMeter | Self::EnergyMismatch)
+    }
+
+    /// Whether it says that the meter counts wrongly.
     pub const fn is_meter_fault(self) -> bool {
-        matches!(self, Self::SwappedSensors | Self::StuckMeter | Self::EnergyMismatch | Self::SensorDrift)
+        self.holds_bill() || matches!(self, Self::SensorDrift)
     }
 
     /// Whether its days are no reference for later ones: a repair would look like a new fault.

@@ -7,7 +7,6 @@
 //!
 //! Values are integers in the fixed units of readings: J, mL, mW, m°C and mK. Times are Unix milliseconds.
 
-pub mod classifier;
 mod finding;
 mod input;
 mod neighbours;
@@ -25,7 +24,7 @@ mod used;
 pub use finding::{Finding, Indication, Kind, Measure, Point};
 pub use input::{Meter, Period, WINDOW_DAYS};
 pub use rooms::{RoomDay, RoomSums};
-pub use rules::{findings, findings_by};
+pub use rules::findings;
 pub use summary::{DaySummary, Sample};
 pub use sums::{Figures, Sums};
 pub use used::Used;

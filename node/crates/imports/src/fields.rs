@@ -200,7 +200,7 @@ fn selectable_label((key, value): (String, String)) -> Result<(String, String), 
     if value.contains([',', ';']) || value.ends_with('*') {
         return Err(coded!(row::LabelSigns { label: key, text: value }));
     }
-    consumption::analysis::labels::check(&key, &value)?;
+    analysis::labels::check(&key, &value)?;
     Ok((key, value))
 }
 

@@ -7,7 +7,6 @@ use raft_store::state::UnixMillis;
 use sql::connection::{DatabaseError, Session, millis, only};
 
 use super::flagged::{self, IndexedTable};
-use super::rollup::slot_sum;
 
 /// Clocks that differ by no more than this agree.
 pub const CLOCK_TOLERANCE_MS: u64 = 10 * 60_000;
@@ -39,7 +38,7 @@ impl Clocks {
 
     /// The moment after which rows lie in the future. `None` where the clocks disagree, or show a time before the database was
     /// set up.
-    pub(super) async fn future(self, session: &mut Session) -> Result<Option<Value>, DatabaseError> {
+    pub async fn future(self, session: &mut Session) -> Result<Option<Value>, DatabaseError> {
         let Some(now) = self.agreed() else { return Ok(None) };
         let future = session.moment(now + CLOCK_TOLERANCE_MS)?;
         let later = session.query("SELECT 1 FROM database_owner WHERE since > ?", vec![future.clone()]).await?;
@@ -86,10 +85,6 @@ pub async fn repair_progress(session: &mut Session, clocks: Clocks) -> Result<()
         let day = match duty.as_str() {
             flagged::ARCHIVE_KEY => continue,
             flagged::old_keys::PROGRESS_KEY => "SELECT DATE(?) + INTERVAL 1 DAY",
-            slot_sum::PROGRESS_KEY => {
-                slot_sum::forget(session).await?;
-                continue;
-            }
             "rolled" => "SELECT MAX(day) FROM reading_day WHERE day < DATE(?)",
             "tallied" => "SELECT MAX(day) FROM slot_tally WHERE day < DATE(?)",
             _ => "SELECT DATE(MIN(slot)) FROM reading WHERE slot < DATE(?)",

@@ -10,7 +10,7 @@ use raft_store::state::UnixMillis;
 use sql::connection::{DatabaseError, Session, cell, only};
 use sql::schema::partitions::partition_name;
 
-use super::rollup::PlantZone;
+use crate::plant_zone::PlantZone;
 
 /// The middle one of so many measurements counts.
 const MEASUREMENTS: usize = 15;

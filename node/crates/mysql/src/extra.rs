@@ -56,3 +56,7 @@ pub fn counter(extra: &Extra) -> Option<MessageCounter> {
     let number = |key| u32::try_from(extra.get(key)?.as_u64()?).ok();
     Some(MessageCounter { key: number(KEY_NUMBER)?, value: number(MESSAGE_COUNTER)? })
 }
+
+pub fn json_cell<T: serde::de::DeserializeOwned>(row: &mysql_async::Row, name: &str) -> Option<T> {
+    serde_json::from_str(&sql::connection::cell::<Option<String>>(row, name)??).ok()
+}

@@ -9,6 +9,7 @@ mod days;
 mod maintenance;
 pub mod old_keys;
 mod search;
+pub mod verify;
 
 use bitmaps::Bitmaps;
 pub use clearing::{clear_frames, clear_lost};
@@ -21,7 +22,7 @@ pub use search::Candidates;
 use sql::connection::{DatabaseError, Session, if_table_exists};
 use sql::schema::progress;
 
-use crate::rollup::PlantZone;
+use crate::plant_zone::PlantZone;
 use crate::slot_key::SlotKey;
 
 /// The number of a bit of [`Quality`], or one of the following.

@@ -89,7 +89,7 @@ pub async fn last_change(session: &mut Session, expected: u64) -> Result<u64, Da
     if last >= expected { Ok(last) } else { read_last_change(session, " LOCK IN SHARE MODE").await }
 }
 
-pub(crate) async fn read_last_change(session: &mut Session, lock: &str) -> Result<u64, DatabaseError> {
+pub async fn read_last_change(session: &mut Session, lock: &str) -> Result<u64, DatabaseError> {
     let rows = session.query(&format!("SELECT last_change FROM billing_journal WHERE id = 1{lock}"), ()).await?;
     rows.first().and_then(only).ok_or_else(|| session.unexpected("table", "billing_journal"))
 }

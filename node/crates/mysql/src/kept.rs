@@ -3,7 +3,7 @@
 use protocol::MissReason;
 use sql::connection::{DatabaseError, Session, as_ms, cell};
 
-use crate::read::places::list;
+use crate::meter_sets::list;
 
 /// Moments are Unix ms.
 #[derive(Debug, Clone, PartialEq, Eq)]

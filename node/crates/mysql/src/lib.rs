@@ -1,86 +1,69 @@
-//! The queries of every table. Nothing above this crate knows SQL; sessions, migrations and dumps are those of the crate `sql`.
+//! The tables of readings, and what the other stores share. Sessions, migrations and dumps are those of the crate `sql`.
 //!
 //! ```text
-//!   analysis     day summaries of meters, sums of places and findings; what has to be analysed
-//!   bills        edits, households, tariffs, billing runs and the outbox; the registers that bills are made from
+//!   write        records of the spools, the last reading of each meter, copies of lines, meters and commands
+//!   read         lists of readings for the console, exports, freezes that nobody read
+//!   redecode     stored telegrams, and the rows that change when they are decoded again; kept: those that wait for a key
+//!   rollup       days and months of each meter
+//!   flagged      the index by which flagged readings are found
+//!   archive      closed days of readings move to Parquet files, and are read there
+//!
+//!   derived      how a derived table is compared with its source
+//!   count_marks, heat_requests   what a change makes out of date in the ledger and in the heat analysis
+//!
 //!   examine      what a server is like, for people who set it up
 //!   recovery     what a restored cluster learns from its database
-//!   redecode     stored telegrams, and the rows that change when they are decoded again
 //!   retention    which deletions are too large to be made without a person
 //!   clocks       the database's clock beside the cluster's time; repairs after a clock that was ahead
-//!   read         lists of readings for the console, exports, freezes that nobody read
-//!   archive      closed days of readings move to Parquet files, and are read there
-//!   ledger       which slots were due, and what became of each
-//!   write        records of the spools, the last reading of each meter, copies of lines, meters and commands
-//!   flagged      the index by which flagged readings are found
-//!   kept         the telegrams of missed slots that wait for a key or a format
-//!   rollup       days and months of each meter; the slots of past days, counted
-//!   selection    which meters a question is about
-//!   begun_slots  due slots with their outcomes, page by page
-//!   duty_pages   ranges of meters that bound a statement about due slots
 //! ```
 //!
-//! Functions take a [`Session`]: one connection, with the settings it was opened
-//! with. Every statement has a time limit, and writing something again changes nothing.
+//! Functions take a [`Session`]: one connection, with the settings it was opened with. Every statement has a time limit, and writing
+//! something again changes nothing.
 
-mod analysis;
-mod archive;
-mod begun_slots;
-mod bills;
+pub mod archive;
 mod clocks;
-mod counter_days;
-mod counter_months;
-mod duty_pages;
+pub mod count_marks;
+pub mod derived;
 mod examine;
-mod extra;
+pub mod extra;
 mod flagged;
 mod growing_spans;
+pub mod heat_requests;
 pub mod inventory;
 mod kept;
-mod late;
-mod ledger;
-mod meter_sets;
+pub mod meter_sets;
+mod order;
+mod plant_zone;
 mod read;
 pub mod recovery;
 mod redecode;
 mod retention;
-mod rollup;
-mod selection;
-#[cfg(test)]
-mod server_tests;
+mod retired;
+pub mod rollup;
+pub mod selection;
 mod slot_key;
-#[cfg(any(test, feature = "testing"))]
+#[cfg(feature = "testing")]
 pub mod testing;
 mod write;
 
-pub use analysis::{
-    AnalysedDays, FINDING_COLUMNS, FindingFilter, HeatDay, LabelDay, LabelSum, Member, Members, PlaceDay, PlaceName,
-    Places, Request, Requests, SelectedSite, Step, StoredFinding, VisitResult,
-};
-pub use bills::{
-    ACCOUNT_COLUMNS, ADVANCE_COLUMNS, AdvanceSpan, Attempt, Author, BALANCE_COLUMNS, BillingStore, BuildingEntry,
-    COST_COLUMNS, Change, Columns, EDIT_COLUMNS, HOUSEHOLD_COLUMNS, HouseholdFilter, ImportedReading, MESSAGE_COLUMNS,
-    MailingRow, Messages, MeterFacts, Order, Page, Queued, ROW_COLUMNS, RoomTemperature, RowFilter, RunColumn, RunPage,
-    RunQuery, STATEMENT_COLUMNS, StatementFilter, StoredEdit,
-};
 pub use clocks::{CLOCK_TOLERANCE_MS, Clocks, repair_duties, repair_latest, repair_progress};
-pub use counter_days::Register;
-pub use counter_months::CounterMonth;
 pub use examine::{Growth, ServerFacts, examine, growth};
+pub use flagged::verify as flag_index;
 pub use flagged::{forget_old_flags, index_older_flags};
 pub use kept::{KeptRow, kept_telegrams};
-pub use ledger::{
-    DutyRow, GROUPS, GatewayCoverage, GeneratedSlots, Group, Ledger, LedgerError, LedgerQuery, LedgerSlot, LedgerState,
-    LedgerSummary, PackRepair, RecentCount, ScheduleRow, SlotCounts, SlotFilter, SlotRow, SourceCoverage, SweepLimits,
-    UNREAD_COLUMNS, UnreadMeters, UnreadPage, UnreadQuery, UnreadRow, count_open_slots,
-};
+pub use order::{Columns, Order, Page};
+pub use plant_zone::{PlantZone, QUARTER_MS};
+pub use read::places::places as meter_places;
 pub use read::{
     ActQuery, CommandColumn, CommandCount, CommandQuery, Export, ExportQuery, ExportedRow, MarkedMeter, MarkedMeters,
     MeterDay, MeterPlace, MissedFreeze, MissingFreezes, Reader, ReadingQuery, ReadingRow, StoredCommand,
 };
 pub use redecode::{Correction, SlotSpan, StoredRecord, TelegramStore};
 pub use retention::Retention;
-pub use rollup::{PlantZone, roll_up};
+pub use retired::withdraw_retired_sums;
+pub use rollup::counter_days::Register;
+pub use rollup::counter_months::CounterMonth;
+pub use rollup::{RollupSpan, roll_up};
 pub use selection::MeterCondition;
 pub use sql::connection::checkpoint::{
     LoadWatch, SampleRow, SpoolPosition, StoredCheckpoint, inspect, require_checkpoint,
@@ -95,12 +78,12 @@ pub use sql::schema::{
     migrate, migrate_for, take_over,
 };
 pub use write::{
-    ActRow, CheckpointRows, CommandRow, LastReading, LineRow, MeterRow, RecordWriter, RegistryChanges,
+    ActRow, CheckpointRows, CommandRow, LastReading, LineRow, MISSED_BUT_READ, MeterRow, RecordWriter, RegistryChanges,
     UnreadableRecord, WriteResult, drop_old_acts, first_checkpoint, in_key_order, last_readings, registered_ids,
     reject_unreadable, update_registry,
 };
-#[cfg(test)]
-pub use write::{update_last_readings, write_acts, write_commands};
+#[cfg(feature = "testing")]
+pub use write::{PlantLabels, update_last_readings, write_acts, write_commands};
 
 pub use self::archive::{
     ArchiveComparison, ArchivedDay, FileFault, archive_next_day, compare_archive, give_up_files, mark_archive,

@@ -2,8 +2,6 @@
 
 use mysql_async::Row;
 
-use crate::read::places::list;
-
 pub const WORD: u64 = u64::BITS as u64;
 /// Looking up a row takes about as long as reading so many in their order.
 const ROWS_PER_LOOKUP: u64 = 5;
@@ -47,4 +45,15 @@ pub fn around(ids: &[u64]) -> String {
         }
         _ => format!("IN ({})", list(ids)),
     }
+}
+
+/// A condition for these ids alone.
+pub fn among<'a>(ids: impl IntoIterator<Item = &'a u64>) -> String {
+    format!("IN ({})", list(ids))
+}
+
+/// Numbers, and as text: a statement has at most 65,535 places for values.
+pub fn list<'a>(ids: impl IntoIterator<Item = &'a u64>) -> String {
+    let ids: Vec<_> = ids.into_iter().map(u64::to_string).collect();
+    if ids.is_empty() { "NULL".to_owned() } else { ids.join(",") }
 }

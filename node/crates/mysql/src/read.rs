@@ -86,6 +86,11 @@ impl Reader {
         Self { connection: SharedConnection::new(config) }
     }
 
+    /// A connection of its own.
+    pub async fn connect(&self) -> Result<Session, DatabaseError> {
+        self.connection.connect().await
+    }
+
     /// Refuses servers that lack the cluster's last checkpoint.
     pub fn expecting(self, expected: ExpectedCheckpoint) -> Self {
         Self { connection: self.connection.expecting(expected) }

@@ -14,8 +14,9 @@ use serde_json::{Map, Value as Json};
 use sql::connection::checkpoint::require_checkpoint;
 use sql::connection::{DatabaseError, as_ms, cell, millis};
 
-use super::rollup::{PlantZone, RollupSpan, days_over, request};
+use super::rollup::{RollupSpan, days_over, request};
 use super::write::{QUANTITIES, RecordWriter, update_last_readings};
+use crate::plant_zone::PlantZone;
 use crate::{extra, flagged};
 
 /// Rows of a page, and so of a transaction.

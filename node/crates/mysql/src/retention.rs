@@ -11,7 +11,7 @@ use sql::connection::{DatabaseError, Session, millis, only};
 use sql::schema::partitions::has_day_before;
 use sql::schema::progress;
 
-use super::rollup::PlantZone;
+use crate::plant_zone::PlantZone;
 
 const DAY_MS: u64 = 86_400_000;
 /// The longest span of data that is deleted without approval.

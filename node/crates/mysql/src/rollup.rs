@@ -1,58 +1,47 @@
-//! Days and months of each meter, made from its readings, and its slots counted by day. All are made again when
-//! something late arrives.
+//! Days and months of each meter, made from its readings. Both are made again when something late arrives.
 //!
 //! ```text
 //!   writer: a record of a day that is over -+
 //!                                           v
 //!   table maintenance: a day has ended -> rollup_due (day) --> reading_day --> rollup_due (month) --> reading_month
-//!                      its slots closed -> rollup_due (slots of the day) --> slot_tally --> slot_sum
 //! ```
 //!
 //! Rows are read without a lock. A request in `rollup_due` is removed in the transaction that writes its result, and
 //! only if it did not come again meanwhile: a crash, a late reading or a second leader costs work, never a value.
 
-pub mod block;
+pub mod counter_days;
+pub mod counter_months;
 mod day;
+pub mod late;
 mod month;
-mod plant_zone;
-mod requests;
-pub mod slot_outcome;
-pub mod slot_pack;
-pub mod slot_sum;
-pub mod slot_tally;
-pub mod slot_total;
+pub mod requests;
+pub mod verify;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use day::{DAYS, ReadingSample};
 use jiff::ToSpan;
 use jiff::civil::Date;
 use month::{DayValues, MONTHS};
-pub use plant_zone::PlantZone;
 use raft_store::state::UnixMillis;
 use requests::{Requests, before, lock_unchanged, next_requests, remove_requests, request_next_meters};
 pub use requests::{RollupSpan, days_over, request};
 use sql::connection::{DatabaseError, NamedRow, Session, Table, millis, only};
 use sql::schema::progress;
 
-use super::analysis::requests::request_if_analysed;
+use crate::heat_requests::request_if_analysed;
+use crate::meter_sets::list;
+use crate::plant_zone::PlantZone;
 
 /// Does a part of each kind of work there is at `now`. Returns false where there was none.
 pub async fn roll_up(session: &mut Session, zone: &PlantZone, now: UnixMillis) -> Result<bool, DatabaseError> {
     let days = roll_up_days(session, zone, now).await?;
     let months = roll_up_months(session, now).await?;
-    let tallied = slot_tally::tally(session, zone, now).await?;
     // A day that has ended is requested only when few requests are left: so they stay few even when years are made at
     // once.
     let limit = session.settings.rollup_meters;
     let ended = days < limit && request_ended_day(session, zone, now).await?;
-    let closed = tallied < limit && slot_tally::request_closed_day(session, zone, now).await?;
-    let totalled = slot_total::total(session, zone).await?;
-    let summed = match progress(session, slot_tally::PROGRESS_KEY).await? {
-        Some(counted) if counted.zone == zone.name() => slot_sum::sum_up(session, zone, counted.day, now).await?,
-        _ => false,
-    };
-    Ok(days > 0 || months > 0 || tallied > 0 || ended || closed || totalled || summed)
+    Ok(days > 0 || months > 0 || ended)
 }
 
 async fn roll_up_days(session: &mut Session, zone: &PlantZone, now: UnixMillis) -> Result<usize, DatabaseError> {
@@ -63,38 +52,59 @@ async fn roll_up_days(session: &mut Session, zone: &PlantZone, now: UnixMillis) 
     Ok(requests.numbers.len())
 }
 
-/// The rows of `reading_day` by meter; none where the readings of the day were dropped, or begin to be: the rows that
-/// are there stay as they are.
-async fn day_rows(
+/// The readings of `day` by meter; none where they were dropped, or begin to be: the rows that were made of them stay as they are.
+async fn day_samples(
     session: &mut Session,
     zone: &PlantZone,
-    requests: &Requests,
-) -> Result<BTreeMap<u64, NamedRow>, DatabaseError> {
+    day: Date,
+    meters: &str,
+) -> Result<BTreeMap<u64, Vec<ReadingSample>>, DatabaseError> {
     let kept = progress(session, "kept").await?;
-    let (begin, end) = zone.bounds(requests.day);
-    if kept.is_some_and(|kept| begin < PlantZone::utc().bounds(kept.day).0) {
-        return Ok(BTreeMap::new());
-    }
-    let bounds = vec![session.moment(begin)?, session.moment(end)?];
+    let (begin, end) = zone.bounds(day);
     let mut samples = BTreeMap::<u64, Vec<_>>::new();
-    for row in session.query(&ReadingSample::query(&requests.meters()), bounds.clone()).await? {
+    if kept.is_some_and(|kept| begin < PlantZone::utc().bounds(kept.day).0) {
+        return Ok(samples);
+    }
+    for row in session.query(&ReadingSample::query(meters), vec![session.moment(begin)?, session.moment(end)?]).await? {
         let sample = ReadingSample::from_row(&row);
         let (meter, sample) = sample.ok_or_else(|| session.unexpected("table", "reading"))?;
         samples.entry(meter).or_default().push(sample);
     }
+    Ok(samples)
+}
+
+/// The rows that `late_reading` lacks for these samples of a day: meter, slot and true time.
+async fn unnoted_late_slots(
+    session: &mut Session,
+    (begin, end): (u64, u64),
+    samples: &BTreeMap<u64, Vec<ReadingSample>>,
+) -> Result<Vec<(u64, u64, u64)>, DatabaseError> {
+    let bounds = vec![session.moment(begin)?, session.moment(end)?];
+    let noted = BTreeSet::from_iter(late::noted(session, &list(samples.keys()), bounds).await?);
     let late = samples
         .iter()
         .flat_map(|(meter, samples)| day::late_slots(samples).into_iter().map(|(slot, at)| (*meter, slot, at)));
     // An earlier pushed reading may have replaced a late one.
     let moved =
-        |(meter, slot, at)| Some((meter, slot, day::booked_at(samples.get(&meter)?, slot).filter(|now| *now != at)?));
-    let moved = crate::late::noted(session, &requests.meters(), bounds).await?.into_iter().filter_map(moved);
-    crate::late::note(session, late.chain(moved).collect()).await?;
+        noted.iter().filter_map(|&(meter, slot, _)| Some((meter, slot, day::booked_at(samples.get(&meter)?, slot)?)));
+    Ok(late.chain(moved).filter(|row| !noted.contains(row)).collect())
+}
+
+/// The rows of `reading_day` by meter. It stores those of the other tables of days.
+async fn day_rows(
+    session: &mut Session,
+    zone: &PlantZone,
+    requests: &Requests,
+) -> Result<BTreeMap<u64, NamedRow>, DatabaseError> {
+    let samples = day_samples(session, zone, requests.day, &requests.meters()).await?;
+    let bounds = zone.bounds(requests.day);
+    let late = unnoted_late_slots(session, bounds, &samples).await?;
+    late::note(session, late).await?;
     let firsts = Vec::from_iter(samples.iter().flat_map(|(meter, samples)| day::first_counters(*meter, samples)));
     let changed = Vec::from_iter(firsts.iter().map(|(counter, first)| (*counter, first.meter)));
-    crate::counter_days::store(session, requests.day, firsts).await?;
-    crate::counter_months::update(session, requests.day, &changed).await?;
-    let row = |(meter, samples): (u64, Vec<_>)| (meter, day::row(meter, requests.day, (begin, end), &samples));
+    counter_days::store(session, requests.day, firsts).await?;
+    counter_months::update(session, requests.day, &changed).await?;
+    let row = |(meter, samples): (u64, Vec<_>)| (meter, day::row(meter, requests.day, bounds, &samples));
     Ok(samples.into_iter().map(row).collect())
 }
 
@@ -107,17 +117,24 @@ fn months_of(day: Date, today: Date) -> Vec<Date> {
 
 async fn roll_up_months(session: &mut Session, now: UnixMillis) -> Result<usize, DatabaseError> {
     let Some(requests) = next_requests(session, RollupSpan::Month, now).await? else { return Ok(0) };
-    let month = requests.day;
+    let rows = month_rows(session, requests.day, &requests.meters()).await?;
+    store(session, &requests, MONTHS, rows, &[], now).await?;
+    Ok(requests.numbers.len())
+}
+
+/// The rows of `reading_month` by meter.
+async fn month_rows(
+    session: &mut Session,
+    month: Date,
+    meters: &str,
+) -> Result<BTreeMap<u64, NamedRow>, DatabaseError> {
     let bounds = [month.saturating_sub(1.month()), month.saturating_add(1.month())].map(|day| day.to_string());
     let mut days = BTreeMap::<u64, Vec<_>>::new();
-    for row in session.query(&DayValues::query(&requests.meters()), bounds.to_vec()).await? {
+    for row in session.query(&DayValues::query(meters), bounds.to_vec()).await? {
         let (meter, day) = DayValues::from_row(&row).ok_or_else(|| session.unexpected("table", "reading_day"))?;
         days.entry(meter).or_default().push(day);
     }
-    let row = |(meter, days): (&u64, &Vec<_>)| Some((*meter, month::row(*meter, month, days)?));
-    let rows = days.iter().filter_map(row).collect();
-    store(session, &requests, MONTHS, rows, &[], now).await?;
-    Ok(requests.numbers.len())
+    Ok(days.iter().filter_map(|(meter, days)| Some((*meter, month::row(*meter, month, days)?))).collect())
 }
 
 /// Writes the rows that are still requested, requests the months and analyses that change with them, and removes the requests.

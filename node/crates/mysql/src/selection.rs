@@ -87,12 +87,12 @@ impl MeterCondition {
     }
 
     /// That all of them hold, with the values for its places.
-    pub(crate) fn together(conditions: &[Self]) -> (String, Vec<Value>) {
+    pub fn together(conditions: &[Self]) -> (String, Vec<Value>) {
         let sql: String = conditions.iter().map(|it| format!("{} AND {}", it.prefilter(), it.sql())).collect();
         (format!("TRUE{sql}"), conditions.iter().flat_map(Self::values).collect())
     }
 
-    pub(crate) fn is_about(&self, column: &str) -> bool {
+    pub fn is_about(&self, column: &str) -> bool {
         matches!(self.field, Field::Column { table: 'm', name } if name == column)
     }
 

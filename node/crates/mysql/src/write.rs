@@ -43,14 +43,16 @@ use rows::RecordRow;
 use sql::connection;
 use sql::connection::{DatabaseError, Session, SessionPurpose, moment};
 pub use transaction::MISSED_BUT_READ;
-#[cfg(test)]
+#[cfg(feature = "testing")]
 pub use {
     audit::write_acts,
     registry_tables::{PlantLabels, write_commands},
 };
 
 use super::flagged;
-use super::rollup::{PlantZone, RollupSpan, days_over, request, slot_tally, slot_total};
+use super::rollup::{RollupSpan, days_over, request};
+use crate::count_marks;
+use crate::plant_zone::PlantZone;
 
 /// What became of a batch.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -143,7 +145,7 @@ impl RecordWriter {
             "records have to be in key order"
         );
         // Before the rows, so that no summary uses counts of slots that are about to change.
-        self.request_tallies(records).await?;
+        self.outdate_day_counts(records).await?;
         flagged::note(&mut self.session, records).await?;
         let rejections = self.write_by_all_connections(records, is_new).await?;
         for rejection in &rejections {
@@ -155,12 +157,12 @@ impl RecordWriter {
         let readings = records.iter().copied().filter(|record| matches!(record.content, Some(Content::Reading(_))));
         let days = past_days(&self.zone, readings);
         request(&mut self.session, RollupSpan::Day, days, cluster_now()).await?;
-        self.request_tallies(records).await?;
+        self.outdate_day_counts(records).await?;
         // A pushed reading may have replaced one whose bits a correction has cleared meanwhile.
         let pushed = Vec::from_iter(records.iter().copied().filter(|record| record.heard_at > 0));
         flagged::note(&mut self.session, &pushed).await?;
         let slots = records.iter().map(|record| (record.meter, record.slot));
-        slot_total::outdate(&mut self.session, slots, cluster_now()).await?;
+        count_marks::outdate_quarters(&mut self.session, slots, cluster_now()).await?;
         let rejected: Vec<_> = rejections.into_iter().map(|rejection| rejection.index).collect();
         Ok(WriteResult { rows: records.len().saturating_sub(rejected.len()) as u64, rejected })
     }
@@ -189,9 +191,9 @@ impl RecordWriter {
         all_rejections(results)
     }
 
-    async fn request_tallies(&mut self, records: &[&SpoolRecord]) -> Result<(), DatabaseError> {
+    async fn outdate_day_counts(&mut self, records: &[&SpoolRecord]) -> Result<(), DatabaseError> {
         let days = past_days(&self.zone, records.iter().copied());
-        slot_tally::request_counted_days(&mut self.session, &self.zone, &days, cluster_now()).await
+        count_marks::outdate_days(&mut self.session, &self.zone, &days, cluster_now()).await
     }
 }
 
@@ -211,7 +213,8 @@ struct BatchRecord<'r> {
 /// `batch` in at most `count` parts of about the same size. No meter is in two parts.
 fn parts<'p, 'r>(batch: &'p [BatchRecord<'r>], count: usize) -> Vec<&'p [BatchRecord<'r>]> {
     let count = count.min(batch.len() / LEAST_ROWS).max(1);
-    let (mut parts, mut rest) = (Vec::with_capacity(count), batch);
+    let mut parts = Vec::with_capacity(count);
+    let mut rest = batch;
     for left in (1..=count).rev() {
         let size = rest.len() / left;
         let last_meter = rest.get(size.saturating_sub(1)).map(|last| last.record.meter);
@@ -244,7 +247,8 @@ async fn write_by_one_connection(
 
 /// Halves what is refused until it is a single row.
 async fn commit_or_reject(session: &mut Session, rows: &[RecordRow<'_>]) -> Result<Vec<Rejection>, DatabaseError> {
-    let (mut waiting, mut rejections) = (vec![rows], Vec::new());
+    let mut waiting = vec![rows];
+    let mut rejections = Vec::new();
     while let Some(part) = waiting.pop() {
         match (transaction::commit(session, part).await, part) {
             (Ok(()), _) => {}
@@ -264,7 +268,8 @@ async fn commit_or_reject(session: &mut Session, rows: &[RecordRow<'_>]) -> Resu
 /// What every connection rejected. Where one failed, an error after which to connect anew comes before one after which
 /// to try again.
 fn all_rejections(results: Vec<Result<Vec<Rejection>, DatabaseError>>) -> Result<Vec<Rejection>, DatabaseError> {
-    let (mut rejections, mut worst) = (Vec::new(), None);
+    let mut rejections = Vec::new();
+    let mut worst = None;
     for result in results {
         match result {
             Ok(more) => rejections.extend(more),

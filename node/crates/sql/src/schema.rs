@@ -62,6 +62,7 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (28, "flag summaries", include_str!("../../../../migrations/0028_flag_summaries.sql")),
     (29, "cost kinds", include_str!("../../../../migrations/0029_cost_kinds.sql")),
     (30, "label additions", include_str!("../../../../migrations/0030_label_additions.sql")),
+    (31, "fewer counts", include_str!("../../../../migrations/0031_fewer_counts.sql")),
 ];
 
 /// The feature level that each migration waits for: the lowest at which every node can work with its result.
@@ -97,6 +98,8 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     FeatureLevel::INVENTORY,
     FeatureLevel::INVENTORY,
     FeatureLevel::CARRIED_CHARGES,
+    FeatureLevel::CARRIED_CHARGES,
+    // Nodes below this level use the tables that it drops.
     FeatureLevel::CARRIED_CHARGES,
 ];
 

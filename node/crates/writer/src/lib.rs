@@ -14,12 +14,12 @@
 //! `missing_freezes` answers the other nodes, and `redecode` corrects stored readings when a user asks.
 #![recursion_limit = "256"]
 
-mod advance_counts;
 mod audit_log;
 pub mod change_marks;
 mod ended_commands;
 mod history;
 pub mod missing_freezes;
+mod packer;
 mod past_slots;
 mod pipeline;
 mod progress_marks;

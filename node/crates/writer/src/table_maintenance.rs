@@ -18,7 +18,7 @@ use raft_store::state::UnixMillis;
 use status::leader_status::LeaderStatus;
 use tokio_util::sync::CancellationToken;
 
-use crate::advance_counts::AdvanceCounts;
+use crate::packer::Packer;
 
 /// A look goes by the time at which it began, so no request settles while it lasts.
 const LOOK_MAX: Duration = Duration::from_secs(60);
@@ -35,7 +35,7 @@ pub(super) struct TableMaintenance {
     leader_status: LeaderStatus,
     config: Arc<Config>,
     partitioned_at: Option<Moment>,
-    counts: AdvanceCounts,
+    packer: Packer,
     /// Before partitions are changed again.
     ticks_left: u32,
     is_failing: bool,
@@ -50,7 +50,7 @@ impl TableMaintenance {
             leader_status,
             config,
             partitioned_at: None,
-            counts: AdvanceCounts::default(),
+            packer: Packer::default(),
             ticks_left: 0,
             is_failing: false,
             held: Vec::new(),
@@ -104,7 +104,8 @@ impl TableMaintenance {
 
     async fn guard_retention(&mut self, session: &mut Session, clocks: Clocks) -> Result<(), DatabaseError> {
         let approved = self.cluster.state().state.database.approved_deletions.clone();
-        let (mut held, mut deletions) = (Vec::new(), Vec::new());
+        let mut held = Vec::new();
+        let mut deletions = Vec::new();
         for retention in Retention::ALL {
             if let Some(deletion) = retention.held(session, &self.config.ledger, clocks.reached(), &approved).await? {
                 held.push(retention);
@@ -146,8 +147,9 @@ impl TableMaintenance {
             flags_left = flags_left
                 && (mysql::index_older_flags(session).await? || mysql::forget_old_flags(session, now).await?);
             let meters = self.cluster.state().state.registry.meters.len();
-            let counted = self.counts.step(session, &zone, meters).await?;
-            if !rolled && !emptied && !flags_left && !counted {
+            let counted = ledger::count_closed_slots(session, &zone, now).await?;
+            let packed = self.packer.step(session, &zone, meters >= self.config.ledger.count_ahead_meters).await?;
+            if ![rolled, emptied, flags_left, counted, packed].contains(&true) {
                 break;
             }
         }

@@ -27,8 +27,8 @@ use super::registry::{Meter, MeterSchedule, Registry};
 use super::{Refused, Reply, UnixMillis};
 use calendar::Calendar;
 use duty::{Duties, ZonedSchedule};
+pub use protocol::labels::Selector;
 use schedule::Schedule;
-pub use selector::Selector;
 
 /// When meters are read.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -69,7 +69,7 @@ impl Plant {
     fn inherited<'a>(&'a self, registry: &'a Registry, meter: &Meter) -> (Cow<'a, Schedule>, &'a str) {
         let is_optical = meter.address.dialect().is_optical();
         let counting = self.policies.values().filter(|policy| !is_optical || policy.selector.is_explicit());
-        let selecting = counting.filter(|policy| policy.selector.selects(registry, meter));
+        let selecting = counting.filter(|policy| registry.is_selected(meter, &policy.selector));
         if let Some(policy) = selecting.min_by_key(|policy| policy.rank) {
             return (Cow::Borrowed(&policy.schedule), &policy.name);
         }

@@ -113,7 +113,7 @@ impl Admin {
             .find_accounts(
                 &conditions,
                 &request.search,
-                (order(&request.sort, mysql::ACCOUNT_COLUMNS)?, page(request.offset, request.limit)),
+                (order(&request.sort, billing_store::ACCOUNT_COLUMNS)?, page(request.offset, request.limit)),
             )
             .await;
         let (numbers, total) = found.map_err(failed)?;
@@ -156,7 +156,8 @@ impl Admin {
             .find_advances(
                 &conditions,
                 &request.search,
-                (order(&request.sort, mysql::ADVANCE_COLUMNS)?, page(request.offset, request.limit)),
+                order(&request.sort, billing_store::ADVANCE_COLUMNS)?,
+                page(request.offset, request.limit),
             )
             .await;
         let (advances, total) = found.map_err(failed)?;

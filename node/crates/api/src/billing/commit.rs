@@ -2,8 +2,8 @@
 
 use base::clock::cluster_now;
 use billing::Run;
+use billing_store::BillingStore;
 use control::journal::{JournalFiles, copy_to_another_node};
-use mysql::BillingStore;
 use mysql::dump::DumpError;
 use protocol::coded;
 use protocol::codes::{Message, act};

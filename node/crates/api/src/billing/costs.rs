@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use billing::{Cost, CostKind, PlaceKey};
-use mysql::BillingStore;
+use billing_store::BillingStore;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
@@ -70,7 +70,8 @@ impl Admin {
             .find_costs(
                 &conditions,
                 &request.search,
-                (order(&request.sort, mysql::COST_COLUMNS)?, page(request.offset, request.limit)),
+                order(&request.sort, billing_store::COST_COLUMNS)?,
+                page(request.offset, request.limit),
             )
             .await;
         let (costs, total) = found.map_err(failed)?;

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use billing::{Counter, Days, Row, Run, RunState, Unit};
+use billing_store::{BillingStore, Change};
 use consumption::bills::Draft;
 use consumption::runs;
-use mysql::{BillingStore, Change};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
@@ -193,7 +193,7 @@ impl Admin {
             None => coded!(act::DeviceDeclaredFailed { meter, from, to, counter: counter.name() }),
         };
         let change = Change::Settlement { days, device, amount, calculated };
-        store.add_edit((row.meter_id, Some(counter)), &change, &act, &author).await.map_err(failed)?;
+        store.add_edit(row.meter_id, Some(counter), &change, &act, &author).await.map_err(failed)?;
         Ok(act)
     }
 }

@@ -2,8 +2,9 @@
 
 use base::clock::cluster_now;
 use billing::{Counter, Days, Unit};
+use billing_store::{BillingStore, Change};
 use consumption::bills::{MeterBill, Registers};
-use mysql::{BillingStore, Change, MeterPlace};
+use mysql::MeterPlace;
 use protocol::api::{Caller as Needed, admin as api};
 use protocol::coded;
 use protocol::codes::Message;
@@ -46,8 +47,8 @@ impl Admin {
         let meter = stored_meter(&mut store, id, &request.meter).await?;
         let (change, act) = self.change(&mut store, &meter, counter, &request).await?;
         store.begin().await.map_err(failed)?;
-        let edit = store.add_edit((id, Some(counter)), &change, &act, &author).await.map_err(failed)?;
-        store.request_analysis_of_edit((edit.id, id), &change, &self.zone()).await.map_err(failed)?;
+        let edit = store.add_edit(id, Some(counter), &change, &act, &author).await.map_err(failed)?;
+        store.request_analysis_of_edit(edit.id, id, &change, &self.zone()).await.map_err(failed)?;
         let warnings = match change {
             Change::Reading { at, .. } | Change::Correction { at, .. } => {
                 self.warnings(&mut store, id, counter, at).await?
@@ -66,8 +67,8 @@ impl Admin {
         counter: Counter,
         at: u64,
     ) -> Result<Vec<api::BillRemark>, Status> {
-        let (history, day) =
-            (self.registers(store, meter, counter, (at, at)).await?.history, |at| self.zone().day_of(UnixMillis(at)));
+        let history = self.registers(store, meter, counter, (at, at)).await?.history;
+        let day = |at| self.zone().day_of(UnixMillis(at));
         if !history.fits(at) {
             return Ok(vec![billing::remark(coded!(remark::ManualReadingUnfit { day: day(at) }))]);
         }
@@ -92,11 +93,14 @@ impl Admin {
         let kind = billing::choice("kind", &request.kind, &KINDS).map_err(Message::invalid_argument)?;
         let unit = Unit::named(&request.unit, counter).map_err(Message::invalid_argument)?;
         let value = |field, text| unit.parse(field, text).map_err(Message::invalid_argument);
-        let (at, until) = (request.at, if request.until == 0 { request.at } else { request.until });
+        let at = request.at;
+        let until = if request.until == 0 { request.at } else { request.until };
         if let Some(wrong) = [at, until].into_iter().find(|at| !(EARLIEST_MS..=cluster_now().0).contains(at)) {
             return Err(coded!(error::EditTimeWrong { time: self.local_time(wrong) }).invalid_argument());
         }
-        let (name, time, register) = (&meter.name, self.local_time(at), counter.name());
+        let name = &meter.name;
+        let time = self.local_time(at);
+        let register = counter.name();
         Ok(match kind {
             Kind::Reading => {
                 let value = value("value", &request.value)?;
@@ -108,7 +112,8 @@ impl Admin {
             Kind::Correction => {
                 let value = value("value", &request.value)?;
                 let (at, before) = self.first_reading(store, meter, counter, (at, at + MINUTE_MS - 1), true).await?;
-                let (before, new) = (shown(before, unit), shown(value, unit));
+                let before = shown(before, unit);
+                let new = shown(value, unit);
                 (
                     Change::Correction { at, value },
                     coded!(act::ReadingCorrected { meter: name, counter: register, value: new, before, time }),
@@ -124,10 +129,11 @@ impl Admin {
                 )
             }
             Kind::Exchange => {
-                let (last, first) = (value("value", &request.value)?, value("first value", &request.first_value)?);
+                let last = value("value", &request.value)?;
+                let first = value("first value", &request.first_value)?;
                 let serial = billing::text("serial number", &request.serial).map_err(Message::invalid_argument)?;
-                let (serial, [old, new]) =
-                    (if serial.is_empty() { "-" } else { &serial }, [last, first].map(|value| shown(value, unit)));
+                let serial = if serial.is_empty() { "-" } else { &serial };
+                let [old, new] = [last, first].map(|value| shown(value, unit));
                 (
                     Change::Exchange { at, last, first },
                     coded!(act::ExchangeEntered {
@@ -198,10 +204,12 @@ impl Admin {
         &self,
         api::WithdrawEditRequest { id }: api::WithdrawEditRequest,
     ) -> Result<api::Edit, Status> {
-        let (author, area) = (self.author_with_reason()?, self.area_meters().await?);
+        let author = self.author_with_reason()?;
+        let area = self.area_meters().await?;
         let mut store = self.billing_store().await?;
         let missing = || not_found("edit", &id.to_string());
-        let mysql::StoredEdit { change, message: edit } = store.edit(id).await.map_err(failed)?.ok_or_else(missing)?;
+        let billing_store::StoredEdit { change, message: edit } =
+            store.edit(id).await.map_err(failed)?.ok_or_else(missing)?;
         if let Some(area) = area {
             let meters = if change == Change::Import {
                 store.imported_meters(id).await.map_err(failed)?
@@ -222,7 +230,7 @@ impl Admin {
         }
         store.begin().await.map_err(failed)?;
         store.withdraw(id, &author).await.map_err(failed)?;
-        store.request_analysis_of_edit((id, edit.meter_id), &change, &self.zone()).await.map_err(failed)?;
+        store.request_analysis_of_edit(id, edit.meter_id, &change, &self.zone()).await.map_err(failed)?;
         let withdrawn = store.edit(id).await.map_err(failed)?.ok_or_else(missing)?;
         self.record_and_commit(
             &mut store,
@@ -238,8 +246,10 @@ impl Admin {
         } else {
             Some(vec![self.edited_meter(&request.meter).await?])
         };
-        let order = (!request.sort.is_empty()).then(|| order(&request.sort, mysql::EDIT_COLUMNS)).transpose()?;
-        let (before, page) = (Some(request.before).filter(|id| *id != 0), page(request.offset, request.limit));
+        let order =
+            (!request.sort.is_empty()).then(|| order(&request.sort, billing_store::EDIT_COLUMNS)).transpose()?;
+        let before = Some(request.before).filter(|id| *id != 0);
+        let page = page(request.offset, request.limit);
         let edits =
             self.billing_store().await?.edits(meters.as_deref(), before, (order, page)).await.map_err(failed)?;
         Ok(api::ListEditsReply { edits })

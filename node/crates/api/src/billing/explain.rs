@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use billing::{Counter, Days, RunRow, Statement, Unit};
+use billing_store::BillingStore;
 use consumption::bills::{Calculator, MeterBill};
-use mysql::BillingStore;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;

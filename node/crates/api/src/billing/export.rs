@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use billing::{Row, Run, RunRow, Statement, Unit};
+use billing_store::BillingStore;
 use delivery::files::{self, LetterFile};
 use delivery::letters::Letters;
 use lists::billing_export::tables::{self, RunTable};
 use lists::csv_writer::{BYTE_ORDER_MARK, CsvWriter};
 use lists::language::Language;
 use lists::sheet::{Cell, XlsxWriter};
-use mysql::BillingStore;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;

@@ -4,9 +4,10 @@ use std::collections::BTreeSet;
 
 use base::clock::cluster_now;
 use billing::{Days, HouseholdEntry, Labels, Place, PlaceKey};
+use billing_store::{BillingStore, Change, HouseholdFilter};
 use consumption::bills::Meter;
 use jiff::civil::{Date, date};
-use mysql::{BillingStore, Change, HouseholdFilter, MeterCondition};
+use mysql::MeterCondition;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
@@ -81,8 +82,8 @@ impl Admin {
         let mut last = api::Edit::default();
         for (change, act) in changes {
             store.begin().await.map_err(failed)?;
-            last = store.add_edit((id, None), &change, &act, &author).await.map_err(failed)?;
-            store.request_analysis_of_edit((last.id, id), &change, &self.zone()).await.map_err(failed)?;
+            last = store.add_edit(id, None, &change, &act, &author).await.map_err(failed)?;
+            store.request_analysis_of_edit(last.id, id, &change, &self.zone()).await.map_err(failed)?;
             self.record_and_commit(&mut store, act).await?;
         }
         Ok(last)
@@ -227,9 +228,11 @@ impl Admin {
         let mut store = self.billing_store().await?;
         let (places, total) = store
             .find_households(
-                (&conditions, filter),
+                &conditions,
+                filter,
                 &request.search,
-                (order(&request.sort, mysql::HOUSEHOLD_COLUMNS)?, page(request.offset, request.limit)),
+                order(&request.sort, billing_store::HOUSEHOLD_COLUMNS)?,
+                page(request.offset, request.limit),
             )
             .await
             .map_err(failed)?;

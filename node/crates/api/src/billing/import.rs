@@ -4,13 +4,14 @@ use std::cell::{Cell, OnceCell};
 
 use base::clock::cluster_now;
 use billing::{Cost, Counter, HouseholdEntry, Households, Place};
+use billing_store::{Change, ImportedReading};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use lists::billing_import::readings::{Defaults, History};
 use lists::billing_import::weather::Scale;
 use lists::billing_import::{Import, Options, accounts, advances, costs, decimal_mark, households, readings, weather};
 use lists::table::{Choices, shortened};
-use mysql::{Change, ImportedReading, Request};
+use mysql::heat_requests::Request;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
@@ -152,7 +153,7 @@ impl Admin {
         }
         let (mut store, act) = (self.billing_store().await?, act(request, reply.rows));
         store.begin().await.map_err(failed)?;
-        reply.edit = store.add_edit((0, None), &Change::Import, &act, &author).await.map_err(failed)?.id;
+        reply.edit = store.add_edit(0, None, &Change::Import, &act, &author).await.map_err(failed)?.id;
         let zone = self.zone();
         let first_day = |history: &History| {
             history.values.iter().map(|value| value.at.unsigned_abs()).min().map(|at| zone.day_of(UnixMillis(at)))

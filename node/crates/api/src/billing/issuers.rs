@@ -1,7 +1,7 @@
 //! Setting and listing issuers. A user with an area sees those that may apply to it, and changes only those within it.
 
 use billing::Issuer;
-use mysql::BillingStore;
+use billing_store::BillingStore;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;

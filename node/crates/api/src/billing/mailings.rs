@@ -1,9 +1,9 @@
 //! The outbox, and the messages of one mailing: listed, previewed, sent or printed.
 
 use billing::{Days, Mailing, MessageState, Reach, Run};
+use billing_store::{BillingStore, Messages};
 use delivery::files::Format;
 use delivery::letters::{Letters, compared_months};
-use mysql::{BillingStore, Messages};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::{Message, escaped};
@@ -174,7 +174,11 @@ impl Admin {
         let counts = store.count_messages(&all).await.map_err(failed)?;
         let asked = Messages { states: states(&[request.state])?, search: request.search, ..all };
         let (mut messages, total) = store
-            .find_messages(&asked, (order(&request.sort, mysql::MESSAGE_COLUMNS)?, page(request.offset, request.limit)))
+            .find_messages(
+                &asked,
+                order(&request.sort, billing_store::MESSAGE_COLUMNS)?,
+                page(request.offset, request.limit),
+            )
             .await
             .map_err(failed)?;
         self.withhold_addresses(&mut store, &mut messages).await?;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use billing::{Account, HouseholdEntry, Reach};
-use mysql::BillingStore;
+use billing_store::BillingStore;
 use protocol::coded;
 use protocol::codes::{Message, escaped};
 use tonic::Status;

@@ -1,10 +1,10 @@
 //! Looking at billing runs, and ending a draft: it is issued or discarded.
 
 use billing::{Balance, Counter, Days, Run, RunState, Unit};
+use billing_store::{BillingStore, RowFilter, RunQuery, StatementFilter};
 use consumption::RunError;
 use consumption::bills::Calculator;
 use consumption::runs::check_issue;
-use mysql::{BillingStore, RowFilter, RunQuery, StatementFilter};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
@@ -57,7 +57,8 @@ impl Admin {
         let unit = Unit::named(&request.unit, Counter::Energy).map_err(Message::invalid_argument)?;
         let mut store = self.billing_store().await?;
         let run = self.complete_run(&mut store, request.run).await?;
-        let (order, page) = (order(&request.sort, mysql::ROW_COLUMNS)?, page(request.offset, request.limit));
+        let order = order(&request.sort, billing_store::ROW_COLUMNS)?;
+        let page = page(request.offset, request.limit);
         let found = store.find_rows(RunQuery { run: &run, search: &request.search, order, page }, filter).await;
         Ok(found.map_err(failed)?.reply(unit))
     }
@@ -69,7 +70,8 @@ impl Admin {
         let filter = billing::choice("only", &request.only, &STATEMENT_FILTERS).map_err(Message::invalid_argument)?;
         let mut store = self.billing_store().await?;
         let run = self.complete_run(&mut store, request.run).await?;
-        let (order, page) = (order(&request.sort, mysql::STATEMENT_COLUMNS)?, page(request.offset, request.limit));
+        let order = order(&request.sort, billing_store::STATEMENT_COLUMNS)?;
+        let page = page(request.offset, request.limit);
         let found = store.find_statements(RunQuery { run: &run, search: &request.search, order, page }, filter).await;
         Ok(found.map_err(failed)?.reply())
     }
@@ -77,7 +79,8 @@ impl Admin {
     pub(super) async fn balances(&self, request: api::ListBalancesRequest) -> Result<api::ListBalancesReply, Status> {
         let mut store = self.billing_store().await?;
         let run = self.complete_run(&mut store, request.run).await?;
-        let (order, page) = (order(&request.sort, mysql::BALANCE_COLUMNS)?, page(request.offset, request.limit));
+        let order = order(&request.sort, billing_store::BALANCE_COLUMNS)?;
+        let page = page(request.offset, request.limit);
         let found = store.find_balances(RunQuery { run: &run, search: &request.search, order, page }).await;
         let (balances, total) = found.map_err(failed)?;
         Ok(api::ListBalancesReply { balances: balances.iter().map(Balance::message).collect(), total })
@@ -99,7 +102,8 @@ impl Admin {
         let issued_at = store.now().await.map_err(failed)?;
         let run = Run { state: RunState::Issued, issued_by: self.caller.name(), issued_at, ..run };
         store.update_run(&run).await.map_err(failed)?;
-        let (Days { from, to }, statements) = (run.period, run.totals.statements);
+        let Days { from, to } = run.period;
+        let statements = run.totals.statements;
         self.commit(&mut store, coded!(act::BillingRunIssued { run: run.id, from, to, statements }), Some(&run))
             .await?;
         Ok(run.into())

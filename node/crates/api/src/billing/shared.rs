@@ -5,10 +5,12 @@ use std::sync::Arc;
 
 use base::clock::cluster_now;
 use billing::Days;
+use billing_store::{Author, BillingStore};
 use consumption::RunError;
 use consumption::bills::Calculator;
+use heat_store::HeatStore;
 use jiff::civil::Date;
-use mysql::{Author, BillingStore, DatabaseError, Page, PlantZone};
+use mysql::{DatabaseError, Page, PlantZone};
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::state::State;
@@ -28,21 +30,21 @@ const PAGE_USUAL: u32 = 100;
 pub(super) const PAGE_MAX: u32 = 1_000;
 
 #[derive(Debug)]
-pub struct Store {
-    store: BillingStore,
+pub struct Store<S = BillingStore> {
+    store: S,
     _permit: OwnedSemaphorePermit,
 }
 
-impl Deref for Store {
-    type Target = BillingStore;
+impl<S> Deref for Store<S> {
+    type Target = S;
 
-    fn deref(&self) -> &BillingStore {
+    fn deref(&self) -> &S {
         &self.store
     }
 }
 
-impl DerefMut for Store {
-    fn deref_mut(&mut self) -> &mut BillingStore {
+impl<S> DerefMut for Store<S> {
+    fn deref_mut(&mut self) -> &mut S {
         &mut self.store
     }
 }
@@ -87,7 +89,12 @@ impl Admin {
             return Err(coded!(error::NoDatabase).failed_precondition());
         }
         let permit = Arc::clone(&self.billing_permits).acquire_owned().await.map_err(|_| node_stopping())?;
-        Ok(Store { store: self.reader.billing().await.map_err(database_error)?, _permit: permit })
+        Ok(Store { store: BillingStore::open(&self.reader).await.map_err(database_error)?, _permit: permit })
+    }
+
+    pub(crate) async fn heat_store(&self) -> Result<Store<HeatStore>, Status> {
+        let Store { store, _permit: permit } = self.store().await?;
+        Ok(Store { store: store.into(), _permit: permit })
     }
 
     pub(crate) async fn calculator(

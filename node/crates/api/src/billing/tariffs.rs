@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 
 use billing::{Tariff, Tariffs};
-use mysql::{BillingStore, MeterCondition};
+use billing_store::BillingStore;
+use mysql::MeterCondition;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;

@@ -29,7 +29,7 @@ pub fn meters<'a>(state: &'a State, asked: &api::SubmitBatchRequest) -> Result<V
 
 fn selected<'a>(state: &'a State, selector: &str) -> Result<Vec<&'a Meter>, Status> {
     let wanted = selection::selector(state, selector)?;
-    let is_wanted = |meter: &&Meter| wanted.as_ref().is_some_and(|wanted| wanted.selects(&state.registry, meter));
+    let is_wanted = |meter: &&Meter| wanted.as_ref().is_some_and(|wanted| state.registry.is_selected(meter, wanted));
     let selected: Vec<&Meter> = state.registry.all_meters().filter(is_wanted).collect();
     if selected.is_empty() {
         return Err(coded!(error::SelectsNothing { selector }).not_found());

@@ -196,7 +196,7 @@ impl Filter {
         check_state(&request.state)?;
         check_span(request.from, request.to)?;
         let selected = selection::selector(state, &request.selector)?.map(|selector| {
-            let is_selected = |meter: &&Meter| selector.selects(&state.registry, meter);
+            let is_selected = |meter: &&Meter| state.registry.is_selected(meter, &selector);
             state.registry.all_meters().filter(is_selected).map(|meter| meter.id.0).collect()
         });
         let text = |text: &String| Some(text.clone()).filter(|text| !text.is_empty());

@@ -1,10 +1,12 @@
 //! Lists and shows findings, acknowledges their alarms, and records visits.
 
+use analysis::{alarms, wording};
 use base::clock::cluster_now;
 use billing::Unit;
-use consumption::analysis::{alarms, wording};
 use heat::Kind;
-use mysql::{BillingStore, FindingFilter, MeterCondition, Order, Page, StoredFinding, VisitResult};
+use heat_store::HeatStore;
+use heat_store::{FindingFilter, StoredFinding, VisitResult};
+use mysql::{MeterCondition, Order, Page};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
@@ -31,21 +33,21 @@ pub(super) struct Asked {
 
 impl Asked {
     /// The numbers by kind, and that of the asked kinds.
-    pub async fn count(&self, store: &mut BillingStore) -> Result<(Vec<(String, u64)>, u64), Status> {
+    pub async fn count(&self, store: &mut HeatStore) -> Result<(Vec<(String, u64)>, u64), Status> {
         let kinds = Vec::from_iter(store.count_findings(&self.filter).await.map_err(failed)?);
         let asked = kinds.iter().filter(|(name, _)| self.kind.is_none_or(|kind| kind.name() == name));
         let total = asked.map(|(_, count)| count).sum();
         Ok((kinds, total))
     }
 
-    pub async fn ranked(&self, store: &mut BillingStore, page: Page) -> Result<Vec<StoredFinding>, Status> {
-        store.ranked_findings(&self.filter, self.kind, (self.order, page)).await.map_err(failed)
+    pub async fn ranked(&self, store: &mut HeatStore, page: Page) -> Result<Vec<StoredFinding>, Status> {
+        store.ranked_findings(&self.filter, self.kind, self.order, page).await.map_err(failed)
     }
 }
 
 /// Each with its alarm and its visits.
 pub(super) async fn messages(
-    store: &mut BillingStore,
+    store: &mut HeatStore,
     state: &State,
     findings: &[StoredFinding],
     unit: Unit,
@@ -75,15 +77,17 @@ impl Admin {
         if !request.meter.is_empty() {
             meters.push(MeterCondition::of_meter(self.edited_meter(&request.meter).await?));
         }
-        let order = (!request.sort.is_empty()).then(|| order(&request.sort, mysql::FINDING_COLUMNS)).transpose()?;
+        let order =
+            (!request.sort.is_empty()).then(|| order(&request.sort, heat_store::FINDING_COLUMNS)).transpose()?;
         Ok(Asked { filter: FindingFilter { meters, is_open }, kind, order })
     }
 
     pub(super) async fn findings(&self, request: api::ListFindingsRequest) -> Result<api::ListFindingsReply, Status> {
         let state = self.read().await?.state;
         let asked = self.asked_findings(&state, &request).await?;
-        let store = &mut *self.store().await?;
-        let (unit, analysis) = (progress::unit(store, &request.unit).await?, progress::analysis(store).await?);
+        let store = &mut *self.heat_store().await?;
+        let unit = progress::unit(store, &request.unit).await?;
+        let analysis = progress::analysis(store).await?;
         let (kinds, total) = asked.count(store).await?;
         let ranked = asked.ranked(store, page(request.offset, request.limit)).await?;
         let findings = messages(store, &state, &ranked, unit).await?;
@@ -98,8 +102,9 @@ impl Admin {
     }
 
     pub(super) async fn finding(&self, id: u64, unit: &str) -> Result<api::Finding, Status> {
-        let (state, missing) = (self.read().await?.state, || not_found("finding", &id.to_string()));
-        let store = &mut *self.store().await?;
+        let state = self.read().await?.state;
+        let missing = || not_found("finding", &id.to_string());
+        let store = &mut *self.heat_store().await?;
         let unit = progress::unit(store, unit).await?;
         let stored = store.finding(id).await.map_err(failed)?.ok_or_else(missing)?;
         let mut conditions = self.conditions(None);
@@ -114,7 +119,8 @@ impl Admin {
         &self,
         request: api::AcknowledgeFindingRequest,
     ) -> Result<api::Finding, Status> {
-        let (id, note) = (request.id, short_text("note", request.note)?);
+        let id = request.id;
+        let note = short_text("note", request.note)?;
         let open_alarm =
             |finding: &api::Finding| finding.alarm.as_ref().filter(|it| it.ended_at == 0).map(|it| it.number);
         let mut finding = self.finding(id, "").await?;
@@ -137,7 +143,8 @@ impl Admin {
         }
         let result =
             billing::choice("result", &request.result, &VisitResult::ALL.map(|result| (result.name(), result)));
-        let (result, note) = (result.map_err(Message::invalid_argument)?, short_text("note", request.note)?);
+        let result = result.map_err(Message::invalid_argument)?;
+        let note = short_text("note", request.note)?;
         let required = self.cluster.state().state.level.require(FeatureLevel::INVENTORY, "recording a visit");
         required.map_err(|refused| refused.message().failed_precondition())?;
         let api::Finding { id, meter, alarm, .. } = self.finding(request.id, "").await?;
@@ -147,7 +154,7 @@ impl Admin {
             VisitResult::Open => coded!(act::FindingVisited { id, meter }),
         };
         let visit = api::Visit { note, by: self.caller.name(), at: cluster_now().0, ..Default::default() };
-        let mut store = self.store().await?;
+        let mut store = self.heat_store().await?;
         store.begin().await.map_err(failed)?;
         store.add_visit(id, result, &visit).await.map_err(failed)?;
         self.record_and_commit(&mut store, act).await?;

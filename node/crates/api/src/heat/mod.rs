@@ -1,13 +1,14 @@
-//! The service Heat. It reads what the leader's [analysis](consumption::analysis) has stored.
+//! The service Heat. It reads what the leader's [analysis](analysis) has stored.
 
 mod findings;
 mod progress;
 mod work_list;
 
-use consumption::analysis::figures::{Report, period};
-use consumption::analysis::selection::Selection;
+use analysis::figures::{Report, period};
+use analysis::selection::Selection;
+use heat_store::HeatStore;
 use jiff::civil::Date;
-use mysql::{BillingStore, DatabaseError, MeterCondition};
+use mysql::{DatabaseError, MeterCondition};
 use protocol::api::admin as api;
 use protocol::api::admin::heat_server::Heat;
 use protocol::coded;
@@ -51,11 +52,12 @@ impl Admin {
             return Err(coded!(error::HeatMeterAndSelector).invalid_argument());
         }
         let state = self.read().await?.state;
-        let (asked, selected) =
-            (selection::selector(&state, &request.selector)?, self.billed_meters(&state, &request.selector)?);
+        let asked = selection::selector(&state, &request.selector)?;
+        let selected = self.billed_meters(&state, &request.selector)?;
         let meter = if request.meter.is_empty() { None } else { Some(self.edited_meter(&request.meter).await?) };
-        let store = &mut *self.store().await?;
-        let (unit, analysis) = (progress::unit(store, &request.unit).await?, progress::analysis(store).await?);
+        let store = &mut *self.heat_store().await?;
+        let unit = progress::unit(store, &request.unit).await?;
+        let analysis = progress::analysis(store).await?;
         let analysed_to = analysis.last_day.parse().and_then(Date::tomorrow).unwrap_or_else(|_| self.today());
         let period = period(&request, analysed_to).map_err(Message::invalid_argument)?;
         let limit = if request.limit == 0 { PLACES_MAX } else { request.limit.min(PLACES_MAX) };
@@ -77,21 +79,23 @@ impl Admin {
         let (page, children) = if meter.is_some() { (Vec::new(), 0) } else { selection.children(wanted) };
         let _permits = self.add_connections(store, search.is_none() && selection.is_large(&page)).await;
         let mut report = Report::new(store, &self.zone(), unit, period, asked).await.map_err(failed)?;
-        report.read_sums(store, &selection, &page).await.map_err(failed)?.map_err(Message::invalid_argument)?;
-        report.read_details(store, &selection, &page, (conditions, meter)).await.map_err(failed)?;
+        report.read_sums(store, &selection, &page).await.map_err(failed)?;
+        report.read_details(store, &selection, &page, conditions, meter).await.map_err(failed)?;
         let reply = report.reply(&selection, &page, page.len() == children && meter.is_none());
-        let (from, to, places_total) = (period.from.to_string(), period.to.to_string(), children as u32);
+        let from = period.from.to_string();
+        let to = period.to.to_string();
+        let places_total = children as u32;
         Ok(api::GetHeatReply { from, to, places_total, analysis: Some(analysis), ..reply })
     }
 
-    async fn add_connections(&self, store: &mut BillingStore, is_wanted: bool) -> Option<SemaphorePermit<'_>> {
+    async fn add_connections(&self, store: &mut HeatStore, is_wanted: bool) -> Option<SemaphorePermit<'_>> {
         let permits = is_wanted.then(|| self.billing_permits.try_acquire_many(EXTRA_CONNECTIONS))?.ok()?;
-        self.reader.add_sessions(store, permits.num_permits()).await;
+        store.add_sessions(&self.reader, permits.num_permits()).await;
         Some(permits)
     }
 
     async fn get_analysis(&self, _: api::GetAnalysisRequest) -> Result<api::Analysis, Status> {
-        progress::analysis(&mut *self.store().await?).await
+        progress::analysis(&mut *self.heat_store().await?).await
     }
 
     async fn get_finding(&self, request: api::GetFindingRequest) -> Result<api::Finding, Status> {

@@ -1,10 +1,12 @@
 //! How far the analysis has come, requests for it, and the plant's unit.
 
+use analysis::earliest_day;
 use billing::{Counter, Unit};
-use consumption::analysis::earliest_day;
+use heat_store::HeatStore;
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use mysql::{BillingStore, MeterCondition, Request};
+use mysql::MeterCondition;
+use mysql::heat_requests::Request;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
@@ -21,11 +23,11 @@ fn named_unit(name: &str) -> Result<Unit, Status> {
 }
 
 /// The plant's for an empty name.
-pub(super) async fn unit(store: &mut BillingStore, name: &str) -> Result<Unit, Status> {
+pub(super) async fn unit(store: &mut HeatStore, name: &str) -> Result<Unit, Status> {
     if name.is_empty() { store.heat_unit().await.map_err(failed) } else { named_unit(name) }
 }
 
-pub(super) async fn analysis(store: &mut BillingStore) -> Result<api::Analysis, Status> {
+pub(super) async fn analysis(store: &mut HeatStore) -> Result<api::Analysis, Status> {
     // In this order, so that 0 never comes with the days of before the last request.
     let waiting = store.waiting_requests().await.map_err(failed)?;
     let days = store.analysed_days().await.map_err(failed)?;
@@ -41,7 +43,7 @@ pub(super) async fn analysis(store: &mut BillingStore) -> Result<api::Analysis, 
 impl Admin {
     pub(super) async fn heat_settings(&self, _: api::GetHeatSettingsRequest) -> Result<api::HeatSettings, Status> {
         let has_database = !self.config.mysql.endpoints.is_empty();
-        let unit = if has_database { unit(&mut *self.store().await?, "").await? } else { Unit::KWH };
+        let unit = if has_database { unit(&mut *self.heat_store().await?, "").await? } else { Unit::KWH };
         Ok(api::HeatSettings { unit: unit.name().to_owned() })
     }
 
@@ -52,7 +54,7 @@ impl Admin {
         let unit = named_unit(&settings.unit)?;
         let act = coded!(act::HeatUnitSet { unit: unit.name() });
         self.check_whole_plant(&act)?;
-        let mut store = self.store().await?;
+        let mut store = self.heat_store().await?;
         store.begin().await.map_err(failed)?;
         store.set_heat_unit(unit).await.map_err(failed)?;
         self.record_and_commit(&mut store, act).await?;
@@ -61,12 +63,13 @@ impl Admin {
 
     pub(super) async fn request_analysis(&self, request: api::AnalyseRequest) -> Result<api::Analysis, Status> {
         let from = billing::optional_day("from", &request.from).map_err(Message::invalid_argument)?;
-        let (earliest, latest) = (earliest_day(self.today()), self.today().saturating_sub(1.day()));
+        let earliest = earliest_day(self.today());
+        let latest = self.today().saturating_sub(1.day());
         if let Some(from) = from.filter(|from| !(earliest..=latest).contains(from)) {
             return Err(coded!(error::AnalysisDayWrong { from, earliest, latest }).invalid_argument());
         }
         let selector = self.billed_meters(&self.read().await?.state, &request.selector)?;
-        let mut store = self.store().await?;
+        let mut store = self.heat_store().await?;
         let first_day = analysis(&mut store).await?.first_day;
         let meters = store.meter_ids(&MeterCondition::all_of(&selector), 0).await.map_err(failed)?;
         let since = if from.is_some() { &request.from } else { &first_day };

@@ -41,7 +41,7 @@ impl Admin {
     ) -> Result<Vec<work_list::Row>, Status> {
         let state = self.read().await?.state;
         let asked = self.asked_findings(&state, request).await?;
-        let store = &mut *self.store().await?;
+        let store = &mut *self.heat_store().await?;
         let (unit, (_, total)) = (progress::unit(store, &request.unit).await?, asked.count(store).await?);
         if total > FINDINGS_MAX.into() {
             return Err(coded!(error::WorkListTooLong { findings: total, most: FINDINGS_MAX }).invalid_argument());

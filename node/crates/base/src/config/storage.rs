@@ -213,6 +213,8 @@ settings! {
         every: Duration as "humantime_serde" = Duration::from_secs(5),
         /// A slot is closed this long after its end at the earliest, when everything decided before is known.
         grace: Duration as "humantime_serde" = Duration::from_secs(60),
+        /// From so many meters on, the leader also counts the slots of open hours in advance.
+        count_ahead_meters: usize = 5_000,
     }
     fixed {
         /// How far ahead slots are listed.

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::civil::Date;
 use protocol::coded;
 use protocol::codes::Message;
-use raft_store::state::sources::RATING_FACTOR;
+use protocol::labels::RATING_FACTOR;
 use rust_decimal::Decimal;
 use vee::Status;
 

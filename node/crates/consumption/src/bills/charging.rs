@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use billing::{
     BUILDING, Balance, Cost, CostKind, Counter, Days, Decimal, Households, PlaceKey, Row, Run, Statement, Terms,
 };
-use mysql::{BillingStore, DatabaseError};
+use billing_store::BillingStore;
+use mysql::DatabaseError;
 use raft_store::state::registry::PLACES;
 
 use super::Calculator;

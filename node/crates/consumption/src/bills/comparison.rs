@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use billing::{Counter, Days, Decimal, Statement, Unit};
-use mysql::{BillingStore, DatabaseError};
+use billing_store::BillingStore;
+use mysql::DatabaseError;
 use vee::{Remark, Status};
 
 use super::Calculator;

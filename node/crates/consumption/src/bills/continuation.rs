@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use billing::{Advance, BUILDING, Baseline, Days, Difference, Issued, Place, PlaceKey, Row, Run, Statement};
+use billing_store::{AdvanceSpan, BillingStore};
 use jiff::civil::Date;
-use mysql::{AdvanceSpan, BillingStore, DatabaseError};
+use mysql::DatabaseError;
 use raft_store::planted::Bug;
 use raft_store::state::level::FeatureLevel;
 
@@ -110,6 +111,9 @@ impl<'a> RunsOfBuildings<'a> {
                     earlier_rows: earlier_rows.get(&key).map_or(&[], Vec::as_slice),
                 };
                 billing::doubt(building.terms(calculator, &[]), &building.rows, baseline, &mut own);
+            }
+            if Bug::GapUnnoticed.is_planted() {
+                own.iter_mut().for_each(|statement| statement.doubts.retain(|doubt| doubt.code != "days-unbilled"));
             }
             followed.extend(own);
         }

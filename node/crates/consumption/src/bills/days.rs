@@ -1,8 +1,9 @@
 //! Consumption day by day, for the heat analysis. The days of a period add up to its bill.
 
 use billing::Counter;
+use billing_store::BillingStore;
 use heat::Used;
-use mysql::{BillingStore, DatabaseError};
+use mysql::DatabaseError;
 use vee::{Estimator, History};
 
 use super::histories::{Loader, Registers};

@@ -6,7 +6,8 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use billing::{Balance, Counter, PlaceKey, Row, Run, RunRow, RunState, RunningTotals, Statement, Terms, Unit};
-use mysql::{BillingStore, DatabaseError, MeterCondition};
+use billing_store::BillingStore;
+use mysql::{DatabaseError, MeterCondition};
 use protocol::api::admin::RunTotals;
 use protocol::coded;
 use protocol::meter::Quality;
@@ -44,7 +45,9 @@ impl Calculator {
         bills: &[MeterBill],
         counter: Counter,
     ) -> Result<Vec<RunRow>, DatabaseError> {
-        let (unit, mut rows, mut polled) = (Unit::KWH.showing(counter), Vec::new(), BTreeSet::new());
+        let unit = Unit::KWH.showing(counter);
+        let mut rows = Vec::new();
+        let mut polled = BTreeSet::new();
         for MeterBill { meter, registers, rows: parts, .. } in bills {
             for (row, calculated) in parts {
                 let times = calculated.part.evidence(&registers.history);
@@ -139,7 +142,8 @@ impl Draft {
             for row in
                 rows.iter_mut().map(|row| &mut row.row).filter(|row| row.part == 1 && row.days.from == run.period.to)
             {
-                let (unit, restarts) = (Unit::KWH.showing(row.counter), row.counter == Counter::AllocatorUnits);
+                let unit = Unit::KWH.showing(row.counter);
+                let restarts = row.counter == Counter::AllocatorUnits;
                 let differs = |(begin, end): (i64, &i64)| {
                     !(unit.amount(begin.saturating_sub(*end)).is_zero() || restarts && begin == 0)
                 };

@@ -7,7 +7,8 @@ use std::ops::RangeInclusive;
 use std::sync::{Mutex, PoisonError};
 
 use billing::Row;
-use mysql::{BillingStore, DatabaseError};
+use billing_store::BillingStore;
+use mysql::DatabaseError;
 use protocol::coded;
 use protocol::codes::Message;
 

@@ -12,10 +12,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use base::config::Sanity;
 use billing::{Counter, Days, DueDate, Labels, Unit};
+use billing_store::{BillingStore, Change, StoredEdit};
 use corroboration::{Burst, Series};
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use mysql::{BillingStore, Change, CounterMonth, DatabaseError, PlantZone, Register, StoredEdit};
+use mysql::{CounterMonth, DatabaseError, PlantZone, Register};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;

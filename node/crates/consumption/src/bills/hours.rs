@@ -1,7 +1,8 @@
 //! Consumption hour by hour, between good readings. What was used across hours without one is not spread over them.
 
 use billing::Counter;
-use mysql::{BillingStore, DatabaseError};
+use billing_store::BillingStore;
+use mysql::DatabaseError;
 use protocol::api::admin as api;
 use vee::{Estimator, History, Part};
 

@@ -8,7 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use billing::{Difference, Issued, Place, PlaceKey, Row, Run, RunState, Statement, Tariff};
-use mysql::{BillingStore, BuildingEntry, DatabaseError, MeterCondition};
+use billing_store::{BillingStore, BuildingEntry};
+use mysql::{DatabaseError, MeterCondition};
 
 use super::meters::by_key;
 use super::{Calculator, PAGE_METERS};

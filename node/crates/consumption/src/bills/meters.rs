@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 
 use billing::{Assignments, Counter, Days, Device, Labels, Place, Tariff};
+use billing_store::{BillingStore, Change, MeterFacts, StoredEdit};
 use jiff::civil::Date;
-use mysql::{BillingStore, Change, DatabaseError, MeterCondition, MeterFacts, MeterPlace, StoredEdit};
+use mysql::{DatabaseError, MeterCondition, MeterPlace};
 use protocol::meter::MeterId;
 use raft_store::state::plant::Selector;
 

@@ -30,6 +30,7 @@ use std::sync::Arc;
 
 use base::config::Sanity;
 use billing::{Counter, Days, Row, Tariffs};
+use billing_store::BillingStore;
 pub use comparison::{Comparison, comparisons};
 use corroboration::Season;
 pub use days::DailyUse;
@@ -41,7 +42,7 @@ pub use issued_runs::IssuedRuns;
 pub(crate) use issued_runs::buildings_with;
 use jiff::civil::Date;
 pub use meters::Meter;
-use mysql::{BillingStore, DatabaseError, PlantZone};
+use mysql::{DatabaseError, PlantZone};
 use raft_store::state::State;
 use raft_store::state::plant::Selector;
 use references::PeerGroups;
@@ -96,7 +97,9 @@ impl Calculator {
         let day = |(day, mean): (Date, i32)| (zone.bounds(day).0, zone.bounds(day).1, f64::from(mean) / 1_000.0);
         let days: Vec<_> = store.outdoor_days().await?.into_iter().map(day).collect();
         let season = Season::of_weather(&days.iter().map(|(begin, _, mean)| (*begin, *mean)).collect::<Vec<_>>());
-        let (weather, tariffs, peer_groups) = (DegreeDays::new(days), store.tariffs().await?, PeerGroups::default());
+        let weather = DegreeDays::new(days);
+        let tariffs = store.tariffs().await?;
+        let peer_groups = PeerGroups::default();
         Ok(Self { period, selector, state, sanity: sanity.clone(), tariffs, weather, season, peer_groups, zone })
     }
 
@@ -127,7 +130,8 @@ impl Calculator {
         store: &mut BillingStore,
         ids: &[u64],
     ) -> Result<Vec<(Counter, Vec<MeterBill>)>, DatabaseError> {
-        let (meters, mut all) = (self.meters(store, ids).await?, Vec::new());
+        let meters = self.meters(store, ids).await?;
+        let mut all = Vec::new();
         for counter in Counter::ALL {
             let having: Vec<_> = meters.iter().filter(|meter| self.is_billed(meter, counter)).collect();
             if having.is_empty() {

@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use billing::{Households, Mailing, MonthlyUse, PlaceKey, Row, Tallies, Terms};
-use mysql::{BillingStore, DatabaseError, MailingRow};
+use billing_store::{BillingStore, MailingRow};
+use mysql::DatabaseError;
 use protocol::coded;
 
 use super::{Calculator, PAGE_METERS};

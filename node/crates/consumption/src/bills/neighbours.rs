@@ -4,8 +4,9 @@ use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
 use billing::{BUILDING, Counter, Days, Device, Place};
+use billing_store::BillingStore;
 use jiff::civil::Date;
-use mysql::{BillingStore, DatabaseError};
+use mysql::DatabaseError;
 use raft_store::state::UnixMillis;
 use vee::{History, Part, Remark};
 

@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use billing::{Decimal, Money, Run, money};
-use mysql::{AdvanceSpan, BillingStore, DatabaseError};
+use billing_store::{AdvanceSpan, BillingStore};
+use mysql::DatabaseError;
 use protocol::api::admin as api;
 
 use super::Calculator;

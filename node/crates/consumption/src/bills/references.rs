@@ -4,9 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use billing::{Counter, Days, Place};
+use billing_store::MeterFault;
+use billing_store::{BillingStore, Change};
 use corroboration::{KWH, Peer, Premises, Row, Season, Verdict, Water, check};
-use heat::Finding;
-use mysql::{BillingStore, Change, DatabaseError};
+use mysql::DatabaseError;
 use protocol::codes::Message;
 use raft_store::state::plant::Selector;
 use vee::{Estimator, Part, Status};
@@ -38,14 +39,14 @@ pub(super) struct References {
     counter: Counter,
     peer_groups: BTreeMap<String, Arc<PeerGroup>>,
     water: BTreeMap<(Days, u64), Water>,
-    faults: BTreeMap<u64, Vec<(u64, Finding)>>,
+    faults: BTreeMap<u64, Vec<MeterFault>>,
 }
 
 /// What the references say of a row.
 #[derive(Debug, Default)]
 pub(super) struct Checked {
     pub verdict: Option<Verdict>,
-    pub faults: Vec<Finding>,
+    pub faults: Vec<MeterFault>,
     /// Why the year of an allocator is not known.
     pub due_date: Option<Message>,
 }
@@ -80,7 +81,8 @@ impl Calculator {
         for station in rows.iter().map(|(meter, _)| station(meter)).collect::<BTreeSet<_>>() {
             peer_groups.insert(station.to_owned(), self.peer_group(store, counter, station).await?);
         }
-        let (mut water, mut by_days) = (BTreeMap::new(), BTreeMap::<Days, Vec<u64>>::new());
+        let mut water = BTreeMap::new();
+        let mut by_days = BTreeMap::<Days, Vec<u64>>::new();
         // The water of a combined meter has carried both heat and cold.
         let has_water = |meter: &Meter| meter.has(Counter::Volume) && !meter.has(Counter::CoolingEnergy);
         for (meter, days) in rows.iter().filter(|(meter, _)| has_water(meter)) {
@@ -95,13 +97,8 @@ impl Calculator {
             }
         }
         let ids = Vec::from_iter(rows.iter().map(|(meter, _)| meter.place.id).collect::<BTreeSet<_>>());
-        let findings = match store.open_findings_of(&ids).await {
-            Err(error) if error.is_missing_table() => Vec::new(),
-            found => found?,
-        };
-        let faults =
-            findings.into_iter().map(|open| (open.meter, open.finding)).filter(|(_, it)| it.kind.is_meter_fault());
-        Ok(Some(References { counter, peer_groups, water, faults: by_key(faults, |(meter, _)| *meter) }))
+        let faults = by_key(store.meter_faults(&ids).await?, |fault| fault.meter);
+        Ok(Some(References { counter, peer_groups, water, faults }))
     }
 
     async fn peer_group(
@@ -110,9 +107,8 @@ impl Calculator {
         counter: Counter,
         station: &str,
     ) -> Result<Arc<PeerGroup>, DatabaseError> {
-        let (key, known) = ((self.period, counter, station.to_owned()), || {
-            self.peer_groups.0.lock().unwrap_or_else(PoisonError::into_inner)
-        });
+        let key = (self.period, counter, station.to_owned());
+        let known = || self.peer_groups.0.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(peer_group) = known().get(&key) {
             return Ok(Arc::clone(peer_group));
         }
@@ -164,8 +160,8 @@ impl Calculator {
         part: &Part,
     ) -> Checked {
         let id = meter.place.id;
-        let faults = references.faults.get(&id).into_iter().flatten().map(|(_, finding)| finding);
-        let faults = faults.filter(|finding| finding.since < days.to).cloned().collect();
+        let faults = references.faults.get(&id).into_iter().flatten();
+        let faults = faults.filter(|fault| fault.since < days.to).copied().collect();
         let settled = edits_of(&meter.edits, references.counter).filter_map(|edit| match edit.change {
             Change::Settlement { days: settled, amount: Some(amount), calculated, .. }
                 if settled.to <= days.from && calculated == Some(amount) =>
@@ -180,7 +176,8 @@ impl Calculator {
             .map(|(begin, end)| (begin.at, end.at))
             .filter(|(from, to)| from + PART_MIN_MS <= *to);
         let verdict = span.zip(part.used).map(|(span, used)| {
-            let ((moved_in, moved_out), midnight) = (stretch.occupancy.tenancy, |day| self.zone.bounds(day).0);
+            let (moved_in, moved_out) = stretch.occupancy.tenancy;
+            let midnight = |day| self.zone.bounds(day).0;
             let row = Row {
                 span,
                 kwh: used as f64 / KWH,

@@ -1,9 +1,9 @@
 //! The rows of one meter: what [`vee`] finds for each of its stretches, checked against its range, and with settlements applied.
 
 use billing::{Counter, Days, Row, Unit};
+use billing_store::Change;
 use corroboration::KWH;
 use jiff::civil::Date;
-use mysql::Change;
 use protocol::coded;
 use protocol::codes::Message;
 use vee::{Estimator, History, Part, Status};

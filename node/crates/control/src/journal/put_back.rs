@@ -5,9 +5,10 @@ use std::time::Duration;
 
 use base::clock::cluster_now;
 use base::config::Config;
+use billing_store::BillingStore;
 use cluster::Cluster;
 use mysql::dump::DumpError;
-use mysql::{BillingStore, DatabaseError, SessionPurpose};
+use mysql::{DatabaseError, SessionPurpose};
 use raft_store::state::inventory::{InventoryChange, JournalEntry};
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::{Entry, State};

@@ -1,7 +1,8 @@
 //! What a change of billing data took away from a resident, by its text in the inventory. That text outlasts the change's file.
 
 use billing::Contact;
-use mysql::{BillingStore, DatabaseError};
+use billing_store::BillingStore;
+use mysql::DatabaseError;
 use protocol::codes::{Message, act};
 
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -33,11 +33,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alarms::AlarmUpdater;
+use analysis::HeatAnalyser;
 use base::clock::cluster_time_known;
 use base::config::Config;
 use base::metrics::Metrics;
 use cluster::{Cluster, Leadership};
-use consumption::heat_analyser::HeatAnalyser;
 use protocol::coded;
 use status::leader_status::LeaderStatus;
 use status::meter_marks::MeterMarks;

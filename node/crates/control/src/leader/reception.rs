@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use intake::reach::{GatewayKey, GatewayReach, Reach};
-use mysql::{GatewayCoverage, SourceCoverage};
+use ledger::{GatewayCoverage, SourceCoverage};
 use protocol::api::peer::{GatewayReport, UnreadMeters};
 use protocol::meter::{LineId, MeterId};
 use raft_store::state::State;

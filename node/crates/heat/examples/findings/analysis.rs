@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use hearth_heat::classifier::{Classifier, Trained};
-use hearth_heat::{DaySummary, Finding, Meter, Period, RoomDay, Sample, Used, WINDOW_DAYS, findings_by};
+use hearth_heat::{DaySummary, Finding, Meter, Period, RoomDay, Sample, Used, WINDOW_DAYS, findings};
 use jiff::ToSpan as _;
 use jiff::civil::{Date, date};
 use vee::{Estimator, History, Limits, Reading};
@@ -56,7 +55,8 @@ fn room_summaries(temperatures: &[(u64, i64)], days: Range<u64>) -> Days {
 }
 
 fn summary(samples: &[Sample], day: u64, known: u64) -> DaySummary {
-    let (near, span) = (within(samples, day - NEAR_DAYS..known + 1), (day * DAY, (day + 1) * DAY));
+    let near = within(samples, day - NEAR_DAYS..known + 1);
+    let span = (day * DAY, (day + 1) * DAY);
     let used = |register: fn(&Sample) -> Option<i64>, limits| {
         // A node validates the first and the last reading of each day.
         let ends = near.chunk_by(|one, next| one.at / DAY == next.at / DAY).flat_map(|day| [day.first(), day.last()]);
@@ -70,7 +70,6 @@ fn summary(samples: &[Sample], day: u64, known: u64) -> DaySummary {
 pub struct Analysis<'a> {
     pub site: &'a Site,
     pub days: Range<u64>,
-    classifier: &'a dyn Classifier,
     /// Of each meter.
     summaries: Vec<Days>,
     /// What held on each meter after each day.
@@ -79,18 +78,13 @@ pub struct Analysis<'a> {
 
 impl<'a> Analysis<'a> {
     pub fn of(site: &'a Site) -> Self {
-        Self::by(&Trained, site)
-    }
-
-    pub fn by(classifier: &'a dyn Classifier, site: &'a Site) -> Self {
         let all = || site.meters.values().flatten().map(|sample| sample.at / DAY);
         let days = all().min().unwrap_or(0)..all().max().unwrap_or(0);
         let summaries = site.meters.iter().map(|(name, samples)| match site.rooms.get(name) {
             Some(temperatures) => room_summaries(temperatures, days.clone()),
             None => summaries(samples, days.clone()),
         });
-        let mut analysis =
-            Self { site, classifier, days: days.clone(), summaries: summaries.collect(), found: BTreeMap::new() };
+        let mut analysis = Self { site, days: days.clone(), summaries: summaries.collect(), found: BTreeMap::new() };
         for day in days {
             let open = analysis.found.get(&(day - 1)).map_or(&[][..], Vec::as_slice);
             let found = analysis.findings(day, open, (0, &Days::new()));
@@ -133,6 +127,6 @@ impl<'a> Analysis<'a> {
             ..Meter::default()
         });
         let outdoor: Vec<_> = window().map(|day| self.site.outdoor.get(&day).copied()).collect();
-        findings_by(self.classifier, &Period { last: date_of(last), outdoor: &outdoor }, &meters.collect::<Vec<_>>())
+        findings(&Period { last: date_of(last), outdoor: &outdoor }, &meters.collect::<Vec<_>>())
     }
 }

@@ -4,15 +4,12 @@
 //! is missed.
 //!
 //! `make bench-towns`: `towns` in place of the folder, and seeds after it, score the rules on [generated towns](towns).
-//! `tuning` scores them on [those for tuning](tuning), and `train` [trains the classifier](training) on those.
 
 mod analysis;
 mod data;
 mod faults;
 mod town;
 mod towns;
-mod training;
-mod tuning;
 
 use std::error::Error;
 use std::path::Path;
@@ -57,7 +54,8 @@ struct Plan {
 
 fn describe(name: &str, finding: &Finding) -> String {
     let Finding { kind, since, value, expected, cost, .. } = finding;
-    let (ratio, cost) = (*value as f64 / *expected as f64, *cost as f64 / KWH);
+    let ratio = *value as f64 / *expected as f64;
+    let cost = *cost as f64 / KWH;
     format!("  {name:<22} {:<16} since {since}, {ratio:.2} of expected, {cost:.0} kWh a day", kind.name())
 }
 
@@ -102,7 +100,8 @@ fn explain(samples: &[Sample], fault: &Fault, begin: u64, score: &mut Score) {
     };
     let span = |all: &[Sample]| all.first().zip(all.last()).map_or(0, |(first, last)| last.at - first.at) as f64;
     let days = begin / DAY..(begin + FOUND_WITHIN) / DAY;
-    let (true_ones, mean_day) = (within(samples, days.clone()), used(samples) * DAY as f64 / span(samples));
+    let true_ones = within(samples, days.clone());
+    let mean_day = used(samples) * DAY as f64 / span(samples);
     let heated = days.filter(|day| used(within(samples, *day..day + 1)) >= mean_day / 10.0).count();
     let change = (used(&fault.planted(true_ones, begin)) - used(true_ones)).abs();
     if fault.kind != Kind::SwappedSensors && change <= 3.0 * KWH {
@@ -115,7 +114,8 @@ fn explain(samples: &[Sample], fault: &Fault, begin: u64, score: &mut Score) {
 fn plant(analysis: &Analysis<'_>, fault: &Fault, score: &mut Score, Plan { later_hours, lists_misses }: Plan) {
     let Analysis { site, days, .. } = analysis;
     let first_hour = (days.start + WINDOW_DAYS as u64) * 24 + later_hours;
-    let (mut planted, mut missed) = (0, Vec::new());
+    let mut planted = 0;
+    let mut missed = Vec::new();
     for (meter, (name, samples)) in site.meters.iter().enumerate() {
         let begins = (first_hour + meter as u64 * 19..(days.end - 3) * 24).step_by(EVERY_HOURS).map(|hour| hour * HOUR);
         for begin in begins.filter(|begin| fault.can_begin(site, samples, begin / DAY)) {
@@ -132,7 +132,8 @@ fn plant(analysis: &Analysis<'_>, fault: &Fault, score: &mut Score, Plan { later
         }
     }
     if planted > 0 {
-        let (found, misses) = (planted - missed.len(), if lists_misses { missed.join(", ") } else { String::new() });
+        let found = planted - missed.len();
+        let misses = if lists_misses { missed.join(", ") } else { String::new() };
         println!("  {:<8} {:<32} {found:>4} of {planted:>4}  {misses}", site.name, fault.name);
         (score.planted, score.found) = (score.planted + planted, score.found + found);
     }
@@ -172,19 +173,14 @@ fn list_windows(folder: &Path) -> Result<(), Box<dyn Error>> {
 fn main() -> Result<ExitCode, Box<dyn Error>> {
     let folder = std::env::args().nth(1).ok_or("name the folder that has the data (docs/develop/benchmarks.md)")?;
     let words = || std::env::args().skip(2);
-    if folder == "train" {
-        training::write_networks()?;
-        return Ok(ExitCode::SUCCESS);
-    }
-    if folder == "towns" || folder == "tuning" {
-        let generator = if folder == "towns" { town::town } else { tuning::town };
+    if folder == "towns" {
         let seeds = words().map(|word| word.parse()).collect::<Result<Vec<_>, _>>()?;
-        // The aims are not for the towns for tuning, which have only the hard faults.
-        let is_reached = towns::score(generator, &seeds) || folder == "tuning";
+        let is_reached = towns::score(&seeds);
         return Ok(if is_reached { ExitCode::SUCCESS } else { ExitCode::FAILURE });
     }
     let later_hours = words().find_map(|word| word.parse().ok()).unwrap_or(0);
-    let (folder, plan) = (Path::new(&folder), Plan { later_hours, lists_misses: words().any(|word| word == "misses") });
+    let folder = Path::new(&folder);
+    let plan = Plan { later_hours, lists_misses: words().any(|word| word == "misses") };
     let hourly = [data::aalborg(folder)?, data::nis(folder)?];
     let daily = hourly.each_ref().map(read_at_midnight);
     let mut is_reached = true;

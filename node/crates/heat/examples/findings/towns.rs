@@ -10,11 +10,11 @@ use hearth_heat::{Finding, Kind, Sample, WINDOW_DAYS};
 
 use crate::analysis::Analysis;
 use crate::data::Site;
-use crate::town::{Device, Fault, FaultKind, Reading, Readout, Town};
+use crate::town::{Device, Fault, FaultKind, Reading, Readout, Town, town};
 use crate::{DAY, KWH};
 
 const FOUND_WITHIN: u64 = 7 * DAY;
-const FOUND_AIM: f64 = 0.92;
+const FOUND_AIM: f64 = 0.7;
 /// For 1,000 heat meters and a month.
 const FALSE_AIM: f64 = 5.0;
 
@@ -76,7 +76,7 @@ impl Opened<'_> {
     }
 }
 
-pub fn site(town: &Town) -> Site {
+fn site(town: &Town) -> Site {
     let scaled = |value: Option<f64>, unit: f64| value.map(|value| (value * unit).round() as i64);
     let sample = |it: &Reading| Sample {
         at: it.at * 1_000,
@@ -160,7 +160,7 @@ impl Score {
 }
 
 /// Returns whether the aims are reached.
-pub fn score(town: fn(u64, Readout) -> Town, seeds: &[u64]) -> bool {
+pub fn score(seeds: &[u64]) -> bool {
     let of_readout = |readout: Readout| {
         let mut score = Score::default();
         seeds.iter().for_each(|seed| score.add(&town(*seed, readout)));

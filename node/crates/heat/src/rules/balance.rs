@@ -92,7 +92,7 @@ impl Building<'_> {
             let verdict = Verdict::of(!is_within(0.0), is_within(margin));
             let check = Check::new((main.max(homes) > 0.0).then_some(verdict), main, Some(homes), (loss - usual).abs());
             let check =
-                self.risen.get(day).copied().flatten().map_or(check, |cost| Check { cost, ..check.condemned() });
+                self.risen.get(day).copied().flatten().map_or(check, |cost| Check { cost, ..check.confirmed() });
             Some(if loss > usual && check.cost < stopped { check.excused() } else { check })
         })
     }

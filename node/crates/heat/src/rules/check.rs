@@ -59,7 +59,7 @@ impl Check {
     }
 
     /// It is one of several days that together have shown a fault, and opens a finding.
-    pub fn condemned(self) -> Self {
+    pub fn confirmed(self) -> Self {
         Self { verdict: Some(Verdict::Bad), days_needed: 1, ..self }
     }
 

@@ -17,6 +17,8 @@ const WARM: f64 = 1.0;
 /// mK below the usual supply, and the share of the usual volume.
 pub(super) const COOL_WATER: f64 = 5.0 * KELVIN;
 pub(super) const LITTLE_WATER: f64 = 0.55;
+/// The water of a blocked home is back from this share of the usual volume on.
+const WATER_BACK: f64 = 0.8;
 /// It takes water if it has this share of its neighbours', and this share of the heat of its own warm days.
 const ENOUGH_WATER: f64 = 0.7;
 const ENOUGH_HEAT: f64 = 0.9;
@@ -58,7 +60,7 @@ pub(super) fn finding(devices: &PlaceDevices<'_>) -> Option<(usize, Finding)> {
         Some((cold, warm)) => cold < ENOUGH_HEAT * warm,
         None => meter.is_some_and(is_throttled),
     };
-    let blocked_from = meter.and_then(|meter| blockage::first_day(meter, [&water, &heat], &rooms));
+    let blocked_from = meter.and_then(|meter| blockage::first_day(meter, &water, &rooms));
     let home = Home { devices, sensor, meter, rooms, blocked_from, is_turned_down, water };
     let checks =
         home.rooms.iter().enumerate().map(|(day, room)| room.map(|it| home.check(day, it)).unwrap_or_default());
@@ -125,6 +127,6 @@ impl Home<'_> {
     /// Its open finding is of too little water, and that has not come back.
     fn stays_blocked(&self, day: usize) -> bool {
         self.sensor.open(Kind::ColdHome).is_some_and(|open| open.indication == Some(Indication::LittleWater))
-            && self.water.get(day).copied().flatten().is_some_and(|water| water <= blockage::SCARCE)
+            && self.water.get(day).copied().flatten().is_some_and(|water| water <= WATER_BACK)
     }
 }

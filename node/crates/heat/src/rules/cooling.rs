@@ -1,16 +1,13 @@
 //! Poor cooling: a meter takes more water than its heat needs, by its own past, by its target, or else by its neighbours.
 
-use std::cell::LazyCell;
-
 use super::bypass::{self, RelativeDay};
 use super::check::{Check, USUAL_DAYS, Verdict};
-use super::cooling_features::CoolingChange;
 use super::cross_checks::CrossChecks;
 use super::past::OwnPast;
 use super::window::{REFERENCE_DAYS, Window};
 use crate::finding::{Indication, Kind};
 use crate::physics::{self, CUBIC_METRE, KELVIN, KWH, ROOM};
-use crate::statistics::{mean, quantile};
+use crate::statistics::quantile;
 use crate::throughput::Throughput;
 
 /// Shares of the target below which cooling is poor, and from which it is good again.
@@ -30,14 +27,16 @@ const WARMING_MAX: f64 = 1.5;
 pub(super) const WATER_COST: f64 = 10.0 * KWH / CUBIC_METRE;
 
 pub(super) fn checks(window: &Window<'_>, cross_checks: CrossChecks<'_>) -> Vec<Check> {
-    let (open, by_past) = (window.open(Kind::PoorCooling), against_past(window, cross_checks));
+    let open = window.open(Kind::PoorCooling);
+    let by_past = against_past(window, cross_checks);
     let shares = window.series(|number, _| Some(window.heated(number)?.cooling()? / of_neighbours(window, number)?));
     let is_always_poor = quantile(shares.into_iter().flatten(), ALWAYS_DAYS).is_some_and(|share| share < ALWAYS_POOR);
     let bypass = open.filter(|open| open.indication == Some(Indication::NewBypass));
     window.checks(|number, _| {
         // No water is no excess water: a finding does not outlast the season.
         let Some(cooling) = window.throughput(number)?.cooling() else { return Some(Check::good()) };
-        let (by_past, unjudged) = (*by_past.get(number)?, Check::new(None, cooling, None, 0.0));
+        let by_past = *by_past.get(number)?;
+        let unjudged = Check::new(None, cooling, None, 0.0);
         let by_target = window.meter.target_cooling.and_then(|target| against(window, number, target.into()));
         if let Some(check) = by_past.filter(|check| check.is_bad() && (check.indication.is_some() || bypass.is_some()))
         {
@@ -75,27 +74,16 @@ fn against_past(window: &Window<'_>, cross_checks: CrossChecks<'_>) -> Vec<Optio
         index => index.or(Some(1.0).filter(|_| !window.neighbours.share_supply)),
     };
     let coolings = window.series(|number, _| Some(window.heated(number)?.cooling()? / index(number)?));
-    let (usual, heat) = (past.usual(&coolings), past.energy());
+    let usual = past.usual(&coolings);
+    let heat = past.energy();
     let days = window.series(|number, _| {
-        let (cooling, heat) = ((*coolings.get(number)?)? / usual?, heat.get(number)?.unwrap_or(1.0));
+        let cooling = (*coolings.get(number)?)? / usual?;
+        let heat = heat.get(number)?.unwrap_or(1.0);
         let volume = window.heated(number)?.volume;
         let step = physics::cooling(window.energy_step, volume)? / usual? / index(number)?;
         Some(RelativeDay { cooling, step, heat, volume })
     });
-    let fit = LazyCell::new(|| past.cooling());
-    let of_radiators = |number| Some(fit.expected(number)?.exp() / usual? / index(number)?);
-    let first = if window.is_of_flat() && window.open(Kind::PoorCooling).is_none() {
-        let plain = bypass::first_day(&days, of_radiators, bypass::PLAIN);
-        plain.or_else(|| bypass::first_suspect_day(&days)).filter(|first| {
-            let since = Vec::from_iter((*first..window.len()).filter(|day| window.heated(*day).is_some()));
-            let change = CoolingChange { window, cross_checks, past: &past, cooling: &fit, days: &since };
-            let off = mean(since.iter().filter_map(|day| fit.residual(*day)));
-            let is_plain = plain.is_some() && off.is_none_or(|off| cross_checks.peers.stands_out(window, &since, off));
-            bypass::explains(&change, &days, is_plain) == Some(true)
-        })
-    } else {
-        bypass::first_day(&days, of_radiators, 1.0)
-    };
+    let first = bypass::first_day(&days);
     let first = first.filter(|first| cross_checks.warming(*first).is_none_or(|warming| warming < WARMING_MAX));
     window.series(|number, _| {
         let check = against(window, number, usual? * index(number)?)?;

@@ -1,8 +1,7 @@
-//! What a home's meter can be checked against: its building's main meter, its room sensors, and the other flats.
+//! What a home's meter can be checked against: its building's main meter, and its room sensors.
 
 use super::devices::PlaceDevices;
 use super::loss::Loss;
-use super::peers::Peers;
 use super::shift::level_before;
 use crate::input::WINDOW_DAYS;
 use crate::statistics::mean;
@@ -11,7 +10,6 @@ use crate::statistics::mean;
 pub(super) struct CrossChecks<'a> {
     pub loss: Option<&'a Loss>,
     pub home: Option<&'a PlaceDevices<'a>>,
-    pub peers: &'a Peers<'a>,
 }
 
 impl CrossChecks<'_> {

@@ -2,8 +2,7 @@
 //! [miscount](super::miscount) opens its finding, which lasts until the cooling is back at the meter's [own past](super::past).
 
 use super::check::{Check, Verdict};
-use super::indicators::DRIFT_MIN;
-use super::miscount::Miscount;
+use super::miscount::{DRIFT_MIN, Miscount};
 use super::past::OwnPast;
 use super::window::Window;
 use crate::finding::{Indication, Kind};
@@ -43,7 +42,7 @@ pub(super) fn checks(window: &Window<'_>, miscount: Option<&Miscount>) -> Vec<Ch
         })
     });
     if let Some(drift) = drift {
-        drift.condemn(&mut checks);
+        drift.mark_bad_days(&mut checks);
     }
     checks
 }

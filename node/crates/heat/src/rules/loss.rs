@@ -8,7 +8,7 @@
 use std::ops::Range;
 
 use super::fit::Fit;
-use super::shift::{Noise, Shift};
+use super::shift::Shift;
 use super::window::{ROUNDED, Window};
 use crate::finding::Kind;
 use crate::physics::{KELVIN, ROOM};
@@ -30,12 +30,9 @@ const ESTIMATED_MAX: f64 = 0.35;
 const BY_PEAK: Prior = Prior { slope: 0.0, deviation: 0.1 };
 /// Water that no home has counted has given off this share of the heat that theirs has. Some only circulates.
 const BY_WATER: Prior = Prior { slope: 0.7, deviation: 0.4 };
-/// So this share of what the water explains is uncertain.
-const WATER_DOUBT: f64 = 0.4;
-/// A rise is a fault of the building if it lasts so many days and is so many scales. It also has to be this share of the homes' heat,
+/// A rise is a fault of the building if it lasts so many days and is clear. It also has to be this share of the homes' heat,
 /// and this share of one home's, which a fault of its meter may hide.
 const RISE_DAYS: usize = 4;
-const RISE_DISTANCE: f64 = 5.0;
 const RISE_MIN: f64 = 0.05;
 const OF_HOME: f64 = 0.9;
 /// The heat of a home that is left out is part of the loss, and its people change it by up to this share.
@@ -60,7 +57,8 @@ impl Loss {
         let warmths =
             main.series(|day, own| Some(homes.first()?.supply_around(day).or(own.supply.map(f64::from))? - ROOM));
         let [usual, loss, warmth] = [&used, &losses, &warmths].map(|series| median(series.iter().flatten().copied()));
-        let (usual, loss) = (usual.filter(|usual| *usual > 0.0)?, loss?);
+        let usual = usual.filter(|usual| *usual > 0.0)?;
+        let loss = loss?;
         let all = || mains.iter().chain(&homes);
         let rounding = ROUNDED * all().map(|meter| meter.energy_step.powi(2)).sum::<f64>().sqrt();
         let points = main.series(|day, _| {
@@ -80,7 +78,8 @@ impl Loss {
             let Point { at: [warmth, used, peak], value, rounding, doubt } = (*point)?;
             Some(Point { at: [warmth, used, peak, heat], value, rounding, doubt })
         });
-        let (end, noise_min) = (main.reference_end(Kind::Imbalance), NOISE_MIN * usual);
+        let end = main.reference_end(Kind::Imbalance);
+        let noise_min = NOISE_MIN * usual;
         let of_home = usual / homes.len() as f64;
         Some(Self {
             beyond_water: Fit::of(with_water.collect(), 0..end, [by_supply, by_use, BY_PEAK, BY_WATER], noise_min),
@@ -91,23 +90,14 @@ impl Loss {
         })
     }
 
-    /// As an indicator for one of the homes, whose meter may have missed water too.
-    pub fn whole_shift(&self, home: &Window<'_>, days: &[usize]) -> Option<Shift> {
-        let whole = Shift::of(&self.whole, days, Noise::WILD).filter(|_| !is_newly_faulty(home))?;
-        Some(whole.beyond_earlier_level(&self.whole, days))
+    /// As evidence about one of the homes, whose meter may have missed water too.
+    pub fn shift(&self, home: &Window<'_>, days: &[usize]) -> Option<Shift> {
+        Shift::of(&self.whole, days).filter(|_| !is_newly_faulty(home))
     }
 
     /// The same of what the water does not explain.
-    pub fn shift(&self, home: &Window<'_>, days: &[usize]) -> Option<Shift> {
-        let whole = self.whole_shift(home, days)?;
-        let rest =
-            Shift::of(&self.beyond_water, days, Noise::BEYOND_WATER)?.beyond_earlier_level(&self.beyond_water, days);
-        Some(rest.widened(&[WATER_DOUBT * (whole.size - rest.size)]))
-    }
-
-    /// By how much it is above the usual one: as a whole, and beyond what the water explains.
-    pub fn residuals(&self, day: usize) -> [Option<f64>; 2] {
-        [self.whole.residual(day), self.beyond_water.residual(day)]
+    pub fn shift_beyond_water(&self, home: &Window<'_>, days: &[usize]) -> Option<Shift> {
+        Shift::of(&self.beyond_water, days).filter(|_| !is_newly_faulty(home))
     }
 
     /// For each day of a rise that lasts until now, by how much. It shows less than the limits of single days do.
@@ -115,8 +105,8 @@ impl Loss {
         let rise = |day: usize| self.whole.residual(day);
         let judged = self.recent.clone().rev().filter(|day| rise(*day).is_some());
         let days = Vec::from_iter(judged.take_while(|day| rise(*day) > Some(self.rise_min / 2.0)));
-        let shift = Shift::of(&self.whole, &days, Noise::WILD).filter(|_| days.len() >= RISE_DAYS);
-        let has_risen = shift.is_some_and(|shift| shift.size > self.rise_min && shift.distance() > RISE_DISTANCE);
+        let shift = Shift::of(&self.whole, &days).filter(|_| days.len() >= RISE_DAYS);
+        let has_risen = shift.is_some_and(|shift| shift.size > self.rise_min && shift.is_clear());
         (0..self.recent.end).map(|day| rise(day).filter(|_| has_risen && days.contains(&day))).collect()
     }
 }
@@ -146,7 +136,6 @@ fn is_newly_faulty(meter: &Window<'_>) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::classifier::Trained;
     use crate::finding::Finding;
     use crate::input::{Meter, Period, WINDOW_DAYS};
     use crate::neighbours::Neighbours;
@@ -166,9 +155,9 @@ mod tests {
             open,
             ..Meter::default()
         });
-        let (period, neighbours) = (Period { last: Default::default(), outdoor: &[] }, Neighbours::default());
-        let [main, home, other] =
-            meters.each_ref().map(|meter| Window::new(&period, meter, &neighbours, false, &Trained));
+        let period = Period { last: Default::default(), outdoor: &[] };
+        let neighbours = Neighbours::default();
+        let [main, home, other] = meters.each_ref().map(|meter| Window::new(&period, meter, &neighbours, false));
         Loss::of(&[&main], &[&[&home; 19][..], &[&other]].concat())
             .expect("sound meters")
             .risen()

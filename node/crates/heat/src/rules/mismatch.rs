@@ -121,7 +121,7 @@ pub(super) fn checks(window: &Window<'_>, miscount: Option<&Miscount>) -> Vec<Ch
         })
     });
     if let Some(factor) = factor {
-        factor.condemn(&mut checks);
+        factor.mark_bad_days(&mut checks);
     }
     checks
 }

@@ -4,27 +4,21 @@
 
 mod balance;
 mod blockage;
-mod blockage_features;
 mod bypass;
 mod calibration;
 mod check;
 mod climate;
 mod cold;
 mod cooling;
-mod cooling_features;
 mod cross_checks;
 mod devices;
 mod drift;
 mod fit;
-mod indicators;
 mod loss;
 mod mains;
 mod miscount;
-mod miscount_features;
 mod mismatch;
-mod occupants;
 mod past;
-mod peers;
 mod shift;
 mod standstill;
 mod step;
@@ -38,15 +32,12 @@ mod verdict;
 mod window;
 
 use std::collections::{HashMap, HashSet};
-use std::ptr;
 
 use self::check::Check;
 use self::cross_checks::CrossChecks;
 use self::miscount::Miscount;
-use self::peers::Peers;
 use self::verdict::conclude;
 use self::window::Window;
-use crate::classifier::{Classifier, Trained};
 use crate::finding::{Finding, Indication, Kind};
 use crate::input::{Meter, Period};
 use crate::neighbours::neighbours;
@@ -56,11 +47,6 @@ use crate::place::{above, trimmed};
 ///
 /// Neighbours are taken from `meters`, and a building is balanced with those of its meters that are there.
 pub fn findings(period: &Period<'_>, meters: &[Meter<'_>]) -> Vec<Vec<Finding>> {
-    findings_by(&Trained, period, meters)
-}
-
-/// The same, with another `classifier` than the trained one.
-pub fn findings_by(classifier: &dyn Classifier, period: &Period<'_>, meters: &[Meter<'_>]) -> Vec<Vec<Finding>> {
     let neighbours = neighbours(meters);
     let outer: HashSet<_> =
         meters.iter().filter(|meter| meter.has_energy()).flat_map(|meter| above(meter.place)).collect();
@@ -68,7 +54,7 @@ pub fn findings_by(classifier: &dyn Classifier, period: &Period<'_>, meters: &[M
     let windows: Vec<Window<'_>> = meters
         .iter()
         .zip(&neighbours)
-        .map(|(meter, around)| Window::new(period, meter, around, is_main(meter), classifier))
+        .map(|(meter, around)| Window::new(period, meter, around, is_main(meter)))
         .collect();
     let circuits = mains::circuits(&windows);
     let losses = circuits
@@ -79,13 +65,8 @@ pub fn findings_by(classifier: &dyn Classifier, period: &Period<'_>, meters: &[M
     let homes = buildings.iter().flat_map(|building| &building.homes);
     let homes: HashMap<_, _> =
         homes.flat_map(|home| home.meters.iter().map(move |(meter, _)| (*meter, home))).collect();
-    let (mut peers, alone) = (HashMap::<_, Peers<'_>>::new(), Peers::default());
-    for flat in windows.iter().filter(|window| window.is_of_flat() && window.meter.has_energy()) {
-        peers.entry(ptr::from_ref(flat.neighbours)).or_default().flats.push(flat);
-    }
     let judge = |(meter, window): (usize, &Window<'_>)| {
-        let peers = peers.get(&ptr::from_ref(window.neighbours)).unwrap_or(&alone);
-        of_meter(window, CrossChecks { loss: losses.get(&meter).copied(), home: homes.get(&meter).copied(), peers })
+        of_meter(window, CrossChecks { loss: losses.get(&meter).copied(), home: homes.get(&meter).copied() })
     };
     let mut all: Vec<Vec<Finding>> = windows.iter().enumerate().map(judge).collect();
     for (meter, finding) in [balance::findings(&windows, &circuits, &all), climate::findings(&buildings)].concat() {

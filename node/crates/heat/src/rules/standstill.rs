@@ -1,6 +1,6 @@
 //! Registers that have stood still for days, in a home that is seldom read. Its pipes may be cold at each reading, and its valve shut,
 //! because it is read during the night's setback or between two runs of its thermostat. Other signs have to tell a stuck meter
-//! from a home that is off. Each adds to the logarithm of the odds:
+//! from a home that is off. One has to speak for a stuck meter, and none against it:
 //!
 //! ```text
 //!                      stuck                      off
@@ -19,20 +19,23 @@ use crate::statistics::{mean, median, range};
 
 /// A room may keep its warmth for a weekend. After a week, the days before tell little.
 const DAYS: RangeInclusive<usize> = 3..=7;
-/// More homes are turned off than meters stick.
-const ODDS_MIN: f64 = 3.0;
-/// What the pipes or the room count for.
-const SIGN_ODDS: f64 = 4.0;
 /// Pipes through which water has passed differ from day to day: by this share of the supply's warmth, and by so many mK at least.
 const PIPES_SHARE: f64 = 0.25;
 const PIPES_MIN: f64 = 6.0 * KELVIN;
 /// In K. A room that has fallen by less than the first has been heated. One that has fallen by the second has not, nor one that is so
 /// far below its target.
-const FALLEN: (f64, f64) = (0.7, 2.0);
+const FALLEN_HEATED: f64 = 0.7;
+const FALLEN_OFF: f64 = 2.0;
 const COLD: f64 = 3.5;
 /// A home that took less than this share of its usual heat was being turned off, and one with less than this of its neighbours' may be
 /// kept warm by them.
 const HEATED: f64 = 0.5;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Sign {
+    Stuck,
+    Off,
+}
 
 /// The days up to the newest reading on which the meter has counted nothing, if its home was heated on them. `expected` gives the
 /// heat of a day.
@@ -52,35 +55,33 @@ pub(super) fn heated_days(
         return None;
     }
     let heat = mean(days.iter().filter_map(|day| expected(*day)))?;
-    let of_loss = cross_checks.loss.and_then(|loss| loss.whole_shift(meter, &days)).map(|shift| shift.evidence(heat));
-    let odds: f64 =
-        [of_pipes(meter, &days), of_room(meter, cross_checks, &days, heat), of_loss].into_iter().flatten().sum();
-    (odds > ODDS_MIN).then_some(span)
+    let signs =
+        [of_pipes(meter, &days), of_room(meter, cross_checks, &days, heat), of_loss(meter, cross_checks, &days, heat)];
+    (signs.contains(&Some(Sign::Stuck)) && !signs.contains(&Some(Sign::Off))).then_some(span)
 }
 
-fn of_room(meter: &Window<'_>, cross_checks: CrossChecks<'_>, days: &[usize], heat: f64) -> Option<f64> {
+fn of_loss(meter: &Window<'_>, cross_checks: CrossChecks<'_>, days: &[usize], heat: f64) -> Option<Sign> {
+    let shift = cross_checks.loss?.shift(meter, days)?;
+    if shift.refutes(heat) { Some(Sign::Off) } else { shift.confirms(heat).then_some(Sign::Stuck) }
+}
+
+fn of_room(meter: &Window<'_>, cross_checks: CrossChecks<'_>, days: &[usize], heat: f64) -> Option<Sign> {
     let now = days.iter().skip(DAYS.start() - 1).filter_map(|day| cross_checks.room(*day)).next_back()?;
     let fallen = level_before(days, |day| cross_checks.room(day))? - now;
-    if fallen > FALLEN.1 || now < -COLD {
-        return Some(-SIGN_ODDS);
+    if fallen > FALLEN_OFF || now < -COLD {
+        return Some(Sign::Off);
     }
     let around = mean(days.iter().filter_map(|day| meter.neighbours.on(*day).energy))?;
     let needs_heat = heat >= HEATED * around && !days.iter().any(|day| meter.is_mild(*day));
-    (fallen < FALLEN.0 && needs_heat).then_some(SIGN_ODDS)
+    (fallen < FALLEN_HEATED && needs_heat).then_some(Sign::Stuck)
 }
 
-fn of_pipes(meter: &Window<'_>, days: &[usize]) -> Option<f64> {
+fn of_pipes(meter: &Window<'_>, days: &[usize]) -> Option<Sign> {
     let samples = Vec::from_iter(days.iter().filter_map(|day| meter.day(*day)?.still_supply.map(f64::from)));
     // The heating may have come on just before the newest one.
     let (newest, earlier) = samples.split_last()?;
     let (coldest, warmest) = range(earlier.iter().copied())?;
     let supply = median(days.iter().filter_map(|day| meter.supply_around(*day))).unwrap_or(warmest);
-    if warmest - coldest.min(*newest) > PIPES_MIN.max(PIPES_SHARE * (supply - ROOM)) {
-        return Some(SIGN_ODDS);
-    }
-    // Pipes that stay as they are speak against it, unless the meter is often read in a pause. A heated day without flowing water had
-    // two such readings.
-    let heated = (0..meter.len()).filter_map(|day| meter.day(day)).filter(|day| day.counted_energy > Some(0));
-    let chance_of_pause = mean(heated.map(|day| f64::from(day.still_supply.is_some())))?.sqrt();
-    Some((samples.len() as f64 * chance_of_pause.ln()).max(-SIGN_ODDS / 2.0))
+    let differ = warmest - coldest.min(*newest) > PIPES_MIN.max(PIPES_SHARE * (supply - ROOM));
+    differ.then_some(Sign::Stuck)
 }

@@ -4,7 +4,6 @@ use jiff::ToSpan as _;
 use jiff::civil::Date;
 
 use super::check::Check;
-use crate::classifier::{Case, Classifier, Description, Suspicion};
 use crate::finding::{Finding, Kind};
 use crate::input::{Meter, Period};
 use crate::neighbours::Neighbours;
@@ -39,7 +38,6 @@ pub(super) struct Window<'a> {
     pub volume_step: f64,
     /// Other meters are below it.
     pub is_main: bool,
-    classifier: &'a dyn Classifier,
     outdoor: &'a [Option<i32>],
     days: Vec<Option<&'a DaySummary>>,
     throughputs: Vec<Option<Throughput>>,
@@ -53,13 +51,7 @@ pub(super) enum Load {
 }
 
 impl<'a> Window<'a> {
-    pub fn new(
-        period: &Period<'a>,
-        meter: &'a Meter<'a>,
-        neighbours: &'a Neighbours,
-        is_main: bool,
-        classifier: &'a dyn Classifier,
-    ) -> Self {
+    pub fn new(period: &Period<'a>, meter: &'a Meter<'a>, neighbours: &'a Neighbours, is_main: bool) -> Self {
         let days = || meter.days.iter().flatten();
         let energy = step(days().filter_map(|day| day.counted_energy), &[1, 3_600], 1_000.0 * KWH);
         let volume = step(days().filter_map(|day| day.counted_volume), &[1], 10.0 * CUBIC_METRE);
@@ -71,7 +63,6 @@ impl<'a> Window<'a> {
             energy_step: energy.unwrap_or(10.0 * KWH),
             volume_step: volume.unwrap_or(0.1 * CUBIC_METRE),
             is_main,
-            classifier,
             outdoor: period.outdoor,
             days: meter.days.iter().map(Option::as_ref).collect(),
             throughputs: Throughput::of_days(meter.days),
@@ -122,13 +113,9 @@ impl<'a> Window<'a> {
             || (0..self.len()).any(|number| self.day(number).is_some_and(|day| may_be_bad(number, day)))
     }
 
-    /// It has neighbours on the same water, and no meter below it. Only of such a meter can the classifier judge the cooling.
+    /// It has neighbours on the same water, and no meter below it.
     pub fn is_of_flat(&self) -> bool {
         self.neighbours.share_supply && !self.is_main
-    }
-
-    pub fn is_fault(&self, suspicion: Suspicion, is_plain: bool, description: Description) -> bool {
-        self.classifier.is_fault(&Case { suspicion, place: self.meter.place, day: self.last, is_plain, description })
     }
 
     /// With the first day that showed it; 0 without such a finding.

@@ -42,7 +42,9 @@ pub fn read(bytes: &[u8], options: &Options, fault: &dyn Fn(&Cost) -> Option<Mes
         if let Some(column) = ["name", "from", "to"].into_iter().find(|column| !table.columns.contains(column)) {
             return Err(missing(column));
         }
-        let (reader, mut costs, mut known) = (Reader::new(table, options), Vec::new(), HashMap::new());
+        let reader = Reader::new(table, options);
+        let mut costs = Vec::new();
+        let mut known = HashMap::new();
         for row in table.rows() {
             let Some(given) = reader.cost(row, report) else { continue };
             match Cost::parse(&given).and_then(|cost| fault(&cost).map_or(Ok(cost), Err)) {
@@ -74,7 +76,8 @@ struct Reader<'a> {
 
 impl<'a> Reader<'a> {
     fn new(table: &'a Table, options: &Options) -> Self {
-        let (first_days, last_days) = (Times::new(table, "from"), Times::new(table, "to"));
+        let first_days = Times::new(table, "from");
+        let last_days = Times::new(table, "to");
         Self { first_days, last_days, amounts: Amounts::new(table, options) }
     }
 
@@ -83,7 +86,8 @@ impl<'a> Reader<'a> {
         report.check_cells(row).then_some(())?;
         let mut text = |column| report.check(row, column, row.cell(column).text());
         let place: Vec<_> = BUILDING_LABELS.iter().map(|label| Some(((*label).to_owned(), text(*label)?))).collect();
-        let (name, part) = (text("name"), text("part"));
+        let name = text("name");
+        let part = text("part");
         let kind = text("kind").map(|text| known_kind(&text, row, report));
         let from = report.check(row, "from", day(&self.first_days, row, "from"));
         let last = report.check(row, "to", day(&self.last_days, row, "to"));

@@ -14,7 +14,7 @@ use tokio::task::spawn_blocking;
 use super::catalogue::{self, ArchiveFile};
 use super::query::{ArchiveQuery, Key};
 use super::{DAY_MS, rows, unusable};
-use crate::rollup::PlantZone;
+use crate::plant_zone::PlantZone;
 
 /// A query that can go to the thread that decodes.
 #[derive(Debug, Clone)]

@@ -10,7 +10,7 @@ use sql::connection::{DatabaseError, Insert, OnDuplicate, Session, millis, only}
 
 use super::STAGING;
 use super::query::ArchiveQuery;
-use crate::read::places::list;
+use crate::meter_sets::list;
 use crate::slot_key::SlotKey;
 use crate::write::QUANTITIES;
 

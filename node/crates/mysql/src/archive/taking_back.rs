@@ -17,7 +17,8 @@ use super::catalogue::{self, ArchiveFile};
 use super::comparison::FileFault;
 use super::{mark, rows, unusable};
 use crate::flagged;
-use crate::rollup::{PlantZone, RollupSpan, request};
+use crate::plant_zone::PlantZone;
+use crate::rollup::{RollupSpan, request};
 
 /// `paths` are [unlisted](super::ArchiveComparison::unlisted). Returns those that are damaged.
 pub async fn take_back_files(session: &mut Session, paths: &[String]) -> Result<Vec<FileFault>, DatabaseError> {

@@ -13,7 +13,7 @@ use tokio::task::spawn_blocking;
 use super::catalogue::{self, ArchiveFile};
 use super::query::ArchiveQuery;
 use super::{DAY_MS, rows, unusable};
-use crate::rollup::PlantZone;
+use crate::plant_zone::PlantZone;
 
 /// Rows of one query, and at most of one row group.
 const PAGE_ROWS: usize = 10_000;

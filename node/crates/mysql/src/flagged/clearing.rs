@@ -9,7 +9,7 @@ use sql::connection::{DatabaseError, Delete, Session, if_table_exists, only};
 use super::bitmaps::{Bitmaps, DELETE, Summary};
 use super::maintenance::archived_before;
 use super::{FRAME, IndexedTable, flags_of};
-use crate::rollup::PlantZone;
+use crate::plant_zone::PlantZone;
 use crate::slot_key::SlotKey;
 
 const CLEAR: &str =

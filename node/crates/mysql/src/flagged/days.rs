@@ -13,7 +13,7 @@ use super::Flag;
 use super::bitmaps::Summary;
 use crate::growing_spans::growing_spans;
 use crate::meter_sets::MeterBits;
-use crate::read::places::list;
+use crate::meter_sets::list;
 
 /// Bitmaps that the first statement over a span may have to read.
 const FIRST_READ: u64 = 20_000;

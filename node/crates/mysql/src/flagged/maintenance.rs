@@ -14,8 +14,8 @@ use sql::schema::{progress, set_progress};
 
 use super::IndexedTable;
 use super::bitmaps::{Bitmaps, DELETE, Summary};
-use crate::read::places::list;
-use crate::rollup::PlantZone;
+use crate::meter_sets::list;
+use crate::plant_zone::PlantZone;
 
 /// The key of `keeper_progress` with the first archived day that has its summaries.
 pub const ARCHIVE_KEY: &str = "archive-summary";

@@ -7,7 +7,7 @@ use raft_store::state::record::{Act, RecordedAct};
 use sql::connection::{DatabaseError, Session, as_ms, cell, moment};
 
 use super::Reader;
-use crate::bills::json_cell;
+use crate::extra::json_cell;
 use crate::{ActRow, Order};
 
 /// Which acts are asked for. Moments are Unix ms.

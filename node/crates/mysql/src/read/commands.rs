@@ -159,7 +159,7 @@ fn conditions(query: &CommandQuery) -> Result<(String, Vec<Value>), String> {
     }
     for (column, numbers) in [("c.command_id", ids), ("c.meter_id", meters)] {
         if let Some(numbers) = numbers {
-            conditions.push_str(&format!(" AND {column} IN ({})", super::places::list(numbers)));
+            conditions.push_str(&format!(" AND {column} IN ({})", crate::meter_sets::list(numbers)));
         }
     }
     Ok((conditions, values))

@@ -5,7 +5,7 @@ use mysql_async::Row;
 use sql::connection::{DatabaseError, Session, as_ms, cell, day_cell, millis};
 
 use super::Reader;
-use crate::late;
+use crate::rollup::late;
 
 /// Days that one question may answer: 30 years.
 const DAYS_MAX: u32 = 11_000;

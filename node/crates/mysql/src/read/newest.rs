@@ -15,9 +15,9 @@ use mysql_async::{Row, Value};
 use protocol::meter::Quality;
 use sql::connection::{DatabaseError, Session, cell, millis};
 
-use super::places::list;
 use crate::flagged::{Candidates, IndexedTable};
 use crate::growing_spans::{SLOT_MS, growing_spans};
+use crate::meter_sets::list;
 use crate::slot_key::SlotKey;
 
 /// In the year 9987.

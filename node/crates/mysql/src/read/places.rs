@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::meter_sets::list;
 use mysql_async::Row;
 use raft_store::state::registry::PLACES;
 use sql::connection::{DatabaseError, Session, cell, only};
@@ -32,12 +33,6 @@ impl Reader {
                    WHERE LOCATE(?, UPPER(r.identity)) > 0 ORDER BY l.meter_id";
         self.connection.run(async |session| session.select(sql, vec![part.to_uppercase().into()], only).await).await
     }
-}
-
-/// Numbers, and as text: a statement has at most 65,535 places for values.
-pub fn list<'a>(ids: impl IntoIterator<Item = &'a u64>) -> String {
-    let ids: Vec<_> = ids.into_iter().map(u64::to_string).collect();
-    if ids.is_empty() { "NULL".to_owned() } else { ids.join(",") }
 }
 
 /// By id. `meters` is a [`list`].

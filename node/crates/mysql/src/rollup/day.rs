@@ -11,7 +11,7 @@ use mysql_async::{Row, Value};
 use sql::connection::{NamedRow, OnDuplicate, Table, as_ms, cell, moment};
 use sql::row;
 
-use crate::counter_days::{self, Register, Sample};
+use crate::rollup::counter_days::{self, Register, Sample};
 
 pub const DAYS: Table = Table { name: "reading_day", on_duplicate: OnDuplicate::Replace { key_columns: 2 } };
 
@@ -48,7 +48,7 @@ impl ReadingSample {
     pub fn from_row(row: &Row) -> Option<(u64, Self)> {
         let sample = Self {
             slot: cell(row, "slot_ms")?,
-            booked_at: crate::late::booked(row)?,
+            booked_at: crate::rollup::late::booked(row)?,
             counters: [cell(row, "energy_joule")?, cell(row, "cooling_energy_joule")?, cell(row, "volume_millilitre")?],
             averaged: [
                 cell(row, "supply_milli_celsius")?,

@@ -4,7 +4,6 @@
 //!   span 1   a day of readings     -> reading_day
 //!   span 2   a month of days       -> reading_month
 //!   span 3   a day of slots        -> slot_tally
-//!   span 4   all slots of a meter  -> slot_sum
 //! ```
 //!
 //! Each request has a random number (the column `mark`). A request that came again while its day was read has another
@@ -23,7 +22,7 @@ use sql::connection::{DatabaseError, Delete, OnDuplicate, Session, Table, cell, 
 use sql::row;
 use sql::schema::set_progress;
 
-use super::plant_zone::PlantZone;
+use crate::plant_zone::PlantZone;
 
 const REQUESTS: Table = Table { name: "rollup_due", on_duplicate: OnDuplicate::Replace { key_columns: 3 } };
 const DONE: Delete = Delete { table: "rollup_due", key: &["span", "day", "meter_id"], condition: "" };
@@ -33,7 +32,6 @@ pub enum RollupSpan {
     Day = 1,
     Month = 2,
     SlotsOfDay = 3,
-    SlotsOfMeter = 4,
 }
 
 /// Requests for some meters on one day, or in the month that begins on it.

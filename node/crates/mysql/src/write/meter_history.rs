@@ -7,8 +7,9 @@ use jiff::civil::Date;
 use sql::connection::{DatabaseError, OnDuplicate, Session, Table, if_table_exists};
 use sql::row;
 
-use crate::analysis::Request;
-use crate::read::places::{list, places};
+use crate::heat_requests::Request;
+use crate::meter_sets::list;
+use crate::read::places::places;
 
 // Of several changes on one day, the first has the labels of the day before.
 const HISTORY: Table = Table { name: "meter_history", on_duplicate: OnDuplicate::Keep };

@@ -15,8 +15,7 @@ use sql::connection::{DatabaseError, NamedRow, OnDuplicate, Session, Table, only
 use sql::row;
 
 use super::meter_history::keep_former_labels;
-use crate::analysis::requests::{Request, request};
-use crate::rollup::slot_sum;
+use crate::heat_requests::{Request, request};
 
 /// The columns that come from the labels of a line or a meter.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -148,7 +147,6 @@ async fn commit_meters(
     session.begin().await?;
     let written = async {
         METERS.insert(session, meters.iter().map(MeterRow::values).collect()).await?;
-        slot_sum::request_changed(session, &Vec::from_iter(meters.iter().map(|meter| meter.id))).await?;
         request(session, requests).await
     };
     let written = written.await;

@@ -6,7 +6,7 @@ use std::time::Duration;
 use base::config;
 use tokio::sync::{Mutex, MutexGuard, Semaphore, SemaphorePermit};
 
-use super::{DatabaseError, Session, SessionPurpose, checkpoint, connect_to, most_urgent, open};
+use super::{DatabaseError, Session, SessionPurpose, checkpoint, most_urgent, open};
 
 /// A query that has waited so long opens a spare connection: one person's long report must not hold up everybody's pages.
 const WAIT_MAX: Duration = Duration::from_millis(200);
@@ -101,15 +101,6 @@ impl SharedConnection {
             *kept = Some(session);
         }
         answer
-    }
-
-    /// A second connection to `endpoint`, for a query that can use two. `None` if another query has a spare connection, or
-    /// if there is none to be had. The permit has to be kept as long as the session.
-    pub async fn second(&self, endpoint: &str) -> Option<(Session, SemaphorePermit<'_>)> {
-        let permit = self.spares.try_acquire().ok().filter(|_| self.spares.available_permits() > 0)?;
-        let mut session = Box::pin(connect_to(endpoint, &self.settings, SessionPurpose::Read)).await.ok()?;
-        checkpoint::require_checkpoint(&mut session, (self.expected.0)()).await.ok()?;
-        Some((session, permit))
     }
 
     async fn check_out(&self) -> Result<(Session, Checkout<'_>), DatabaseError> {

@@ -49,7 +49,7 @@ struct StatusValues {
     alarm_channels: BTreeMap<String, AlarmChannel>,
     /// The newest first.
     events: VecDeque<Event>,
-    gateways: Arc<mysql::GatewayCoverage>,
+    gateways: Arc<ledger::GatewayCoverage>,
     reception_faults: ReceptionFaults,
     outbox_failure: Option<MailFailure>,
     information_failure: Option<MailFailure>,
@@ -82,11 +82,11 @@ impl LeaderStatus {
     }
 
     /// Which gateways hear which meters, and when they last delivered.
-    pub fn gateways(&self) -> Arc<mysql::GatewayCoverage> {
+    pub fn gateways(&self) -> Arc<ledger::GatewayCoverage> {
         self.with(|status| Arc::clone(&status.gateways))
     }
 
-    pub fn set_reception(&self, gateways: mysql::GatewayCoverage, faults: ReceptionFaults) {
+    pub fn set_reception(&self, gateways: ledger::GatewayCoverage, faults: ReceptionFaults) {
         self.with(|status| {
             status.gateways = Arc::new(gateways);
             status.reception_faults = faults;

@@ -36,6 +36,7 @@ impl Preparation {
     ) -> Result<Prepared, DatabaseError> {
         let (level, found) = checkpoints.check(session, &self.metrics).await?;
         mysql::migrate_for(session, level).await?;
+        mysql::withdraw_retired_sums(session, level).await?;
         reconcile::with_database(&self.cluster, &self.leader_status, session).await?;
         let is_new_generation = found.is_some();
         if let Some(found) = found {

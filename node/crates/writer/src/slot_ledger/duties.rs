@@ -8,7 +8,7 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use base::timetable::{Slot, replanned_lines};
-use mysql::{DutyRow, Ledger, LedgerError, ScheduleRow, SlotRow};
+use ledger::{DutyRow, Ledger, LedgerError, ScheduleRow, SlotRow};
 use protocol::meter::MeterId;
 use raft_store::state::State;
 use raft_store::state::plant::calendar::Calendar;

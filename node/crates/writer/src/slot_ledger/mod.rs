@@ -26,9 +26,8 @@ use cluster::heartbeat_table::NodeSilence;
 use cluster::ticks::Ticks;
 use cluster::{Applied, Cluster};
 use duties::StoredDuties;
-use mysql::{
-    Clocks, DatabaseError, GeneratedSlots, LedgerError, LedgerState, Retention, SessionPurpose, SlotRow, SweepLimits,
-};
+use ledger::{GeneratedSlots, LedgerError, LedgerState, SlotRow, SweepLimits};
+use mysql::{Clocks, DatabaseError, Retention, SessionPurpose};
 use protocol::api::admin::LedgerStatus;
 use protocol::api::admin::database_status::State as DatabaseState;
 use protocol::meter::NodeId;
@@ -76,7 +75,7 @@ pub(super) struct LedgerUpdater {
 /// The ledger in the database, and what this leader knows of it. Moments are Unix ms.
 #[derive(Debug)]
 struct OpenLedger {
-    ledger: mysql::Ledger,
+    ledger: ledger::Ledger,
     state: LedgerState,
     duties: StoredDuties,
     /// When slots have to be generated again.
@@ -148,7 +147,7 @@ impl LedgerUpdater {
         mysql::require_checkpoint(&mut session, applied.state.database.checkpoint.number).await?;
         let now = Clocks::read(&mut session).await?.reached().0;
         let cluster = &applied.state.membership.cluster_id;
-        let (mut ledger, state) = mysql::Ledger::open(&self.config.mysql, &self.config.ledger, cluster, now).await?;
+        let (mut ledger, state) = ledger::Ledger::open(&self.config.mysql, &self.config.ledger, cluster, now).await?;
         let duties = StoredDuties::load(&mut ledger, state.applied, &applied.state).await?;
         Ok(OpenLedger {
             ledger,

@@ -2,8 +2,8 @@
 
 use base::config;
 use cluster::heartbeat_table::NodeSilence;
+use ledger::{DutyRow, SlotRow};
 use mysql::testing::TestDatabase;
-use mysql::{DutyRow, SlotRow};
 use protocol::api::admin::NodeReport;
 use protocol::meter::{Address, NodeId};
 use raft_store::state::membership::{Labels, NewNode};
@@ -194,7 +194,7 @@ async fn every_slot_is_due_once_in_the_database_through_changes_and_another_lead
     let mut state = plant(begins);
     let mut entries = 1;
     for leader in 0..2 {
-        let (mut ledger, ledger_state) = mysql::Ledger::open(&place.config(), &settings, "c-1", begins).await.unwrap();
+        let (mut ledger, ledger_state) = ledger::Ledger::open(&place.config(), &settings, "c-1", begins).await.unwrap();
         let mut stored = StoredDuties::load(&mut ledger, ledger_state.applied, &state).await.unwrap();
         if leader == 1 {
             // While nobody led: hourly from one hour on, and removed at two and a half.

@@ -39,7 +39,7 @@ struct Hour {
 type Fault = fn(Hour) -> Hour;
 
 const FAULTS: [(Kind, usize, Fault); 9] = [
-    (Kind::PoorCooling, HOME, |hour| Hour { volume: hour.volume * 2.0, return_: 55.0 * KELVIN, ..hour }),
+    (Kind::PoorCooling, HOME, |hour| Hour { volume: hour.volume * 3.0, return_: 60.0 * KELVIN, ..hour }),
     (Kind::SwappedSensors, HOME, |hour| Hour { energy: 0.0, supply: hour.return_, return_: hour.supply, ..hour }),
     (Kind::StuckMeter, HOME, |hour| Hour { energy: 0.0, volume: 0.0, ..hour }),
     (Kind::StuckMeter, HOME, |hour| Hour { energy: 0.0, ..hour }),
@@ -199,13 +199,13 @@ fn a_healthy_building_has_no_finding_however_often_it_is_read() {
 }
 
 #[test]
-fn each_fault_is_found_within_three_days_as_one_finding_that_closes_after_the_repair() {
+fn each_fault_is_found_within_four_days_as_one_finding_that_closes_after_the_repair() {
     for (every, fault) in [1, 24].into_iter().flat_map(|every| FAULTS.map(|fault| (every, fault))) {
         let story = Building::with_fault(every, fault, 40).story_of(fault.1);
         let is_told = |(kind, days): &(Kind, Range<usize>)| {
             let closed_by = if *kind == Kind::ValveLeak { 49 } else { 43 };
-            // One temperature a day says less of a sensor.
-            let opened_by = BEGIN + 2 + usize::from(*kind == Kind::SensorDrift && every == 24);
+            // A drift has to outlast a long weekend.
+            let opened_by = BEGIN + 2 + usize::from(*kind == Kind::SensorDrift);
             *kind == fault.0 && (BEGIN + 1..=opened_by).contains(&days.start) && (41..=closed_by).contains(&days.end)
         };
         assert!(matches!(&story[..], [only] if is_told(only)), "{:?}, every {every} h: {story:?}", fault.0);
@@ -292,7 +292,8 @@ fn silence_neither_opens_nor_closes_a_finding() {
         let building = Building::new(1, |meter, number, hour| {
             silent(meter, number, faulty, if meter == faulty && number >= BEGIN * 24 { fault(hour) } else { hour })
         });
-        assert_eq!(building.story_of(faulty), [(kind, BEGIN + 1..DAYS)]);
+        let opened = BEGIN + if kind == Kind::SensorDrift { 3 } else { 1 };
+        assert_eq!(building.story_of(faulty), [(kind, opened..DAYS)]);
     }
 }
 

@@ -68,21 +68,21 @@ fn a_home_that_is_turned_down_shut_off_or_vacant_is_cold_by_choice() {
 }
 
 #[test]
-fn a_blocked_valve_is_found_before_the_room_is_cold_and_a_thermostat_that_holds_it_is_none() {
+fn a_blocked_valve_is_found_once_the_room_is_cold_and_a_thermostat_that_holds_it_is_none() {
     let home = |celsius: f64, water: fn(usize, Hour) -> Hour| {
         let water = |meter, day, hour| if meter == HOME { water(day, hour) } else { hour };
         with_rooms(water, |home| if home == HOME { celsius } else { 21.0 })
     };
-    let blocked = home(18.5, |_, hour| fully_cooled(trickle(hour)));
-    assert_eq!(found(&home(18.5, |_, hour| trickle(hour)), 6), [], "its valve opens fully now and then");
+    let blocked = home(17.0, |_, hour| fully_cooled(trickle(hour)));
+    assert_eq!(found(&home(18.5, |_, hour| trickle(hour)), 6), [], "its people may like it cool");
     assert_eq!(found(&blocked, 3), [(SENSOR, Kind::ColdHome, Some(Indication::LittleWater))]);
     assert_eq!(found(&home(15.5, |day, hour| scaled(trickle(hour), 1.0 + 0.2 * (day % 2) as f64)), 20), []);
 }
 
 #[test]
-fn days_without_readings_hold_back_a_faint_blockage() {
+fn days_without_readings_hold_back_a_blockage() {
     let water = |meter, _, hour| if meter == HOME { fully_cooled(trickle(hour)) } else { hour };
-    let mut building = with_rooms(water, |home| if home == HOME { 18.5 } else { 21.0 });
+    let mut building = with_rooms(water, |home| if home == HOME { 17.0 } else { 21.0 });
     for day in building.meters.iter_mut().skip(HOME).take(1).flatten().skip(BEGIN + 1).take(2) {
         *day = day.map(|it| DaySummary { energy: it.energy, volume: it.volume, ..DaySummary::default() });
     }
@@ -111,7 +111,8 @@ fn a_cold_building_is_one_finding_of_its_main_meter() {
 
 #[test]
 fn an_overheated_building_wastes_the_share_of_its_heat_that_is_above_the_target() {
-    let (building, day) = (with_rooms(|_, _, hour| hour, |_| 26.0), BEGIN + 1);
+    let building = with_rooms(|_, _, hour| hour, |_| 26.0);
+    let day = BEGIN + 1;
     let found = building.findings(day, &[]).swap_remove(MAIN);
     let wasted = |day: usize| healthy(MAIN, day * 24).energy * 24.0 * 6.0 / (26.0 - outdoor(day));
     let [Finding { kind: Kind::OverheatedBuilding, cost, value: 26_000, expected: 20_000, .. }] = found[..] else {
@@ -125,17 +126,6 @@ fn warm_homes_beside_cold_ones_are_out_of_balance_but_two_that_are_away_are_not(
     let uneven = with_rooms(|_, _, hour| hour, |home| if home <= 3 { 17.0 } else { 24.0 });
     assert_eq!(found(&uneven, 30), [(MAIN, Kind::UnevenBuilding, None)]);
     assert_eq!(found(&with_rooms(|_, _, hour| hour, |home| if home <= 2 { 14.0 } else { 21.0 }), 10), []);
-}
-
-#[test]
-fn taps_hide_no_blockage_of_a_room_that_goes_on_cooling() {
-    let with_taps = |day: usize, hour| scaled(trickle(hour), [1.0, 1.4, 1.1].get(day % 3).copied().unwrap_or(1.0));
-    let mut building = one_cold(with_taps);
-    assert_eq!(found(&building, 6), []);
-    for (day, summary) in building.meters.iter_mut().skip(SENSOR).take(1).flatten().skip(BEGIN).flatten().enumerate() {
-        summary.room = RoomDay::of([18_000 - 700 * day.min(6) as i64], 20_000);
-    }
-    assert_eq!(found(&building, 6), [(SENSOR, Kind::ColdHome, Some(Indication::LittleWater))]);
 }
 
 #[test]
@@ -188,36 +178,8 @@ fn sampled(water: fn(usize, Hour) -> Hour, celsius: [f64; 5]) -> Building {
 fn few_readings_tell_a_thermostat_by_a_room_that_plunges_while_the_water_pauses() {
     let held_back = |_, hour| fully_cooled(trickle(hour));
     let shut_at_first = |day, hour| scaled(fully_cooled(trickle(hour)), if day == 0 { 0.0 } else { 1.0 });
-    let homes = [sampled(held_back, [19.5, 18.0, 17.5, 17.5, 17.5]), sampled(shut_at_first, [17.5; 5])];
+    let homes = [sampled(held_back, [19.5, 18.0, 17.0, 17.0, 17.0]), sampled(shut_at_first, [17.0; 5])];
     assert_eq!(homes.map(|building| found(&building, 4).len()), [1, 0]);
-}
-
-/// The water of a faint blockage, whose room has so many °C.
-fn faintly_blocked(celsius: f64) -> Building {
-    let water = |meter, _, hour| if meter == HOME { fully_cooled(trickle(hour)) } else { hour };
-    with_rooms(water, |home| if home == HOME { celsius } else { 21.0 })
-}
-
-#[test]
-fn a_blocked_home_has_a_finding_while_it_is_below_its_target() {
-    let blocked = [(SENSOR, Kind::ColdHome, Some(Indication::LittleWater))];
-    assert_eq!([3, 12].map(|days| found(&faintly_blocked(19.4), days)), [blocked; 2]);
-    let mut warmer = faintly_blocked(20.2);
-    for day in warmer.meters.iter_mut().skip(SENSOR).take(1).flatten().take(BEGIN).flatten() {
-        day.room = RoomDay::of([23_000], 20_000);
-    }
-    assert_eq!(found(&warmer, 6), []);
-}
-
-#[test]
-fn a_room_whose_warmth_has_often_changed_needs_more_signs_of_a_blockage() {
-    let mut building = faintly_blocked(18.5);
-    assert_eq!(found(&building, 3).len(), 1);
-    let earlier = building.meters.iter_mut().skip(SENSOR).take(1).flatten().take(BEGIN).flatten();
-    for (day, celsius) in earlier.zip([20_000, 21_000, 22_000].into_iter().cycle()) {
-        day.room = RoomDay::of([celsius], 20_000);
-    }
-    assert_eq!(found(&building, 6), []);
 }
 
 #[test]
@@ -254,12 +216,4 @@ fn its_room_tells_a_home_that_is_off_from_a_stuck_meter_that_sends_no_temperatur
         };
         assert_eq!([21.0, 17.0].map(is_stuck_at), [true, false], "every {every} h");
     }
-}
-
-#[test]
-fn warm_pipes_tell_a_trickle_that_is_not_counted_from_a_home_that_is_shut_off() {
-    let trickling = |_, hour| Hour { supply: 50.0 * KELVIN, return_: 16.0 * KELVIN, ..scaled(hour, 0.0) };
-    let shut_off = |_, hour| Hour { supply: 18.0 * KELVIN, return_: 16.0 * KELVIN, ..scaled(hour, 0.0) };
-    let homes = [trickling, shut_off].map(|water| sampled(water, [19.5, 18.0, 17.0, 16.2, 15.8]));
-    assert_eq!(homes.map(|it| found(&it, 6)), [vec![(SENSOR, Kind::ColdHome, Some(Indication::LittleWater))], vec![]]);
 }

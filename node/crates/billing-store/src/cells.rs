@@ -1,0 +1,38 @@
+//! Values on their way into statements and out of rows.
+
+use mysql_async::{Row, Value};
+use sql::connection::cell;
+
+pub fn message_cell<T: prost::Message + Default>(row: &Row, name: &str) -> Option<T> {
+    T::decode(cell::<Vec<u8>>(row, name)?.as_slice()).ok()
+}
+
+/// Of a DECIMAL that may be NULL.
+pub fn decimal_cell(row: &Row, name: &str) -> Option<Option<billing::Decimal>> {
+    cell::<Option<String>>(row, name)?.map(|text| text.parse()).transpose().ok()
+}
+
+/// Keys as literals for `IN`.
+pub fn key_list<K: AsRef<[u8]>>(keys: impl IntoIterator<Item = K>) -> String {
+    let literal = |key: K| format!("x'{}'", key.as_ref().iter().map(|byte| format!("{byte:02x}")).collect::<String>());
+    let keys: Vec<_> = keys.into_iter().map(literal).collect();
+    if keys.is_empty() { "NULL".to_owned() } else { keys.join(",") }
+}
+
+/// The places for `IN`, and their values.
+pub fn places_for(texts: &[impl AsRef<str>]) -> (String, Vec<Value>) {
+    ("?, ".repeat(texts.len()) + "NULL", texts.iter().map(|text| text.as_ref().into()).collect())
+}
+
+/// A condition that `text` is a part of one of `columns`, in any case; it has one place, for the value.
+pub fn containing(columns: &str, text: &str) -> (String, Value) {
+    let text = text.trim().to_lowercase();
+    // Every row has the empty text, and looking for it would take as long as any search.
+    let sql = if text.is_empty() {
+        "? = ''".to_owned()
+    } else {
+        // Bytes are searched faster than characters, and in UTF-8 with the same result.
+        format!("LOCATE(CAST(? AS BINARY), CAST(LOWER(CONCAT_WS('\\n', {columns})) AS BINARY)) > 0")
+    };
+    (sql, text.into())
+}

@@ -1,0 +1,109 @@
+//! The table `household_entry`.
+
+use billing::{HouseholdEntry, Households, Place, PlaceKey};
+use mysql_async::Row;
+use sql::connection::{DatabaseError, OnDuplicate, Table, cell, day_value, only, optional_day};
+use sql::row;
+
+use crate::cells::key_list;
+use crate::store::{Author, BillingStore};
+use mysql::MeterCondition;
+use mysql::heat_requests::Request;
+
+const ENTRIES: Table = Table { name: "household_entry", on_duplicate: OnDuplicate::Keep };
+/// Entries that are made into values at once.
+const ENTRY_ROWS: usize = 5_000;
+
+/// Of an entry `m`: it is no cancellation, and none has taken it back.
+pub(super) const IN_EFFECT: &str = "NOT m.cancels AND m.entry_id NOT IN (SELECT e.entry_id FROM household_entry c \
+    STRAIGHT_JOIN household_entry e ON e.place_key = c.place_key AND e.from_day <=> c.from_day AND e.entry_id < c.entry_id WHERE c.cancels = TRUE)";
+
+/// From this column on.
+pub fn place(row: &Row) -> Option<Place> {
+    let mut place = Place::default();
+    for (name, level) in raft_store::state::registry::PLACES.iter().zip(&mut place.0) {
+        *level = cell(row, name)?;
+    }
+    Some(place)
+}
+
+/// The SQL for [`Place::path`].
+pub(super) fn path() -> String {
+    let levels = raft_store::state::registry::PLACES.map(|level| format!("NULLIF({level}, '')"));
+    format!("CONCAT_WS(' / ', {})", levels.join(", "))
+}
+
+fn entry(row: &Row) -> Option<HouseholdEntry> {
+    Some(HouseholdEntry {
+        place: place(row)?,
+        from: optional_day(row, "from_day")?,
+        account: cell(row, "account")?,
+        name: cell(row, "name")?,
+        area: crate::cells::decimal_cell(row, "area_m2")?.map(|area| area.normalize()),
+        cancels: cell(row, "cancels")?,
+    })
+}
+
+impl BillingStore {
+    pub async fn add_household_entries(
+        &mut self,
+        entries: &[HouseholdEntry],
+        author: &Author,
+    ) -> Result<(), DatabaseError> {
+        // The first floor area that is known also holds for the time before.
+        let with_area = entries.iter().filter(|entry| entry.area.is_some() || entry.cancels);
+        self.request_analysis(with_area.map(|entry| Request::sums(&entry.place, None)).collect()).await?;
+        for entries in entries.chunks(ENTRY_ROWS) {
+            let now = self.keep_new(ENTRIES.name, "entered_at").await?;
+            let row = |entry: &HouseholdEntry| {
+                let HouseholdEntry { place, from, account, name, area, cancels } = entry;
+                let [region, station, community, building, unit, household] = &place.0;
+                row! {
+                    place_key: place.key(), building_key: place.building_key(), sort_key: place.sort_key(),
+                    region, station, community, building, unit, household,
+                    from_day: from.map(day_value), account, name, area_m2: area.map(|area| area.to_string()), cancels,
+                    author: &author.name, reason: &author.reason, entered_at: &now,
+                }
+            };
+            ENTRIES.insert(&mut self.session, entries.iter().map(row).collect()).await?;
+        }
+        Ok(())
+    }
+
+    pub async fn households_at(&mut self, places: &[PlaceKey]) -> Result<Households, DatabaseError> {
+        self.households("by_place", "place_key", places).await
+    }
+
+    pub async fn households_in(&mut self, buildings: &[PlaceKey]) -> Result<Households, DatabaseError> {
+        self.households("by_building", "building_key", buildings).await
+    }
+
+    async fn households(&mut self, index: &str, column: &str, keys: &[PlaceKey]) -> Result<Households, DatabaseError> {
+        let sql = format!(
+            "SELECT region, station, community, building, unit, household, from_day, account, name, \
+             area_m2, cancels FROM household_entry FORCE INDEX ({index}) WHERE {column} IN ({}) ORDER BY entry_id",
+            key_list(keys)
+        );
+        Ok(billing::households(self.select_if_there(&sql, Vec::new(), entry).await?))
+    }
+
+    /// The newest issued run that has a statement for an account at `place`.
+    pub async fn run_that_billed(&mut self, place: &Place) -> Result<Option<u64>, DatabaseError> {
+        let sql = "SELECT STRAIGHT_JOIN r.run_id FROM billing_run r JOIN billing_statement s FORCE INDEX (by_building) \
+                   ON s.run_id = r.run_id AND s.building_key = ? WHERE r.state = 'issued' AND s.place = ? AND s.account <> '' \
+                   ORDER BY r.run_id DESC LIMIT 1";
+        Ok(self.select(sql, vec![place.building_key().into(), place.path().into()], only).await?.pop())
+    }
+
+    /// The buildings with a household for which all conditions hold, each with bytes that sort it.
+    pub async fn household_buildings(
+        &mut self,
+        conditions: &[MeterCondition],
+    ) -> Result<Vec<(Vec<u8>, PlaceKey)>, DatabaseError> {
+        let (condition, values) = MeterCondition::together(conditions);
+        let sql = format!(
+            "SELECT MIN(sort_key) AS first_key, building_key FROM household_entry m WHERE {condition} GROUP BY building_key"
+        );
+        self.select(&sql, values, |row| Some((cell(row, "first_key")?, cell(row, "building_key")?))).await
+    }
+}

@@ -1,0 +1,64 @@
+//! The tables of billing, through one connection for each call.
+//!
+//! ```text
+//!   meters       which meters a bill is about, their labels over time, their neighbours
+//!   registers    what they showed: polled and imported readings, and telegrams
+//!   edits        what people have said about them
+//!   households   accounts and floor areas          tariffs   prices, and outdoor temperatures
+//!   costs        the cost items of buildings       advances  what accounts have paid
+//!   accounts     their contacts and links          erasure   of a former tenant's name
+//!   issuers      of statements                     months    what each account used; rooms: how warm it is
+//!   messages     those of a mailing                outbox    what waits, and what became of the others
+//!   journal      what a change has written, to be kept outside the database
+//!   runs         the states of billing runs        contents  their rows and statements
+//!   changes      what was entered after a run was calculated
+//!   findings     those that hold a bill           analysis_requests   what an entry makes the heat analysis do again
+//! ```
+//!
+//! Nothing here commits. Dropping the store rolls back what was begun.
+
+mod accounts;
+mod advances;
+mod analysis_requests;
+mod balances;
+mod cells;
+mod changes;
+mod contents;
+mod costs;
+mod edits;
+mod entry_groups;
+mod erasure;
+mod findings;
+mod household_lists;
+mod households;
+mod issuers;
+mod journal;
+mod messages;
+mod meters;
+mod months;
+mod outbox;
+mod ranking;
+mod registers;
+mod rooms;
+mod run_lists;
+mod runs;
+mod store;
+mod stored;
+mod tariffs;
+
+pub use accounts::ACCOUNT_COLUMNS;
+pub use advances::{ADVANCE_COLUMNS, AdvanceSpan};
+pub use changes::BuildingEntry;
+pub use costs::COST_COLUMNS;
+pub use edits::{Change, EDIT_COLUMNS, ImportedReading, StoredEdit};
+pub use findings::MeterFault;
+pub use household_lists::{HOUSEHOLD_COLUMNS, HouseholdFilter};
+pub use households::place;
+pub use messages::{MESSAGE_COLUMNS, Messages};
+pub use meters::MeterFacts;
+pub use outbox::{Attempt, MailingRow, Queued};
+pub use rooms::RoomTemperature;
+pub use run_lists::{
+    BALANCE_COLUMNS, ROW_COLUMNS, RowFilter, RunColumn, RunPage, RunQuery, STATEMENT_COLUMNS, StatementFilter,
+};
+pub use store::{Author, BillingStore};

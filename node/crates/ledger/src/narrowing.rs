@@ -1,0 +1,111 @@
+//! Which meters a filter can select, so that statements need not read the rows of all others.
+
+use sql::connection::{DatabaseError, Session, only};
+
+use super::query::{SlotFilter, is_due};
+use mysql::count_marks::{BLOCK, is_in_block};
+use mysql::meter_sets::among;
+use mysql::meter_sets::around;
+
+const LISTED_MAX: usize = 5_000;
+/// Reading a pack takes about as long as looking up so many rows.
+const ROWS_PER_PACK: usize = 10;
+
+/// It may have more meters than the filter selects, which still has to be applied.
+#[derive(Debug)]
+pub enum MeterIds {
+    /// In order.
+    Listed(Vec<u64>),
+    /// These are the first of them, in order. Without a filter, none is known.
+    Many(Vec<u64>),
+}
+
+impl MeterIds {
+    pub async fn of(session: &mut Session, filter: &SlotFilter) -> Result<Self, DatabaseError> {
+        if filter.only.is_empty() {
+            return Ok(Self::Many(Vec::new()));
+        }
+        let by_lines = !filter.names_meters();
+        let (condition, values) = if by_lines { filter.of_lines() } else { filter.of_meters() };
+        // A slot belongs to the line on which it was due.
+        let rows = match by_lines {
+            true => format!("duty WHERE line_id IN (SELECT l.line_id FROM line l WHERE {condition})"),
+            false => format!("meter m WHERE {condition}"),
+        };
+        let sql = format!("SELECT DISTINCT meter_id FROM {rows} ORDER BY meter_id LIMIT {}", LISTED_MAX + 1);
+        let ids: Vec<u64> = session.select(&sql, values, only).await?;
+        Ok(if ids.len() > LISTED_MAX { Self::Many(ids) } else { Self::Listed(ids) })
+    }
+
+    /// None is below this one.
+    pub fn lowest(&self) -> u64 {
+        let (Self::Listed(ids) | Self::Many(ids)) = self;
+        ids.first().copied().unwrap_or(0)
+    }
+
+    /// A condition that follows a column, such as `IN (1,2)`.
+    pub fn listed(&self) -> Option<String> {
+        let Self::Listed(ids) = self else { return None };
+        Some(among(ids))
+    }
+
+    /// Whether their own rows are read sooner than the packs of their blocks.
+    pub fn is_sparse(&self) -> bool {
+        matches!(self, Self::Listed(ids) if ids.len() <= ROWS_PER_PACK * by_block(ids).count())
+    }
+
+    /// The first block from this one on that has some of them, with a condition for their ids.
+    async fn block_from(&self, session: &mut Session, block: u64) -> Result<Option<(u64, String)>, DatabaseError> {
+        let (Self::Listed(ids) | Self::Many(ids)) = self;
+        let known_until = match self {
+            Self::Listed(_) => None,
+            Self::Many(first) => Some(first.last().map_or(0, |last| last / BLOCK)),
+        };
+        let known = by_block(ids).find(|(own, _)| (block..known_until.unwrap_or(u64::MAX)).contains(own));
+        let (None, Some(unknown)) = (known, known_until) else {
+            return Ok(known.map(|(block, ids)| (block, around(ids))));
+        };
+        let sql = "SELECT meter_id FROM duty WHERE meter_id >= ? ORDER BY meter_id LIMIT 1";
+        let next = session.select(sql, vec![(block.max(unknown) * BLOCK).into()], only::<u64>).await?.pop();
+        Ok(next.map(|meter| (meter / BLOCK, is_in_block(meter / BLOCK))))
+    }
+
+    /// The blocks that have some of them, in order, each with a condition for their ids.
+    pub async fn blocks(&self, session: &mut Session) -> Result<Vec<(u64, String)>, DatabaseError> {
+        let mut blocks = Vec::new();
+        let mut next = 0;
+        while let Some(block) = self.block_from(session, next).await? {
+            next = block.0 + 1;
+            blocks.push(block);
+        }
+        Ok(blocks)
+    }
+
+    /// Conditions for ids that together cover them, each once. Many meters have one for each block.
+    pub async fn pages(&self, session: &mut Session) -> Result<Vec<String>, DatabaseError> {
+        match self.listed() {
+            Some(ids) => Ok(vec![ids]),
+            None => Ok(self.blocks(session).await?.into_iter().map(|(_, ids)| ids).collect()),
+        }
+    }
+}
+
+fn by_block(ids: &[u64]) -> impl Iterator<Item = (u64, &[u64])> {
+    ids.chunk_by(|one, next| one / BLOCK == next / BLOCK).filter_map(|ids| Some((ids.first()? / BLOCK, ids)))
+}
+
+/// Whether it is plain, without counting their slots, that more than `most` meters were due.
+pub async fn has_more_meters(session: &mut Session, filter: &SlotFilter, most: u32) -> Result<bool, DatabaseError> {
+    let sql = format!(
+        "SELECT DISTINCT STRAIGHT_JOIN d.meter_id FROM {} JOIN (SELECT schedule_id, MIN(slot) AS first, \
+         MAX(slot) AS last FROM schedule_slot WHERE slot >= ? AND slot < ? AND slot <= UTC_TIMESTAMP(3) GROUP BY 1 LIMIT {}) s \
+         ON s.schedule_id = d.schedule_id WHERE ({} OR {}){} LIMIT {most}, 1",
+        filter.duties("d"),
+        u32::MAX,
+        is_due("s.first"),
+        is_due("s.last"),
+        filter.conditions()
+    );
+    let values = [session.moment(filter.from)?, session.moment(filter.to)?].into_iter().chain(filter.values());
+    Ok(!session.query(&sql, Vec::from_iter(values)).await?.is_empty())
+}

@@ -1,0 +1,83 @@
+//! Which meters of a block a question selects, and their groups. Meters are numbered from 0 within the block.
+
+use std::collections::HashMap;
+
+use super::ranks::Ranks;
+use super::selection_rows::SelectionRows;
+use mysql::count_marks::BLOCK;
+use mysql::meter_sets::MeterBits;
+
+/// A change of duty can move a meter to another group, so this follows the time.
+#[derive(Debug)]
+pub struct Selection {
+    /// Of each group: those of its names that depend on the meter.
+    pub names: Vec<Vec<String>>,
+    block: u64,
+    groups: Vec<Option<u32>>,
+    ranks: Ranks,
+    /// The next one is the last.
+    changes: Vec<Change>,
+}
+
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Change {
+    at: u64,
+    /// The end of a duty comes before the beginning of the next.
+    is_beginning: bool,
+    group: Option<u32>,
+    meters: MeterBits,
+}
+
+impl Change {
+    /// Returns whether it makes a difference to the `groups` of this block.
+    fn apply(&self, block: u64, groups: &mut [Option<u32>]) -> bool {
+        let mut is_changed = false;
+        for meter in self.meters.ids().filter_map(|id| id.checked_sub(block * BLOCK)) {
+            if let Some(group) = groups.get_mut(meter as usize) {
+                is_changed |= std::mem::replace(group, self.group) != self.group;
+            }
+        }
+        is_changed
+    }
+}
+
+impl Selection {
+    /// `None`: a row is not as expected.
+    pub fn of(rows: &SelectionRows) -> Option<Self> {
+        let mut names = Vec::new();
+        let mut numbers = HashMap::new();
+        let mut changes = Vec::new();
+        for members in rows.members()? {
+            let group = *numbers.entry(members.names).or_insert_with_key(|own| {
+                names.push(own.iter().map(|name| String::from_utf8_lossy(name).into_owned()).collect());
+                names.len() as u32 - 1
+            });
+            changes.push(Change { at: members.from, is_beginning: true, meters: members.meters, group: Some(group) });
+            changes.extend(members.until.map(|at| Change {
+                at,
+                is_beginning: false,
+                meters: members.meters,
+                group: None,
+            }));
+        }
+        changes.sort_unstable_by(|one, other| other.cmp(one));
+        let mut groups = vec![None; BLOCK as usize];
+        // A meter has no slots before its first duty. It can be in that group from the start, which saves ranking again.
+        for change in changes.iter().filter(|_| rows.has_all_duties) {
+            change.apply(rows.block, &mut groups);
+        }
+        Some(Self { names, block: rows.block, ranks: Ranks::of(&groups), groups, changes })
+    }
+
+    /// It never goes back in time.
+    pub fn ranks_at(&mut self, moment: u64) -> &Ranks {
+        let mut is_changed = false;
+        while let Some(change) = self.changes.pop_if(|change| change.at <= moment) {
+            is_changed |= change.apply(self.block, &mut self.groups);
+        }
+        if is_changed {
+            self.ranks = Ranks::of(&self.groups);
+        }
+        &self.ranks
+    }
+}
