@@ -113,7 +113,11 @@ async fn packs_give_the_counts_of_the_view_after_late_records_changed_duties_ano
     assert_eq!(compare(&db, begins, plant).await, [4, 4], "more slots were due on the second day");
     assert_eq!(repair(&mut session, &zone).await, 25);
 
-    assert_eq!(repair(&mut session, &other).await, 4, "the hours of another zone serve");
+    assert_eq!(
+        repair(&mut session, &other).await,
+        3 + 2,
+        "the hours of another zone serve, but for two that the first day gains"
+    );
     assert_eq!(compare(&db, begins, (&other, other_ahead)).await, [6, 6]);
     ledger.prune(7, begins + 5 * QUARTER).await.unwrap();
     assert_eq!(compare(&db, begins, plant).await, [5, 5], "it is pruned in whole hours");
