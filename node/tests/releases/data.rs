@@ -15,6 +15,22 @@ const PORTS: [u16; 7] = [19_741, 19_742, 19_743, 19_750, 19_751, 19_752, 19_753]
 const DATABASE: &str = "mysql://root@127.0.0.1:19740/hearth";
 const COLUMNS: &str =
     "SELECT table_name, column_name, column_type FROM information_schema.columns WHERE table_schema = 'hearth'";
+/// Internal tables that a migration has dropped.
+const DROPPED: [&str; 13] = [
+    "flagged_slot",
+    "heat_label_day",
+    "heat_label_sum",
+    "heat_name_day",
+    "heat_name_part",
+    "open_total",
+    "recent_day",
+    "recent_hour",
+    "recent_miss",
+    "recent_sum",
+    "slot_group",
+    "slot_sum",
+    "summed_duty",
+];
 /// Fields of answers that tell of the running cluster or the present time. They only have to be there.
 const LIVE: &[&str] =
     &["condition", "epoch", "load_permille", "node", "phase", "since", "to", "why", "why_code", "why_parameters"];
@@ -126,7 +142,8 @@ impl Site {
         }
         let stored = server.sql("SELECT slot FROM reading").expect("readings").lines().count();
         assert!(stored > 0 && stored + 3 < fixture.text("readings.csv").lines().count(), "the rest is in the spools");
-        let columns = lines(&server.sql(COLUMNS).expect("columns"));
+        let mut columns = lines(&server.sql(COLUMNS).expect("columns"));
+        columns.retain(|column| column.split_once('\t').is_none_or(|(table, _)| !DROPPED.contains(&table)));
         let lock = "/tmp/hearth-release-tests.lock";
         let turn = File::open(lock).or_else(|_| File::create(lock)).expect(lock);
         turn.lock().expect(lock);
