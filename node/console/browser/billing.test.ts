@@ -193,3 +193,13 @@ test("a building's costs are entered and shared, and a failed meter gets the mea
   await isLoaded(page);
   await page.waitForFunction(() => document.documentElement.scrollWidth <= innerWidth);
 });
+
+test("the chart of a meter that has fallen silent goes on to its estimate", async () => {
+  const page = await visitor.logIn("/billing");
+  await page.setViewport({ width: 1280, height: 900 });
+  await press(page, "Draft a run…");
+  await answer(page, { first: "2024-12-01", last: "2024-12-31", selector: "name=line-001-m001" });
+  await press(page, "Rows", ".billing-tabs");
+  await click(page, "tbody a");
+  await page.waitForSelector(".billing-curve figcaption .estimate");
+});
