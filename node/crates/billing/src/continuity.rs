@@ -98,7 +98,7 @@ pub fn differences(
             key: key.to_owned(),
             place: place.clone(),
             stake: pair.stake(),
-            charges: pair.charges(tariffs),
+            charges: pair.reversals().or_else(|| pair.charges(tariffs)),
         })
     };
     places.into_iter().filter_map(difference).collect()
@@ -142,6 +142,32 @@ impl Pair<'_> {
         let is_known = self.now.as_ref().is_none_or(|now| now.problems.is_empty());
         let currency = self.currency().filter(|_| is_known)?;
         Some(Money::new(gross(&self.due()) - gross(&self.charged()), currency))
+    }
+
+    /// Takes back what was carried, if the statement itself is right or has no days. A correction of the statement could not: it leaves that in place.
+    fn reversals(&self) -> Option<Vec<Charge>> {
+        let issued = self.issued.iter().flat_map(Statement::taxed_charges);
+        let amounts = |(charge, tax): (&Charge, Option<TaxRate>)| (charge.item, charge.days, charge.amount, tax);
+        issued.map(amounts).eq(self.due().into_iter().map(amounts)).then_some(())?;
+        let mut all = Vec::<Charge>::new();
+        for (_, carried) in &self.carried {
+            let is_alike =
+                |it: &&mut Charge| it.item == carried.item && it.days == carried.days && it.price == carried.price;
+            if let Some(reversal) = all.iter_mut().find(is_alike) {
+                reversal.quantity -= carried.quantity;
+                reversal.amount -= carried.amount;
+            } else {
+                let remarks = vec![coded!(remark::ReadingChanged { run: self.run.id })];
+                all.push(Charge {
+                    quantity: -carried.quantity,
+                    amount: -carried.amount,
+                    remarks,
+                    ..(*carried).clone()
+                });
+            }
+        }
+        all.retain(|reversal| !reversal.amount.is_zero());
+        (!all.is_empty()).then_some(all)
     }
 
     /// `None` unless the home's own meters, and nothing else, have counted another amount that needs no review.

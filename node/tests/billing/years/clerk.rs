@@ -180,6 +180,7 @@ impl<'a> Work<'a> {
         let clerk = self.clerk;
         let mut run = clerk.json(command);
         let id = pick(&run, "id");
+        println!("{command}: run {id}, {}, {}", pick(&run, "from to"), run["totals"]["doubts"]);
         let doubt = |run: &Value, code: &str| {
             items(&run["totals"]["doubts"])
                 .iter()
@@ -194,6 +195,7 @@ impl<'a> Work<'a> {
             let Some(needed) = doubt(&run, "correction-needed") else { break };
             self.finish(&format!("billing correct {}", pick(&needed, "parameters/run")));
             run = clerk.json(&format!("billing draft {id}"));
+            println!("run {id} again: {}", run["totals"]["doubts"]);
         }
         assert_eq!(doubt(&run, "correction-needed"), None, "corrections do not end");
         if pick(&run, "totals/held") != "0" {

@@ -58,6 +58,7 @@ async fn play(seed: u64, bug: &str) -> Option<Vec<String>> {
         office.node.spawn(&mut serve);
         office.until_writing().await;
     }
+    println!("seed {seed} {bug}");
     let truth = Truth::of(seed);
     Work::new(&office.admin, &truth, seed).play();
     let billed = billed(&office.admin);
@@ -79,6 +80,13 @@ async fn play(seed: u64, bug: &str) -> Option<Vec<String>> {
 #[tokio::test]
 async fn all_runs_of_a_year_charge_what_one_would() {
     let Some(wrong) = play(1, "").await else { return };
+    assert_eq!(wrong, [""; 0]);
+}
+
+/// A late move ends an account for which a later run has carried a difference. Both runs are corrected.
+#[tokio::test]
+async fn the_corrections_after_a_late_move_come_to_an_end() {
+    let Some(wrong) = play(9, "").await else { return };
     assert_eq!(wrong, [""; 0]);
 }
 
