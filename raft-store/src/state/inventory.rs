@@ -231,6 +231,12 @@ impl Inventory {
     }
 }
 
+impl InventoryChange {
+    pub(super) const fn follows_restore(&self) -> bool {
+        matches!(self, Self::SuspendLinks { .. } | Self::DecideLinks { .. } | Self::AcknowledgeRestore)
+    }
+}
+
 impl State {
     /// Whether the database has gone back, and has not been compared since.
     pub fn awaits_comparison(&self) -> bool {

@@ -7,7 +7,6 @@ use protocol::coded;
 use protocol::meter::{Action, Address, NodeId};
 
 use super::access::{AccessChange, Role};
-use super::inventory::InventoryChange;
 use super::record::{RecordedAct, drop_code};
 use super::registry::{Endpoint, LineSpec, MeterSpec, RowFault, StopBits};
 use super::{Entry, Refused, Reply, State};
@@ -191,13 +190,7 @@ impl Entry {
             Self::Recorded { entry, .. } if self.has_codes() => entry.level_of_kind().max(FeatureLevel::INVENTORY),
             Self::Recorded { entry, .. } => entry.level_of_kind(),
             _ if self.has_codes() => FeatureLevel::INVENTORY,
-            Self::ChangeInventory {
-                change:
-                    InventoryChange::SuspendLinks { .. }
-                    | InventoryChange::DecideLinks { .. }
-                    | InventoryChange::AcknowledgeRestore,
-                ..
-            } => FeatureLevel::RESTORES,
+            Self::ChangeInventory { change, .. } if change.follows_restore() => FeatureLevel::RESTORES,
             Self::ChangeInventory { .. } | Self::ChangeRadio { .. } => FeatureLevel::INVENTORY,
             Self::SetValveRules { .. } => FeatureLevel::VALVE_RULES,
             Self::ChangeAccess { change: AccessChange::SetOpenIdUser { .. }, .. } => FeatureLevel::FIELD_DEVICES,

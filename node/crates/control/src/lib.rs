@@ -6,3 +6,4 @@ pub mod derived;
 pub mod journal;
 pub mod leader;
 pub mod valve_rules;
+mod voting;

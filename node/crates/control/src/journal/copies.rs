@@ -18,7 +18,7 @@ use tokio::time::{sleep, timeout};
 use tonic::{Code, Request, Response, Status};
 
 use super::files::{JournalFiles, is_sound};
-use crate::leader::only_reads;
+use crate::voting::only_reads;
 
 /// Members that keep every file.
 const KEEPERS: usize = 3;

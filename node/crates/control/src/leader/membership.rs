@@ -28,6 +28,8 @@ use raft_store::state::State;
 use status::leader_status::LeaderStatus;
 use tokio_util::sync::CancellationToken;
 
+use crate::voting::only_reads;
+
 /// How often the leader looks at who votes.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 
@@ -111,14 +113,6 @@ fn is_retiring(state: &State, node: NodeId) -> bool {
     machine.is_some_and(|machine| machine.retiring_since.is_some())
 }
 
-/// Whether `node` has the label that keeps it from voting.
-pub(crate) fn only_reads(state: &State, node: NodeId) -> bool {
-    let votes = state.membership.members.get(&node).and_then(|member| member.labels.get(VOTES));
-    votes.is_some_and(|votes| votes == "no")
-}
-
-/// The label that keeps a node from voting, with the value `no`.
-const VOTES: &str = "votes";
 /// The label of nodes that may fail together.
 const ZONE: &str = "zone";
 
@@ -349,7 +343,7 @@ mod tests {
     fn a_node_that_only_reads_meters_never_votes() {
         let mut state = members(4);
         let member = state.membership.members.get_mut(&NodeId(2)).expect("a member");
-        member.labels.insert(VOTES.to_owned(), "no".to_owned());
+        member.labels.insert(crate::voting::VOTES.to_owned(), "no".to_owned());
         let all = [1, 2, 3, 4];
         assert_eq!(next(&state, &[1], &[2, 3, 4], &all, &[]), Some(MembershipChange::SetVoters(set(&[1, 4]))));
         assert_eq!(next(&state, &[1, 3, 4], &[2], &[1, 2, 4], &[3]), None);

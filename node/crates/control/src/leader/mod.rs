@@ -28,7 +28,6 @@ mod membership;
 mod reception;
 mod undelivered;
 
-pub(crate) use membership::only_reads;
 use std::sync::Arc;
 use std::time::Duration;
 
