@@ -56,7 +56,7 @@ DIR ?= plant
 
 .PHONY: run
 run: needs-mariadb needs-compiler ## installs what is missing, builds hearth, and runs `hearth up` in the folder plant (DIR names another)
-	$(call announce,$(TARGET)/debug/hearth,hearth,about 9 minutes)
+	$(call announce,$(TARGET)/debug/hearth,hearth,about 10 minutes)
 	$(BUILD) --bin hearth
 	hearth=$$(realpath $(TARGET)/debug/hearth) && mkdir -p "$(DIR)" && cd "$(DIR)" && exec "$$hearth" up $(ARGS)
 
@@ -157,7 +157,7 @@ LIBRARIES = --lib --bins --test library
 
 .PHONY: build-first-tests
 build-first-tests: needs-compiler
-	$(call announce,$(TARGET)/debug/hearth,hearth with its tests,about 18 minutes)
+	$(call announce,$(TARGET)/debug/hearth,hearth with its tests,about 16 minutes)
 	$(TEST) --no-run $(LIBRARIES) --test suite
 
 .PHONY: build-tests
@@ -219,7 +219,7 @@ test-long: needs-compiler needs-mariadb ## the short forms of three benchmarks, 
 	$(TEST) --test chaos -- --test-threads 1 measurements:: demo:: --ignored
 
 .PHONY: test-years
-test-years: needs-compiler needs-mariadb ## SEEDS random years of a clerk's work from FIRST_SEED on, and the planted bugs of billing (about 5 minutes)
+test-years: needs-compiler needs-mariadb ## SEEDS random years of a clerk's work from FIRST_SEED on, and the planted bugs of billing (about 10 minutes)
 	SEEDS="$(SEEDS)" FIRST_SEED="$(FIRST_SEED)" $(TEST) --test suite billing::years:: -- --ignored
 
 .PHONY: test-libreoffice
@@ -294,7 +294,7 @@ openstack-down: ## stops it, and the servers in it
 
 .PHONY: programs
 programs: needs-compiler ## target/debug/hearth, and the simulated meters beside it: built much sooner than a release, and slower
-	$(call announce,$(TARGET)/debug/chaos,hearth,about 9 minutes)
+	$(call announce,$(TARGET)/debug/chaos,hearth,about 10 minutes)
 	$(BUILD) --bins
 
 .PHONY: smoke
@@ -431,7 +431,7 @@ bench-commands: needs-etcd release ## commands a second from 1, 64 and 256 clien
 	$(TARGET)/release/chaos commands
 
 .PHONY: bench-failover
-bench-failover: release ## 20 kills of the leader and 20 of a follower: how long until the others go on (about 9 minutes)
+bench-failover: release ## 20 kills of the leader and 20 of a follower: how long until the others go on (about 10 minutes)
 	$(TARGET)/release/chaos failover --runs 20
 
 .PHONY: audit
