@@ -30,7 +30,7 @@ async fn an_unreachable_database_is_named_with_a_remedy_and_without_its_password
     assert!(!text.contains("s3cret"), "{text}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_server_that_accepts_and_never_answers_is_given_up_after_the_limit() {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let url = format!("mysql://me@{}/hearth", listener.local_addr().unwrap());
