@@ -212,7 +212,7 @@ conformance: needs-compiler ## the tests on telegrams of real meters, if their f
 test-mysql: needs-compiler ## the tests of the database, the writer, the ledger, billing runs, heat and a conversion on MySQL 8.4 (about 10 minutes)
 	@$(SKIP) install mysql
 	HEARTH_TEST_SERVER=mysql $(TEST) --lib -- --test-threads $(FEW_THREADS) $(DATABASE_TESTS) --skip galera
-	HEARTH_TEST_SERVER=mysql $(TEST) --test suite -- --test-threads $(FEW_THREADS) on_mysql releases::data::format_1_is_named command_history billing::runs billing::lists billing::restore billing::sharing billing::continuity billing::doubts billing::delivery heat::derived heat::figures heat::labels heat::names heat::rooms
+	HEARTH_TEST_SERVER=mysql $(TEST) --test suite -- --test-threads $(FEW_THREADS) on_mysql releases::data::format_1_is_named command_history billing::runs billing::lists billing::restore billing::sharing billing::continuity billing::doubts billing::delivery connect::feed heat::derived heat::figures heat::labels heat::names heat::rooms
 
 .PHONY: test-long
 test-long: needs-compiler needs-mariadb ## the short forms of three benchmarks, and a demo with a long outage of the database (about 4 minutes)
@@ -373,6 +373,11 @@ bench-nodes: needs-mariadb release ## from 3 nodes to 50 and back, with 100,000 
 bench-push: needs-mariadb release ## 20,000 encrypted telegrams a second from 500,000 radio meters, each posted twice: time to the acknowledgement, losses, memory (10 minutes and the import; ARGS="--meters 50000 --rate 2000")
 	$(TARGET)/release/chaos push --p99-ms 250 --mb-max 700 $(ARGS)
 
+.PHONY: bench-feed
+bench-feed: needs-mariadb release ## a webhook at 5,000 readings a second, a reader that catches up, and a backlog with and without the feed (about 6 minutes)
+	$(TARGET)/release/chaos push --feed --meters 50000 --rate 5000 --interval-s 10 --copies 1 --seconds 120
+	$(TARGET)/release/chaos drain --without-feed --rounds 9 --rows 600000 --meters 24000
+
 .PHONY: bench-archive
 bench-archive: needs-mariadb release ## a day of 10,000 meters moves to the archive: its bytes there and in the database, and the time (about 2 minutes)
 	$(TARGET)/release/chaos archive $(ARGS)
@@ -439,7 +444,7 @@ audit: needs-deny ## known vulnerabilities of what we depend on; needs the netwo
 	$(DENY) check advisories
 
 .PHONY: tools
-tools: needs-compiler ## installs what `make test` needs, by apt
+tools: needs-compiler needs-curl ## installs what `make test` needs, by apt
 	@$(SKIP) install mariadb galera faketime openid mosquitto letters
 
 .PHONY: tools-slow

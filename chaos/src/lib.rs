@@ -7,6 +7,7 @@
 //!   town         buildings, weather and faults for a field, with a past
 //!   judge        the ledger against the tables                           --> kept | broken
 //!   programs     starts `hearth` nodes and MariaDB servers
+//!   webhook      receives what an outlet pushes
 //!   pages        the calls of the web console, timed
 //!   demo         all of these, to look at and to break
 //!   scenario     one fault in a whole site                               --> what has to hold, check by check
@@ -53,6 +54,7 @@ pub mod search;
 pub mod steady;
 pub mod suite;
 pub mod town;
+pub mod webhook;
 
 /// The `hearth` program in the directory of this one.
 pub fn hearth_beside() -> anyhow::Result<std::path::PathBuf> {

@@ -181,6 +181,9 @@ struct DrainArgs {
     /// Rounds that do not empty the table, and no LOAD DATA: the first and the last part of a growing table are compared
     #[arg(long)]
     grow: bool,
+    /// Compare with a drain without the feed, in place of LOAD DATA
+    #[arg(long, conflicts_with = "grow")]
+    without_feed: bool,
     /// The buffer pool of the private server, MiB
     #[arg(long, default_value_t = 1024)]
     pool_mib: u32,
@@ -372,9 +375,10 @@ async fn search(args: SearchArgs) -> Result<ExitCode> {
 }
 
 async fn drain(args: DrainArgs) -> Result<ExitCode> {
-    let DrainArgs { rows, meters, rounds, grow, pool_mib, settings, mysql, bench } = args;
+    let DrainArgs { rows, meters, rounds, grow, without_feed, pool_mib, settings, mysql, bench } = args;
     let hearth = bench.hearth()?;
-    let options = drain::Options { hearth, rows, meters, rounds, grow, pool_mib, settings, mysql }.checked()?;
+    let options =
+        drain::Options { hearth, rows, meters, rounds, grow, without_feed, pool_mib, settings, mysql }.checked()?;
     bench.measure(async |dir| drain::run(&options, dir).await, |report| (report.is_kept(), report.table())).await
 }
 

@@ -118,9 +118,12 @@ pub enum Command {
     /// Show or set the plant's time zone and heating seasons
     #[command(subcommand)]
     Calendar(calendar::Command),
-    /// List, watch and export readings; enter, correct and void them
+    /// List, watch and export readings, or fetch the new ones; enter, correct and void them
     #[command(subcommand)]
     Reading(reading::Command),
+    /// Push readings to a webhook, an MQTT broker or a folder
+    #[command(subcommand, after_long_help = cli::outlet::AFTER_HELP)]
+    Outlet(cli::outlet::Command),
     /// Show read rates by group, and the meters that were not read
     #[command(after_long_help = ledger::AFTER_HELP)]
     Ledger(ledger::Args),

@@ -17,6 +17,7 @@
 mod browser_login;
 mod console;
 mod gate;
+mod http_api;
 mod metrics_page;
 mod openid_login;
 mod quorum_alarm;
@@ -58,6 +59,8 @@ use raft_store::state::membership::NewNode;
 use security::openid::OpenId;
 use security::tls::TlsError;
 use security::tls::credentials::Credentials;
+use security::tls::public_certificate::PublicCertificate;
+use server::Listeners;
 use spool::{Spool, SpoolError};
 use status::leader_status::LeaderStatus;
 use status::source::StatusSource;
@@ -80,10 +83,10 @@ const SERVER_STOP_LIMIT: Duration = Duration::from_secs(2);
 pub enum DaemonError {
     #[error(transparent)]
     Identity(#[from] IdentityError),
-    #[error("node.listen = {address}: {source}: choose a free port, or stop what holds this one")]
-    Port { address: SocketAddr, source: std::io::Error },
-    #[error("node.residents_listen = {address}: {source}: choose a free port, or stop what holds this one")]
-    Residents { address: SocketAddr, source: std::io::Error },
+    #[error("{setting} = {address}: {source}: choose a free port, or stop what holds this one")]
+    Port { setting: &'static str, address: SocketAddr, source: std::io::Error },
+    #[error("{0}: correct node.certificate_file and node.key_file, which hearth's user has to be able to read")]
+    PublicCertificate(TlsError),
     #[error("dialin.listen = {address}: {source}: choose a free port, or stop what holds this one")]
     DialIn { address: SocketAddr, source: std::io::Error },
     #[error(transparent)]
@@ -164,6 +167,7 @@ pub async fn run(config: Config, urgent: Handle, stop: CancellationToken) -> Res
 struct Shared {
     config: Arc<Config>,
     credentials: Credentials,
+    public_certificate: Option<PublicCertificate>,
     metrics: Metrics,
     cluster: Cluster,
     leader_status: LeaderStatus,
@@ -230,13 +234,17 @@ impl Node {
         config.mysql.cluster = identity.cluster();
         let config = Arc::new(config);
 
+        let public_certificate = config
+            .node
+            .certificate_file
+            .as_deref()
+            .map(|file| PublicCertificate::load(file, config.node.key_file.as_deref()));
+        let public_certificate = public_certificate.transpose().map_err(DaemonError::PublicCertificate)?;
         let listener = run_in(&urgent, TcpListener::bind(address)).await;
-        let listener = listener.map_err(|source| DaemonError::Port { address, source })?;
-        let residents = match config.node.residents_listen {
-            Some(address) => {
-                Some(TcpListener::bind(address).await.map_err(|source| DaemonError::Residents { address, source })?)
-            }
-            None => None,
+        let listeners = Listeners {
+            node: listener.map_err(|source| DaemonError::Port { setting: "node.listen", address, source })?,
+            residents: bind_if_set("node.residents_listen", config.node.residents_listen).await?,
+            deliveries: bind_if_set("node.deliveries_listen", config.node.deliveries_listen).await?,
         };
         let metrics = Metrics::default();
         let open_files = OpenFileLimit::raise(!config.dialin.is_empty());
@@ -264,12 +272,13 @@ impl Node {
             open_files,
             openid,
             credentials,
+            public_certificate,
             cluster,
             metrics,
             config,
         };
         refuse_lost_entries(&shared).await?;
-        let server = server::serve(listener, residents, &identity, &shared, &urgent);
+        let server = server::serve(listeners, &identity, &shared, &urgent);
         shared.cluster.check_identity().await.map_err(|why| DaemonError::expelled(why, &shared))?;
         if identity.founder {
             shared.cluster.consensus().found_cluster(&shared.config.advertise()).await?;
@@ -318,6 +327,8 @@ impl Node {
             spawn_until(&stop, shared.intake.clone().share_formats(cluster.clone())),
             tokio::spawn(presence.run(stop.clone())),
         ];
+        background
+            .extend(shared.public_certificate.clone().map(|it| spawn_until(&stop, it.follow_files(metrics.clone()))));
         background.extend(dialin_ports.into_iter().map(|port| tokio::spawn(port.run(stop.clone()))));
         let (name, address, labels) = (config.node.name.clone(), config.advertise(), config.node.labels.clone());
         let (first, data_dir) = (NewNode { name, address, labels }, config.node.data_dir.clone());
@@ -456,6 +467,11 @@ async fn run_in<T: Send + 'static>(runtime: &Handle, work: impl Future<Output = 
         Ok(done) => done,
         Err(error) => std::panic::resume_unwind(error.into_panic()),
     }
+}
+
+async fn bind_if_set(setting: &'static str, address: Option<SocketAddr>) -> Result<Option<TcpListener>, DaemonError> {
+    let Some(address) = address else { return Ok(None) };
+    TcpListener::bind(address).await.map(Some).map_err(|source| DaemonError::Port { setting, address, source })
 }
 
 /// Binds the ports on which units call in. Together they take no more units than the limit of open files leaves them.

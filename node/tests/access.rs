@@ -30,7 +30,7 @@ const PASSWORD: &str = "a password of a test";
 const REVOKED_WITHIN: Duration = Duration::from_secs(1);
 
 /// A user with this role, and the connection of a program that has a token of the user.
-async fn user(node: &Node, name: &str, role: &str) -> (String, Console) {
+pub async fn user(node: &Node, name: &str, role: &str) -> (String, Console) {
     let mut access = AccessClient::new(node.channel());
     let password = Some(PASSWORD.to_owned());
     let wanted = SetUserRequest { name: name.to_owned(), role: role.to_owned(), area: None, password };
@@ -41,12 +41,12 @@ async fn user(node: &Node, name: &str, role: &str) -> (String, Console) {
 }
 
 /// What the node answers to an empty request. Nothing in it can be carried out, or it does no harm here.
-async fn call(console: Console, path: &'static str) -> Result<(), Status> {
+pub async fn call(console: Console, path: &str) -> Result<(), Status> {
     let mut grpc = tonic::client::Grpc::new(console);
     grpc.ready().await.expect("a connection");
     let codec = tonic_prost::ProstCodec::<(), ()>::default();
     let request = tonic::Request::new(tokio_stream::once(()));
-    let answer = grpc.streaming(request, PathAndQuery::from_static(path), codec).await;
+    let answer = grpc.streaming(request, PathAndQuery::try_from(path).expect("a path"), codec).await;
     answer.map(|_| ())
 }
 
@@ -113,7 +113,7 @@ async fn a_removed_token_is_refused_by_every_node_within_a_second_also_in_an_ans
 }
 
 /// Another token of a user: its id and the token.
-async fn console_token(node: &Node, name: &str) -> (String, String) {
+pub async fn console_token(node: &Node, name: &str) -> (String, String) {
     let request = CreateTokenRequest { user: name.to_owned(), name: "another".to_owned(), valid_ms: 0 };
     let created = AccessClient::new(node.channel()).create_token(request).await.expect("a token").into_inner();
     (created.details.expect("its details").id, created.token)

@@ -6,6 +6,7 @@ use std::process::Command;
 
 use serde_json::Value;
 
+use crate::connect::{anonymous_curl, fetch, json};
 use crate::harness::{access, cluster, complaint};
 
 #[tokio::test]
@@ -55,4 +56,35 @@ async fn the_python_example_of_the_manual_prints_readings_and_gets_the_status_of
 
     let refusal = complaint(&example("statoin=S1"));
     assert!(refusal.starts_with("INVALID_ARGUMENT: ") && refusal.contains("statoin"), "{refusal}");
+}
+
+#[tokio::test]
+#[ignore = "needs foreign programs: make interop"]
+async fn a_client_that_is_generated_from_the_description_imports_a_line_and_follows_the_feed() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the tree");
+    let tools = root.join(".tools/interop");
+    let Some(()) = crate::skip::require("interop", tools.join("have/openapi").exists()) else { return };
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let Some(server) = crate::server::Server::start(&dir.path().join("database")) else { return };
+    let plant = crate::database_recovery::plant::Plant::start(dir.path(), 1, &[&server], "").await;
+    let node = &plant.nodes[0];
+    std::fs::write(dir.path().join("openapi.json"), fetch(&mut anonymous_curl(node, "/api/v1/openapi.json")).1)
+        .expect("written");
+    std::fs::write(dir.path().join("generator.json"), r#"{"post_hooks": []}"#).expect("written");
+    let mut generate = Command::new(tools.join("openapi/bin/openapi-python-client"));
+    generate.args(["generate", "--path=openapi.json", "--config=generator.json", "--meta=none", "--fail-on-warning"]);
+    let output = generate.current_dir(dir.path()).output().expect("it runs");
+    assert!(output.status.success(), "{output:?}");
+    let mut python = Command::new(tools.join("openapi/bin/python"));
+    python
+        .arg(root.join("chaos/interop/generated_client.py"))
+        .env("PYTHONPATH", dir.path())
+        .env("NO_PROXY", "127.0.0.1");
+    python
+        .args([node.address(), access::token(&node.data_dir)])
+        .arg(node.data_dir.join("certificates/authorities.pem"));
+    let output = python.output().expect("it runs");
+    assert!(output.status.success(), "{}", complaint(&output));
+    let expected = serde_json::json!({ "role": "leader", "created": 1, "lines": ["M0", "generated"], "meters": ["M0"], "refusal": "not-found" });
+    assert_eq!(json(&String::from_utf8_lossy(&output.stdout)), expected);
 }

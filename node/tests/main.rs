@@ -16,6 +16,7 @@ mod cloud;
 mod cluster;
 mod codes;
 mod command_history;
+mod connect;
 mod database_recovery;
 mod decode;
 mod dialin;

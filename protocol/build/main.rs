@@ -4,7 +4,11 @@
 mod catalogue;
 mod generate;
 #[cfg(feature = "api")]
+mod json;
+#[cfg(feature = "api")]
 mod names;
+#[cfg(feature = "api")]
+mod openapi;
 #[cfg(feature = "api")]
 mod services;
 #[path = "../src/codes/template.rs"]
@@ -50,10 +54,10 @@ fn codes(out: &std::path::Path) -> std::io::Result<()> {
 
 #[cfg(feature = "api")]
 fn grpc(out: &std::path::Path) -> Result<(), Box<dyn std::error::Error>> {
-    let mut compiler = protox::Compiler::new(["proto"])?;
-    compiler.include_imports(true).open_files(
-        ["admin", "billing", "delivery", "heat", "radio", "peer"].map(|name| format!("proto/{name}.proto")),
-    )?;
+    let compiler = compile(false)?;
+    let commented = compile(true)?.descriptor_pool();
+    std::fs::write(out.join("openapi.json"), openapi::description(&commented)?.to_string())?;
+    std::fs::write(out.join("json_calls.rs"), json::calls(&commented))?;
     std::fs::write(out.join("descriptors.bin"), compiler.encode_file_descriptor_set())?;
     std::fs::write(out.join("callers.rs"), callers(&compiler.descriptor_pool())?)?;
     let declarations: names::Declarations = toml::from_str(&std::fs::read_to_string("proto/names.toml")?)?;
@@ -65,9 +69,17 @@ fn grpc(out: &std::path::Path) -> Result<(), Box<dyn std::error::Error>> {
         .service_generator(Box::new(services::Services))
         .bytes([".hearth.peer.v1.NumberedRecord.record"])
         .include_file("hearth.rs");
-    json(&mut config);
+    json::derive(&mut config);
     config.compile_fds(files)?;
     Ok(())
+}
+
+#[cfg(feature = "api")]
+fn compile(with_comments: bool) -> Result<protox::Compiler, protox::Error> {
+    let files = ["admin", "billing", "delivery", "heat", "radio", "peer"].map(|name| format!("proto/{name}.proto"));
+    let mut compiler = protox::Compiler::new(["proto"])?;
+    compiler.include_imports(true).include_source_info(with_comments).open_files(files)?;
+    Ok(compiler)
 }
 
 /// The elements of a table in Rust: the path of each call, and who may make it.
@@ -103,61 +115,4 @@ fn calls_within_areas(
         caller.is_some_and(|caller| !["ANYONE", "ADMIN", "NODE"].contains(&caller.name()))
     };
     Ok(pool.services().flat_map(|service| Vec::from_iter(service.methods())).filter(is_within_areas).collect())
-}
-
-/// Lets the console's messages be written as JSON: with serde, and where its own form would not do, with a helper of `src/api.rs`.
-#[cfg(feature = "api")]
-fn json(config: &mut prost_build::Config) {
-    const CONSOLE: &str = ".hearth.admin.v1";
-    /// Generated as numbers.
-    const ENUMS: [(&str, &str); 7] = [
-        ("Node.role", "NodeRole"),
-        ("Node.health", "NodeHealth"),
-        ("DatabaseStatus.state", "database_status::State"),
-        ("Problem.severity", "problem::Severity"),
-        ("Line.phase", "line::Phase"),
-        ("LineCondition.state", "line_condition::State"),
-        ("TracePiece.direction", "trace_piece::Direction"),
-    ];
-    const BYTES: [&str; 3] = ["Reading.raw", "BillReading.raw", "TracePiece.data"];
-    /// Written as an empty message where absent, so that programs always find its fields.
-    const NEVER_NULL: [&str; 7] = [
-        "Run.totals",
-        "StatusReply.lines",
-        "StatusReply.database",
-        "StatusReply.commands",
-        "Line.spec",
-        "Meter.spec",
-        "LedgerSummaryReply.total",
-    ];
-    /// For the nodes themselves; people are told by the problems of a status.
-    const LEFT_OUT: [&str; 15] = [
-        "StatusReply.state_digest",
-        "NodeReport.stopping",
-        "NodeReport.unknown_units",
-        "NodeReport.contested_units",
-        "NodeReport.spool_level",
-        "NodeReport.spool_percent",
-        "NodeReport.spool_max_bytes",
-        "NodeReport.slots_passed_over",
-        "NodeReport.spool_damaged",
-        "NodeReport.certificate_signed_by",
-        "NodeReport.logins_refused",
-        "NodeReport.open_files_max",
-        "NodeReport.lines_open_max",
-        "NodeReport.alarm_settings",
-        "NodeReport.has_backups_on_own_disk",
-    ];
-    let helper = |name: &str| format!("serialize_with = \"crate::api::json::{name}\"");
-    let enums = ENUMS.map(|(field, name)| (field, helper(&format!("enum_name::<{name}, _>"))));
-    let bytes = BYTES.map(|field| (field, helper("hex")));
-    let never_null = NEVER_NULL.map(|field| (field, helper("or_empty")));
-    let left_out = LEFT_OUT.map(|field| (field, "skip".to_owned()));
-    let fields = enums.into_iter().chain(bytes).chain(never_null).chain(left_out);
-    config
-        .type_attribute(CONSOLE, "#[derive(::serde::Serialize)]")
-        .enum_attribute(CONSOLE, "#[serde(rename_all = \"snake_case\")]");
-    for (field, attribute) in fields {
-        config.field_attribute(format!("{CONSOLE}.{field}"), format!("#[serde({attribute})]"));
-    }
 }

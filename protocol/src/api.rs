@@ -2,6 +2,7 @@
 #![allow(missing_docs, unreachable_pub, clippy::all, clippy::pedantic)]
 
 pub mod client;
+pub mod json_calls;
 mod method;
 pub mod names;
 mod server;
@@ -48,7 +49,7 @@ impl peer::SpoolRecord {
 /// The encoded descriptor set of both, for reflection.
 pub const DESCRIPTORS: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/descriptors.bin"));
 
-/// For fields whose own JSON would not do; `build/main.rs` says which.
+/// For fields whose own JSON would not do; `build/json.rs` says which.
 mod json {
     use serde::{Serialize, Serializer};
 

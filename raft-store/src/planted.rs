@@ -69,6 +69,10 @@ bugs! {
     GapUnnoticed = "gap-unnoticed",
     /// A late record leaves the stored counts of slots as they are.
     CountsNotOutdated = "counts-not-outdated",
+    /// The feed leaves out readings that may meet a stored row, such as late ones.
+    FeedSkipsLate = "feed-skips-late",
+    /// An outlet's cursor advances although its receiver has not acknowledged.
+    OutletUnacknowledged = "outlet-unacknowledged",
     /// Changes of billing data are kept only in the database.
     JournalSkipped = "journal-skipped",
     /// A delivery is acknowledged while its records still wait in memory.

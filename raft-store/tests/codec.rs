@@ -819,6 +819,38 @@ fn entries_about_restores_and_states_of_version_10_stay_readable_and_are_written
 }
 
 #[test]
+fn entries_about_outlets_and_states_of_version_11_stay_readable_and_are_written_the_same() {
+    use raft_store::state::outlets::{Outlet, OutletChange, OutletSecrets, OutletSettings};
+
+    let mut state = State { level: FeatureLevel::FEED, ..state_with_fleet() };
+    let url = Password { text: "mqtts://me@broker/plant".into() };
+    let settings = OutletSettings {
+        receiver: url.text.clone(),
+        secrets: Some(OutletSecrets { url, secret: Some(Password { text: "sesame".into() }) }),
+        selector: "building=12".parse().ok(),
+        authority_file: "/etc/ca.pem".into(),
+        interval_s: 60,
+        home_assistant: true,
+    };
+    let changes = [
+        ("add", OutletChange::Add(Outlet { settings: OutletSettings::default(), cursor: "a".into() })),
+        ("configure", OutletChange::Configure(settings)),
+        ("advance", OutletChange::Advance { from: "a".into(), to: "b".into() }),
+    ];
+    for (name, change) in changes {
+        let entry = Entry::ChangeOutlet { name: "erp".into(), change };
+        assert_frozen(&format!("entry change-outlet {name}"), &entry, codec::encode_entry, codec::decode_entry);
+        assert_eq!(entry.level(), FeatureLevel::FEED);
+        common::run(&mut state, &entry);
+    }
+    assert_eq!(codec::encode_state(&state).unwrap()[6], 11);
+    assert_frozen("state of version 11", &state, codec::encode_state, codec::decode_state);
+    assert_frozen("snapshot of version 11", &image(state), codec::encode_snapshot, codec::decode_snapshot);
+    let remove = Entry::ChangeOutlet { name: "erp".into(), change: OutletChange::Remove };
+    assert_frozen("entry change-outlet remove", &remove, codec::encode_entry, codec::decode_entry);
+}
+
+#[test]
 fn a_flipped_bit_anywhere_is_refused() {
     let bytes = codec::encode_snapshot(&image(full_state())).unwrap();
     for at in 0..bytes.len() {
@@ -862,8 +894,8 @@ fn sealed(kind: Kind, version: u16, payload: &[u8]) -> Vec<u8> {
 fn a_newer_version_is_named_with_the_remedy() {
     let error = codec::decode_entry(&sealed(Kind::Entry, 3, &[])).unwrap_err();
     assert_eq!(error.to_string(), "entry version 3 is newer than 2, the newest known: upgrade this node");
-    let error = codec::decode_state(&sealed(Kind::State, 11, &[])).unwrap_err();
-    assert_eq!(error.to_string(), "state version 11 is newer than 10, the newest known: upgrade this node");
+    let error = codec::decode_state(&sealed(Kind::State, 12, &[])).unwrap_err();
+    assert_eq!(error.to_string(), "state version 12 is newer than 11, the newest known: upgrade this node");
 }
 
 #[test]

@@ -47,6 +47,8 @@ pub struct Options {
     pub rounds: u32,
     /// Whether the table grows from round to round, and nothing is compared.
     pub grow: bool,
+    /// Whether it is compared with a drain without the feed, and not with LOAD DATA.
+    pub without_feed: bool,
     /// Memory of the private server, MiB.
     pub pool_mib: u32,
     /// Settings of `[mysql]` on every node, in place of the defaults.
@@ -110,6 +112,9 @@ struct Bench<'b> {
 impl Bench<'_> {
     async fn all(&mut self, server: &Server, tables: &mut Tables) -> Result<()> {
         tables.until_made(ROUND_LIMIT).await?;
+        if self.options.without_feed {
+            return self.beside_no_feed(server, tables).await;
+        }
         let mut sum = None;
         for number in 0..self.options.rounds {
             let from = if self.options.grow {
@@ -125,6 +130,28 @@ impl Bench<'_> {
             self.report.round(Round { drain, load });
         }
         self.replay(server, tables, sum).await
+    }
+
+    /// The two drains of a round take turns in being the first.
+    async fn beside_no_feed(&mut self, server: &Server, tables: &mut Tables) -> Result<()> {
+        for number in 0..self.options.rounds {
+            for has_feed in [number % 2 == 0, number % 2 == 1] {
+                self.cluster.kill_all().await?;
+                tables.empty().await?;
+                if !has_feed {
+                    tables.rename("feed_batch", "no_feed").await?;
+                }
+                let drain = self.drain(server, tables, self.from, self.options.rows).await?;
+                self.report.expect("rows", self.options.rows, tables.count().await?);
+                if has_feed {
+                    self.report.round(Round { drain, load: None });
+                } else {
+                    self.report.without_feed.push(drain);
+                    tables.rename("no_feed", "feed_batch").await?;
+                }
+            }
+        }
+        Ok(())
     }
 
     /// What was drained has to be the same each time; then the server loads it itself.

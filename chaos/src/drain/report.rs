@@ -56,6 +56,8 @@ pub struct Report {
     pub meters: u64,
     /// Every round.
     pub rounds: Vec<Round>,
+    /// With `--without-feed`, one for each round.
+    pub without_feed: Vec<Speed>,
     /// Rows a second of rows that were there.
     pub replay: Option<Speed>,
     /// What was not as it has to be.
@@ -72,6 +74,7 @@ impl Report {
             rows: options.rows,
             meters: options.meters,
             rounds: Vec::new(),
+            without_feed: Vec::new(),
             replay: None,
             failures: Vec::new(),
             verdict: "kept",
@@ -114,7 +117,12 @@ impl Report {
             format!("{} rows of {} meters a round, rows a second", self.rows, self.meters),
             format!("drain      {}   median {:.0}", list(&drains), median(&drains)),
         ];
-        if of_spools.is_empty() {
+        if !self.without_feed.is_empty() {
+            let others: Vec<_> = self.without_feed.iter().map(|speed| speed.rows).collect();
+            let ratios: Vec<_> = drains.iter().zip(&others).map(|(with, without)| with / without).collect();
+            lines.push(format!("no feed    {}   median {:.0}", list(&others), median(&others)));
+            lines.push(format!("ratio      {:.2}  median of the rounds", median(&ratios)));
+        } else if of_spools.is_empty() {
             let eighth = (drains.len() / 8).max(1);
             let first: Vec<_> = drains.iter().copied().take(eighth).collect();
             let last: Vec<_> = drains.iter().copied().rev().take(eighth).collect();

@@ -103,6 +103,10 @@ impl Tables {
         Ok(self.conn.query_drop("TRUNCATE TABLE reading_latest").await?)
     }
 
+    pub async fn rename(&mut self, table: &str, name: &str) -> Result<()> {
+        Ok(self.conn.query_drop(format!("RENAME TABLE {table} TO {name}")).await?)
+    }
+
     pub async fn drop_all(&mut self) -> Result<()> {
         Ok(self.conn.query_drop(format!("DROP DATABASE {NAME}")).await?)
     }

@@ -66,6 +66,7 @@ mod tests {
             interval_s: 4,
             pool_mib: 0,
             flood: false,
+            feed: false,
             p99_ms: None,
             mb_max: None,
         };

@@ -6,6 +6,7 @@
 //! ```
 
 mod check;
+mod feed;
 mod load;
 mod report;
 mod traffic;
@@ -61,6 +62,9 @@ pub struct Options {
     /// Let a second source send as much as the nodes take
     #[arg(long)]
     pub flood: bool,
+    /// Also push the feed to a webhook, and then read it from its beginning; exit code 1 where either is too slow
+    #[arg(long)]
+    pub feed: bool,
     /// The bound for the 99th percentile of the time to the acknowledgement
     #[arg(long)]
     pub p99_ms: Option<f64>,
@@ -79,6 +83,7 @@ pub async fn run(hearth: &Path, options: &Options, seed: u64, dir: &Path) -> Res
     cluster.until_all_vote(LIMIT).await?;
     let token = register(&cluster, &server, options, seed).await?;
     let flood = if options.flood { Some(Flood::register(&cluster).await?) } else { None };
+    let receiver = if options.feed { Some(feed::Receiver::add_to(&cluster).await?) } else { None };
     eprintln!("chaos: {meters} meters send {rate} telegrams a second for {seconds} s");
     let (traffic, cpu_before) = (Traffic::new(*options, seed), cpu_seconds(&cluster, &server));
     let load = load::run(&traffic, &cluster, &token);
@@ -88,10 +93,14 @@ pub async fn run(hearth: &Path, options: &Options, seed: u64, dir: &Path) -> Res
     let (cpu_s, ended) = (cpu_s.collect(), Stamp::now());
     until("the spools are empty", async || is_drained(&mut cluster, ended).await).await?;
     let drain_s = ended.elapsed().as_secs_f64();
+    let feed = match receiver {
+        Some(receiver) => Some(receiver.measure(hearth, &cluster, &server.url()).await?),
+        None => None,
+    };
     let peak = |node: &Node| Some((node.name.clone(), peak_bytes(node.pid()?)? / 1_000_000));
     let peak_mb = cluster.nodes().iter().map(peak).collect::<Option<_>>().context("a node has ended: see its log")?;
     let rows = check::run(&traffic, &server.url()).await?;
-    Ok(Report::new(options, &load, rows, drain_s, cpu_s, peak_mb))
+    Ok(Report::new(options, &load, rows, drain_s, cpu_s, peak_mb).with_feed(feed))
 }
 
 /// Gives the delivery token, once the database has all meters.

@@ -6,6 +6,7 @@ use serde::Serialize;
 
 use super::Options;
 use super::check::Rows;
+use super::feed::Figures;
 use super::load::Load;
 
 #[derive(Debug, Serialize)]
@@ -28,6 +29,7 @@ pub struct Report {
     cpu_s: BTreeMap<String, f64>,
     /// Since each node started, so with the import.
     peak_mb: BTreeMap<String, u64>,
+    feed: Option<Figures>,
     failures: Vec<String>,
 }
 
@@ -67,8 +69,14 @@ impl Report {
             drain_s,
             cpu_s,
             peak_mb,
+            feed: None,
             failures: failures.into_iter().flatten().collect(),
         }
+    }
+
+    pub(super) fn with_feed(mut self, feed: Option<Figures>) -> Self {
+        self.failures.extend(feed.iter().flat_map(|feed| feed.failures(self.readings.expected)));
+        Self { feed, ..self }
     }
 
     pub const fn is_kept(&self) -> bool {
@@ -95,13 +103,14 @@ impl Report {
             self.cpu_s.iter().map(|(name, cpu_s)| format!("   {name} {:.2}", cpu_s / seconds)).collect();
         let peaks: String = self.peak_mb.iter().map(|(name, mb)| format!("   {name} {mb}")).collect();
         let failures: String = self.failures.iter().map(|text| format!("FAILED: {text}\n")).collect();
+        let feed = self.feed.as_ref().map(Figures::lines).unwrap_or_default();
         format!(
             "{meters} meters for {seconds:.1} s: {rate:.0} telegrams a second, in {messages:.0} messages\n\
              requests       {requests}   repeated {repeats}\n\
              acknowledged   p50 {p50_ms:.1} ms   p99 {p99_ms:.1} ms   longest {max_ms:.1} ms\n\
              readings       {expected}   lost {lost}   wrong {wrong}   spools empty after {drain_s:.1} s\n\
              cores       {cores}\n\
-             peak MB     {peaks}\n{failures}"
+             peak MB     {peaks}\n{feed}{failures}"
         )
     }
 }

@@ -42,6 +42,8 @@ pub const BUGS: &[Bug] = &[
     bug("checksum-ignored", "true-values", &[GarbledReplies]),
     bug("missed-not-recorded", "slots-accounted", &[Kill, PowerLossAll]),
     bug("counts-not-outdated", "true-counts", &[Kill]),
+    bug("feed-skips-late", "whole-feed", &[Kill]),
+    bug("outlet-unacknowledged", "whole-feed", &[Kill]),
     bug("valve-not-read-back", "command-outcomes", &[Kill]),
     bug("deadline-ignored", "command-outcomes", &[Kill, Freeze, PowerLossAll]),
     bug("bill-from-zero", "true-bill", &[Kill]),

@@ -112,6 +112,37 @@ pub struct History {
     /// What `hearth database verify` has found after the last fault.
     #[serde(default)]
     pub derived: Vec<ComparedTables>,
+    /// Empty with mixed versions.
+    #[serde(default)]
+    pub feed: Feed,
+}
+
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct Feed {
+    /// The table `reading` at the end.
+    pub stored: Vec<FeedRow>,
+    /// By who has received it.
+    pub received: BTreeMap<String, Received>,
+}
+
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct Received {
+    /// In the order of their arrival.
+    pub rows: Vec<FeedRow>,
+    /// So many of them had arrived when it was last told to fetch again.
+    pub before_last_gap: usize,
+    /// Why it has not caught up after the last fault.
+    pub error_at_end: Option<String>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FeedRow {
+    pub meter_id: u64,
+    pub slot: u64,
+    pub kind: String,
+    pub read_at: u64,
+    pub energy_joule: Option<i64>,
+    pub quality: Option<u32>,
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize)]

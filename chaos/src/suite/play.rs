@@ -47,7 +47,7 @@ async fn play_on(bed: &Testbed, field: Field, schedule: &Schedule) -> Result<()>
     // With a planted bug, a refusal can be right.
     let must_bill = has_billing && !has_planted_bug;
     until_healed(bed, now(), false).await.context("the cluster does not come up")?;
-    let radio = workload::prepare(bed, &field, schedule.mixed_versions).await?;
+    let prepared = workload::prepare(bed, &field, schedule.mixed_versions).await?;
     if must_bill {
         workload::bill_first_day(bed).await?;
     }
@@ -63,7 +63,7 @@ async fn play_on(bed: &Testbed, field: Field, schedule: &Schedule) -> Result<()>
         tokio::join!(play_episodes(bed, &field, schedule), sleep(LENGTH_MIN));
         stop.cancel();
     };
-    tokio::join!(faults, workload::run(bed, schedule.steps().map(|step| step.lasts).sum(), radio.as_ref(), &stop));
+    tokio::join!(faults, workload::run(bed, schedule.steps().map(|step| step.lasts).sum(), prepared.as_ref(), &stop));
 
     let note = |result: Result<()>| {
         bed.recorder.with(|history| history.unfinished.extend(result.err().map(|error| format!("{error:#}"))));
@@ -78,8 +78,9 @@ async fn play_on(bed: &Testbed, field: Field, schedule: &Schedule) -> Result<()>
         note(workload::until_all_archived(bed).await);
     }
     read_tables(bed).await?;
-    if let Some(radio) = &radio {
-        note(workload::compare_counts(bed, radio.past).await);
+    if let Some(prepared) = &prepared {
+        note(workload::compare_counts(bed, prepared.past).await);
+        note(workload::compare_feed(bed, &prepared.followers).await);
     }
     if has_billing && bed.recorder.with(|history| history.unfinished.is_empty()) {
         if must_bill {

@@ -1,10 +1,12 @@
 // What an administrator does in the console: lists, tokens. A real browser, a real cluster.
 import { rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ElementHandle, Page } from "puppeteer-core";
 import { expect, test } from "vitest";
-import { click, isUsable, shows, visits } from "./visitor";
+import { answer, click, isUsable, press, reads, send, shows, visits } from "./visitor";
 
 const visitor = visits();
 
@@ -93,4 +95,35 @@ test("what the cluster says of a file, of a row, of a missing meter and in the a
   await shows(page, "热表 nobody 不存在");
   await page.goto(`${visitor.demo.address}/audit`);
   await shows(page, "设置用户 dispatcher");
+});
+
+test("an outlet shows its secret once, says why it fails, and delivers once its URL is corrected", async () => {
+  const signatures: unknown[] = [];
+  const receiver = createServer((request, response) => {
+    if (request.url === "/right") signatures.push(request.headers["hearth-signature"]);
+    request.resume().on("end", () => response.writeHead(request.url === "/right" ? 200 : 404).end("a detail of the receiver"));
+  });
+  await new Promise<void>((listening) => receiver.listen(0, "127.0.0.1", listening));
+  const origin = `http://127.0.0.1:${(receiver.address() as AddressInfo).port}`;
+  const page = await visitor.logIn("/outlets");
+  await press(page, "Add an outlet");
+  await send(page, { name: "erp", url: "erp.example.com", start: "oldest" });
+  await shows(page, "URL is none of");
+  await isUsable(page);
+  await answer(page, { url: `${origin}/wrong` });
+  const secret = (await (await page.waitForSelector(".outlet-secret code"))?.evaluate((code) => code.textContent)) ?? "";
+  expect(secret).toHaveLength(64);
+  await reads(page, ".outlets", "the receiver answers 404 Not Found");
+  await isUsable(page);
+  await press(page, "I have saved it");
+  await press(page, "Change…");
+  await answer(page, { url: `${origin}/right` });
+  await reads(page, ".outlets", "Last delivery");
+  expect(signatures[0]).toMatch(/^sha256=/);
+  expect(await page.content()).not.toMatch(new RegExp(`${secret}|/right|a detail`));
+  await press(page, "Remove…");
+  await answer(page);
+  await shows(page, "There is no outlet yet");
+  receiver.closeAllConnections();
+  receiver.close();
 });

@@ -15,6 +15,7 @@ import { Lines } from "./pages/lines/Lines";
 import { Meter } from "./pages/meter/Meter";
 import { Missing } from "./pages/missing/Missing";
 import { Nodes } from "./pages/nodes/Nodes";
+import { Outlets } from "./pages/outlets/Outlets";
 import { Plant } from "./pages/plant/Plant";
 import { Profiles } from "./pages/profiles/Profiles";
 import { Radio } from "./pages/radio/Radio";
@@ -86,6 +87,7 @@ export const GROUPS: readonly Group[] = [
     pages: [
       { path: at.nodes(), title: ["Nodes", "节点", "Knoten"], key: "n", View: Nodes },
       { path: at.users(), title: ["Users and tokens", "用户与令牌", "Benutzer und Tokens"], key: "u", View: Users },
+      { path: at.outlets(), title: ["Outlets", "推送出口", "Ausgänge"], about: ["feed webhook MQTT folder Home Assistant", "数据流 Webhook MQTT 文件夹", "Feed Webhook MQTT Ordner Home Assistant"], View: Outlets },
       { path: at.audit(), title: ["Audit log", "审计日志", "Audit-Log"], key: "a", View: Audit },
       { path: at.settings(), title: ["Settings", "设置", "Einstellungen"], View: Settings },
     ],

@@ -80,6 +80,7 @@ impl MetricsPage {
             lines_unowned: unowned.count(&cluster.state().state.assignment),
             is_database_up: database.state() == DatabaseState::Ok,
             ledger: self.shared.leader_status.ledger(),
+            outlets: self.shared.leader_status.outlets(),
         }
     }
 }

@@ -1,5 +1,5 @@
-//! The port of a node: the web console, gRPC for consoles and other nodes, deliveries, the resident's page, health, reflection,
-//! metrics. A second one may have the resident's page alone.
+//! The port of a node: the web console, the API by gRPC and as JSON, calls of other nodes, deliveries, the resident's page, health,
+//! reflection, metrics. Further ports may have the resident's page alone, and deliveries alone.
 //!
 //! ```text
 //!   threads of the consensus:   connections --> gate; calls of the consensus, heartbeats, proposals
@@ -39,6 +39,7 @@ use protocol::api::peer::spool_server::SpoolServer;
 use protocol::api::peer::survey_server::SurveyServer;
 use protocol::api::peer::trace_server::TraceServer;
 use protocol::meter::NodeId;
+use security::tls::handshake::Clients;
 use security::tls::port::Port;
 use spool::service::SpoolService;
 use tokio::net::TcpListener;
@@ -52,21 +53,21 @@ use writer::missing_freezes::MissingFreezeService;
 
 use super::gate::{self, Gate};
 use super::metrics_page::MetricsPage;
-use super::{RunningPart, Shared, browser_login, console, openid_login};
+use super::{RunningPart, Shared, browser_login, console, http_api, openid_login};
 
 /// From look to look whether the node is ready.
 const HEALTH_INTERVAL: Duration = Duration::from_millis(500);
 /// Frames of one answer that wait for their connection, at most.
 const ANSWER_FRAMES: usize = 4;
 
-/// Serves everything of this node on `listener`.
-pub(super) fn serve(
-    listener: TcpListener,
-    residents: Option<TcpListener>,
-    identity: &Identity,
-    shared: &Shared,
-    urgent: &Handle,
-) -> RunningPart {
+pub(super) struct Listeners {
+    pub node: TcpListener,
+    pub residents: Option<TcpListener>,
+    pub deliveries: Option<TcpListener>,
+}
+
+/// Serves everything of this node.
+pub(super) fn serve(listeners: Listeners, identity: &Identity, shared: &Shared, urgent: &Handle) -> RunningPart {
     let node_threads = Handle::current();
     let _urgent = urgent.enter();
     let stop = CancellationToken::new();
@@ -83,7 +84,7 @@ pub(super) fn serve(
     let deliveries = deliveries.layer(from_fn_with_state(node_threads.clone(), answer_on));
     let pages =
         delivery::page::routes(delivery::Plant { cluster: shared.cluster.clone(), config: Arc::clone(&shared.config) });
-    let app = add_node_services(routes, identity, shared)
+    let guarded = add_node_services(routes, identity, shared)
         .into_axum_router()
         .reset_fallback()
         .merge(browser_routes(admin))
@@ -93,9 +94,12 @@ pub(super) fn serve(
         .layer(from_fn_with_state(node_threads.clone(), answer_on))
         .merge(urgent_services(shared).into_axum_router().reset_fallback())
         .fallback(unknown)
-        .layer(from_fn_with_state(Gate::new(identity, shared), gate::check))
+        .layer(from_fn_with_state(Gate::new(identity, shared), gate::check));
+    let json = http_api::routes(guarded.clone(), shared.cluster.clone());
+    let app = guarded
         .layer(from_fn(console::translate))
-        .merge(deliveries)
+        .merge(json.layer(from_fn_with_state(node_threads.clone(), answer_on)))
+        .merge(deliveries.clone())
         .merge(pages.clone().layer(from_fn_with_state(node_threads.clone(), answer_on)))
         .merge(console::files());
     // The gRPC way to ask the same as /readyz.
@@ -108,14 +112,24 @@ pub(super) fn serve(
             tokio::time::sleep(HEALTH_INTERVAL).await;
         }
     });
-    let (credentials, metrics) = (shared.credentials.clone(), shared.metrics.clone());
-    let port =
-        Port { credentials, app, metrics, unread_limit: shared.config.admin.export_patience, stop: stop.clone() };
-    if let Some(listener) = residents {
+    let port = Port {
+        credentials: shared.credentials.clone(),
+        public_certificate: shared.public_certificate.clone(),
+        clients: Clients::Any,
+        app,
+        metrics: shared.metrics.clone(),
+        unread_limit: shared.config.admin.export_patience,
+        stop: stop.clone(),
+    };
+    if let Some(listener) = listeners.residents {
         let app = pages.fallback(async || delivery::page::not_found());
         node_threads.spawn(Port { app, ..port.clone() }.serve(listener));
     }
-    let task = tokio::spawn(port.serve(listener));
+    if let Some(listener) = listeners.deliveries {
+        let app = deliveries.fallback(async || (StatusCode::NOT_FOUND, "this port has only /push\n"));
+        node_threads.spawn(Port { app, clients: Clients::Gateways, ..port.clone() }.serve(listener));
+    }
+    let task = tokio::spawn(port.serve(listeners.node));
     RunningPart { stop, task }
 }
 

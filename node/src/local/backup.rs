@@ -184,9 +184,10 @@ pub async fn create(Create { target }: Create, session: &Session, out: Out) -> R
     let written = tokio::task::spawn_blocking(move || download(parts, &target, passphrase.as_deref())).await;
     let (backup, database) = written.context("the backup was interrupted")??;
     eprintln!("{name} is written, {how}");
-    if lacks_secrets && backup.state.registry.sources().next().is_some() {
+    let has_secrets = backup.state.registry.sources().next().is_some() || !backup.state.outlets.all.is_empty();
+    if lacks_secrets && has_secrets {
         eprintln!(
-            "it lacks the meters' keys and the brokers' passwords: only a backup with --passphrase-file has them"
+            "it lacks the meters' keys, the brokers' passwords and the outlets' secrets: only a backup with --passphrase-file has them"
         );
     }
     saved_state::show(&backup, database.as_ref(), out)

@@ -41,6 +41,9 @@ pub async fn assume(config: &Config, state: &mut State, saved_at: UnixMillis) ->
     if state.registry.sources().next().is_some() {
         steps.push("Add newer keys of radio meters, and set the brokers' passwords that are missing.".to_owned());
     }
+    if !state.outlets.all.is_empty() {
+        steps.push("Run `hearth outlet list`, and give each outlet that asks for them its URL and secret.".to_owned());
+    }
     steps.extend(
         [
             "If the database went back too, repeat erasures, revocations of links and move-outs, and enter billing data again.",

@@ -1,6 +1,6 @@
 //! A database that goes back under a running cluster, as docs/operate/database-recovery.md describes it.
 
-mod plant;
+pub mod plant;
 mod retention;
 
 use std::io::Write as _;

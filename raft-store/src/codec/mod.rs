@@ -12,6 +12,7 @@ mod envelope;
 mod layout;
 mod state_versions;
 mod v10_restores;
+mod v11_outlets;
 mod v1_duties;
 mod v1_entry;
 mod v1_raft;

@@ -12,6 +12,7 @@
 //!   version 9   the same, the inventory, the codes of the record, and what meters that push need; a line may listen,
 //!               or have two stop bits
 //!   version 10  the same, what is in doubt after a restore, and the scopes of lost keys
+//!   version 11  the same, and the outlets
 //! ```
 //!
 //! A state is written in the first version that has everything it has: one state has one sequence of bytes, and an older
@@ -37,6 +38,7 @@ use super::v9_codes::{Codes, codes_of, give_codes};
 use super::v9_inventory::Inventory;
 use super::v9_radio::{KeyScope, Radio};
 use super::v10_restores::Restores;
+use super::v11_outlets::Outlets;
 use super::{CodecError, Kind, Versioned, from_bytes, v1_raft, v1_state, write_layout};
 use crate::state::level::FeatureLevel;
 use crate::state::{State, access, alarms, batch, fleet, radio, record, restores};
@@ -97,6 +99,7 @@ fn check_version(state: &State, written: u16) -> Result<(), CodecError> {
 fn version(state: &State) -> u16 {
     let has_doubts = state.restores != restores::Restores::default() || !state.radio.lost_keys.is_empty();
     match () {
+        () if state.level >= FeatureLevel::FEED && !state.outlets.all.is_empty() => 11,
         () if state.level >= FeatureLevel::RESTORES && has_doubts => 10,
         () if state.level >= FeatureLevel::INVENTORY => 9,
         () if state.level >= FeatureLevel::VALVE_RULES => 8,
@@ -149,7 +152,7 @@ macro_rules! versions {
     ($($kind:ident: $type:ty = $layout:ty, $value:ident => $state:expr;)+) => {$(
         impl Versioned for $type {
             const KIND: Kind = Kind::$kind;
-            const NEWEST: u16 = 10;
+            const NEWEST: u16 = 11;
 
             fn version(&self) -> u16 {
                 let $value = self;
@@ -176,9 +179,13 @@ macro_rules! versions {
                                     7 => write_layout(out, version_7),
                                     8 => write_layout(out, (version_7, $state.valve_rules.to_layout())),
                                     9 => write_layout(out, (version_7, $state.valve_rules.to_layout(), version_9(&$state))),
-                                    _ => {
+                                    version => {
                                         let valve_rules = $state.valve_rules.to_layout();
-                                        write_layout(out, (version_7, valve_rules, version_9(&$state), version_10(&$state)))
+                                        let version_10 = (version_7, valve_rules, version_9(&$state), version_10(&$state));
+                                        match version {
+                                            10 => write_layout(out, version_10),
+                                            _ => write_layout(out, (version_10, $state.outlets.to_layout())),
+                                        }
                                     }
                                 }
                             }
@@ -191,6 +198,7 @@ macro_rules! versions {
                 type Version5 = ($layout, Batches, (Access, Record), Alarms, Fleet);
                 type Version7 = (Version5, Version6, Identities);
                 let mut of_version_10 = None;
+                let mut of_version_11 = None;
                 let (first, batches, access, alarms, fleet, added) = match version {
                     1 => return HasLayout::from_layout(from_bytes::<$layout>(Self::KIND, payload)?),
                     2 => {
@@ -226,9 +234,14 @@ macro_rules! versions {
                         type Whole9 = (Version7, ValveRules, Version9);
                         let ((read, added, users), rules, inventory) = if version == 9 {
                             from_bytes::<Whole9>(Self::KIND, payload)?
-                        } else {
+                        } else if version == 10 {
                             let (earlier, later) = from_bytes::<(Whole9, Version10)>(Self::KIND, payload)?;
                             of_version_10 = Some(later);
+                            earlier
+                        } else {
+                            let (earlier, later, outlets) = from_bytes::<(Whole9, Version10, Outlets)>(Self::KIND, payload)?;
+                            of_version_10 = Some(later);
+                            of_version_11 = Some(outlets);
                             earlier
                         };
                         let added = (added, Some(users), Some(rules), Some(inventory));
@@ -239,6 +252,9 @@ macro_rules! versions {
                 complete(&mut $state, batches, access, alarms, fleet, added)?;
                 if let Some(later) = of_version_10 {
                     complete_version_10(&mut $state, later)?;
+                }
+                if let Some(outlets) = of_version_11 {
+                    $state.outlets = HasLayout::from_layout(outlets)?;
                 }
                 check_version(&$state, version)?;
                 Ok($value)

@@ -14,6 +14,7 @@ use super::v6_servers::ServerChange;
 use super::v8_valve_rules::Demands;
 use super::v9_inventory::InventoryChange;
 use super::v9_radio::RadioChange;
+use super::v11_outlets::OutletChange;
 use super::{CodecError, Kind, from_bytes};
 use crate::state::plant::schedule::Schedule;
 use crate::state::plant::{self, Selector, calendar};
@@ -67,6 +68,7 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Entry = state::E
     SetValveRules { node: Option<u64>, demands: Demands },
     ChangeInventory { term: Option<u64>, change: InventoryChange },
     ChangeRadio { change: RadioChange },
+    ChangeOutlet { name: String, change: OutletChange },
 });
 
 layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Reply = state::Reply {

@@ -54,6 +54,7 @@ impl HasLayout for state::State {
             inventory: _,
             radio: _,
             restores: _,
+            outlets: _,
         } = self;
         State {
             membership: membership.to_layout(),

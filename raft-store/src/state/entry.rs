@@ -17,6 +17,7 @@ use super::fleet::FleetChange;
 use super::inventory::InventoryChange;
 use super::level::FeatureLevel;
 use super::membership::NewNode;
+use super::outlets::OutletChange;
 use super::plant::Policy;
 use super::plant::calendar::Calendar;
 use super::radio::RadioChange;
@@ -385,6 +386,13 @@ pub enum Entry {
     ChangeRadio {
         /// The change.
         change: RadioChange,
+    },
+    /// Adds, changes or removes an outlet, or moves its cursor.
+    ChangeOutlet {
+        /// The outlet's name.
+        name: String,
+        /// The change.
+        change: OutletChange,
     },
 }
 

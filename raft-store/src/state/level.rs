@@ -32,6 +32,8 @@ impl FeatureLevel {
     pub const RESTORES: Self = Self::OPTICAL_HEADS;
     /// Statements that carry a difference of an earlier run, and costs with a kind.
     pub const CARRIED_CHARGES: Self = Self::OPTICAL_HEADS;
+    /// State version 11: outlets. Every writer of readings adds them to the feed.
+    pub const FEED: Self = Self::OPTICAL_HEADS;
     /// The highest level that this release reads.
     pub const NEWEST: Self = Self::OPTICAL_HEADS;
 
@@ -192,6 +194,7 @@ impl Entry {
             _ if self.has_codes() => FeatureLevel::INVENTORY,
             Self::ChangeInventory { change, .. } if change.follows_restore() => FeatureLevel::RESTORES,
             Self::ChangeInventory { .. } | Self::ChangeRadio { .. } => FeatureLevel::INVENTORY,
+            Self::ChangeOutlet { .. } => FeatureLevel::FEED,
             Self::SetValveRules { .. } => FeatureLevel::VALVE_RULES,
             Self::ChangeAccess { change: AccessChange::SetOpenIdUser { .. }, .. } => FeatureLevel::FIELD_DEVICES,
             Self::ChangeRecovery { .. }

@@ -21,6 +21,7 @@
 //!                  +-- radio        keys, formats, tokens and gateways of meters that push
 //!                  +-- recovery     whether this state may be older than the database
 //!                  +-- restores     what is in doubt after a restore, until a person has decided
+//!                  +-- outlets      where the feed is pushed to, and how far
 //! ```
 //!
 //! The same entries in the same order give the same state, byte for byte, on every node and in every release. An entry that
@@ -48,6 +49,7 @@ pub mod membership;
 mod meter_index;
 mod meter_labels;
 pub mod numbered_queue;
+pub mod outlets;
 pub mod plant;
 pub mod presence;
 pub mod radio;
@@ -73,6 +75,7 @@ use fleet::Fleet;
 use inventory::Inventory;
 use level::FeatureLevel;
 use membership::{Membership, NewNode};
+use outlets::Outlets;
 use plant::Plant;
 use presence::{Presence, UnitReport};
 use protocol::coded;
@@ -153,6 +156,8 @@ pub struct State {
     pub radio: Radio,
     /// What is in doubt after a restore.
     pub restores: Restores,
+    /// Where the feed is pushed to, and how far.
+    pub outlets: Outlets,
 }
 
 /// Carries out one entry.
@@ -254,6 +259,7 @@ pub fn apply(state: &mut State, position: LogPosition, entry: &Entry) -> Reply {
         Entry::SetValveRules { node, demands } => state.set_valve_rules(*node, *demands),
         Entry::ChangeInventory { change, .. } => state.change_inventory(change).into(),
         Entry::ChangeRadio { change } => state.radio.change(change, &state.registry).into(),
+        Entry::ChangeOutlet { name, change } => state.outlets.change(name, change).into(),
     }
 }
 

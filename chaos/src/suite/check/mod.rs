@@ -5,6 +5,7 @@ mod bills;
 mod commands;
 mod counts;
 mod evidence;
+mod feed;
 mod healing;
 mod linearizability;
 mod pushed;
@@ -47,13 +48,18 @@ const fn timed(name: &'static str, claim: &'static str, check: fn(&Evidence, &mu
 }
 
 /// Those of the guarantees page, in its order, and then the others.
-pub const PROMISES: [Promise; 21] = [
+pub const PROMISES: [Promise; 22] = [
     safety("one-sender", "Only one node transmits on a line at a time", sender::check),
     safety("stored-once", "Every accepted reading is stored exactly once", readings::stored_once),
     safety("pushed-once", "The slot of an acknowledged message has one reading, and no later one", pushed::check),
     safety("true-values", "Every stored value is what that meter said in that slot", readings::true_values),
     safety("slots-accounted", "Every due slot has a reading, or is missed with a reason", readings::slots_accounted),
     safety("true-counts", "Every stored count equals its source, or is marked as outdated", counts::check),
+    safety(
+        "whole-feed",
+        "A receiver of the feed ends with the rows of the database, or was told to fetch again",
+        feed::check,
+    ),
     safety(
         "command-outcomes",
         "A command ends with its true outcome, and never starts after its deadline",

@@ -4,6 +4,7 @@ mod archive;
 mod backlog;
 mod billing;
 mod commands;
+mod feed;
 mod imports;
 mod radio;
 mod registers;
@@ -21,6 +22,7 @@ pub use archive::{export_at_end, until_all_archived};
 pub use backlog::compare_counts;
 pub use billing::{bill_first_day, bill_last_day, bill_the_run, issued_runs};
 pub use commands::ask_for_outcomes;
+pub use feed::compare_feed;
 pub use radio::read_broker_log;
 pub use registers::USER_REGISTER;
 pub use residents::names_at_end;
@@ -55,15 +57,16 @@ impl Client<'_> {
     }
 }
 
-/// What the gateways need.
+/// What the gateways and the followers of the feed need.
 #[derive(Debug)]
-pub struct Radio {
+pub struct Prepared {
     token: String,
     pub past: backlog::Past,
+    pub followers: feed::Followers,
 }
 
-/// Gives the cluster what the clients need. With mixed versions there is no billing, archive or radio.
-pub async fn prepare(bed: &Testbed, field: &Field, has_mixed_versions: bool) -> Result<Option<Radio>> {
+/// Gives the cluster what the clients need. With mixed versions there is no billing, archive, radio or feed.
+pub async fn prepare(bed: &Testbed, field: &Field, has_mixed_versions: bool) -> Result<Option<Prepared>> {
     registers::prepare(bed).await?;
     tokens::prepare(bed).await?;
     if has_mixed_versions {
@@ -73,11 +76,11 @@ pub async fn prepare(bed: &Testbed, field: &Field, has_mixed_versions: bool) -> 
     residents::prepare(bed).await?;
     archive::prepare(bed).await?;
     let token = radio::prepare(bed).await?;
-    Ok(Some(Radio { token, past: backlog::prepare(bed).await? }))
+    Ok(Some(Prepared { token, past: backlog::prepare(bed).await?, followers: feed::prepare(bed).await? }))
 }
 
 /// Runs all clients until `stop`. `length` is about how long that will be.
-pub async fn run(bed: &Testbed, length: Duration, radio: Option<&Radio>, stop: &CancellationToken) {
+pub async fn run(bed: &Testbed, length: Duration, prepared: Option<&Prepared>, stop: &CancellationToken) {
     let client = |kind: u64, number: u64| Client {
         bed,
         number,
@@ -93,8 +96,9 @@ pub async fn run(bed: &Testbed, length: Duration, radio: Option<&Radio>, stop: &
         tokens::run(client(6, 0)),
         join_all((0..BILLING_CLIENTS).map(|number| billing::run(client(7, number), length))),
         archive::run(client(8, 0), length),
-        OptionFuture::from(radio.map(|radio| radio::run(|number| client(9, number), &radio.token))),
-        OptionFuture::from(radio.map(|_| residents::run(client(10, 0), length))),
-        OptionFuture::from(radio.map(|radio| backlog::run(client(11, 0), radio.past, &radio.token, length))),
+        OptionFuture::from(prepared.map(|it| radio::run(|number| client(9, number), &it.token))),
+        OptionFuture::from(prepared.map(|_| residents::run(client(10, 0), length))),
+        OptionFuture::from(prepared.map(|it| backlog::run(client(11, 0), it.past, &it.token, length))),
+        OptionFuture::from(prepared.map(|it| feed::run(client(12, 0), &it.followers))),
     );
 }

@@ -39,6 +39,7 @@ export const api = {
   lines: createClient(messages.Lines, transport),
   lists: createClient(messages.Lists, transport),
   meters: createClient(messages.Meters, transport),
+  outlets: createClient(messages.Outlets, transport),
   plant: createClient(messages.Plant, transport),
   radio: createClient(Radio, transport),
   readings: createClient(messages.Readings, transport),

@@ -42,6 +42,7 @@ export const at = {
   reports: (what?: "flagged" | "rate" | "daily") => where("/reports", { what }),
   schedules: () => "/schedules",
   users: () => "/users",
+  outlets: () => "/outlets",
   audit: () => "/audit",
   settings: () => "/settings",
 };

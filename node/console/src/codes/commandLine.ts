@@ -17,6 +17,7 @@ const PLACES: readonly (readonly [command: RegExp, name: Translated<string>, hre
   [/^(calendar|schedule) /, page(["Schedules", "抄表计划", "Zeitpläne"]), at.schedules()],
   [/^ledger /, page(["Missing", "缺抄", "Fehlend"]), at.missing()],
   [/^line (add|list|show|trace)/, LINES, at.lines()],
+  [/^outlet /, page(["Outlets", "推送出口", "Ausgänge"]), at.outlets()],
   [/^profile /, page(["Profiles", "型号配置", "Profile"]), at.profiles()],
   [/^meter list/, page(["Plant", "热网", "Anlage"]), at.plant()],
   [/^reading list --flag/, page(["Reports", "报表", "Berichte"]), at.reports("flagged")],

@@ -15,6 +15,8 @@ const TERMS: Glossary = {
   command: ["指令", "Befehl"],
   batch: ["批量指令", "Sammelbefehl"],
   user: ["用户", "Benutzer"],
+  outlet: ["推送出口", "Ausgang"],
+  start: ["起点", "Beginn"],
   token: ["令牌", "Token"],
   role: ["角色", "Rolle"],
   state: ["状态", "Zustand"],

@@ -37,7 +37,8 @@ fn identifying(code: &str) -> &'static [&'static str] {
         "meters-report-error" => &["error", "line"],
         "readings-doubtful" => &["mark", "line"],
         "alarms-not-sent" | "alarm-recipients-refused" => &["channel"],
-        "disk-low" | "backup-failed" => &["node"],
+        "outlet-behind" => &["outlet"],
+        "disk-low" | "backup-failed" | "public-certificate-ends" | "public-certificate-unreadable" => &["node"],
         "node-silent" | "node-dead" | "node-suspect" | "node-draining" | "logins-refused" | "certificate-ends"
         | "clock-off" | "clock-too-far-off" | "open-files-low" | "unit-unknown" | "unit-contested" | "spool-fills"
         | "spool-damaged" | "spool-backlog" | "meters-not-listed" => &["node"],

@@ -33,6 +33,7 @@ mod download;
 mod errors;
 mod explain;
 mod exports;
+mod feed;
 mod fleet;
 mod for_caller;
 mod heat;
@@ -48,6 +49,7 @@ mod lists;
 mod meters;
 mod names;
 mod natural_order;
+mod outlets;
 mod page;
 mod parquet_export;
 mod place_index;
@@ -77,6 +79,7 @@ use std::time::{Duration, Instant};
 
 use ::cluster::capacity::LineLoads;
 use ::cluster::{Applied, Cluster, ProposeError};
+use ::feed::Feed;
 use ::ledger::LedgerQuery;
 use access::Logins;
 use area::{Areas, refuse_outside, sees_whole_line};
@@ -88,7 +91,7 @@ use errors::{cluster_error, node_stopping};
 use for_caller::ForCaller;
 pub use imports::checked_line;
 use kept_answers::KeptAnswers;
-use lists::UPLOAD_BYTES_MAX;
+pub use lists::UPLOAD_BYTES_MAX;
 use mysql::{ExpectedCheckpoint, Reader};
 use place_index::{PlaceIndex, PlaceIndexes};
 use protocol::api::admin as api;
@@ -138,6 +141,7 @@ pub struct Admin {
     cluster: Cluster,
     reader: Reader,
     ledger: LedgerQuery,
+    feed: Feed,
     catalogue: Catalogue,
     config: Arc<Config>,
     metrics: Metrics,
@@ -171,6 +175,7 @@ impl Admin {
         Self {
             caller: Caller::default(),
             areas: Areas::default(),
+            feed: Feed::new(cluster.clone(), &config),
             cluster,
             leader_status,
             reader: Reader::new(config.mysql.clone()).expecting(expected.clone()),
@@ -213,7 +218,8 @@ impl Admin {
             ACCESS_BYTES_MAX: api::heat_server::HeatServer<_>, api::delivery_server::DeliveryServer<_>,
                 api::access_server::AccessServer<_>,
                 api::backups_server::BackupsServer<_>, api::alarms_server::AlarmsServer<_>,
-                api::database_server::DatabaseServer<_>, api::fleet_server::FleetServer<_>, api::audit_server::AuditServer<_>;
+                api::database_server::DatabaseServer<_>, api::fleet_server::FleetServer<_>, api::audit_server::AuditServer<_>,
+                api::outlets_server::OutletsServer<_>;
         }
     }
 

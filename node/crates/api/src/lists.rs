@@ -19,7 +19,7 @@ use super::client_stream::{ClientStream, StreamSender};
 use super::{Admin, run_blocking};
 
 /// A file, and what is said about it.
-pub(super) const UPLOAD_BYTES_MAX: usize = (UPLOAD_LIMITS.file_mib as usize + 4) << 20;
+pub const UPLOAD_BYTES_MAX: usize = (UPLOAD_LIMITS.file_mib as usize + 4) << 20;
 const PART_ROWS: usize = 1_000;
 const PARTS_QUEUED: usize = 4;
 

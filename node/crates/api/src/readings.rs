@@ -9,14 +9,15 @@
 
 use std::sync::Arc;
 
+use feed::rows::{kind, valve};
 use mysql::{ReadingQuery, ReadingRow};
 use protocol::api::admin as api;
 use protocol::api::admin::readings_client::ReadingsClient;
 use protocol::api::admin::readings_server::Readings;
-use protocol::api::peer::spool_record::{Content, Kind};
+use protocol::api::peer::spool_record::Content;
 use protocol::api::peer::{SpoolRecord, SpooledMiss, SpooledReading, SpooledValue};
 use protocol::coded;
-use protocol::meter::{MeterId, NodeId, Quality, Quantity, ValveState, booked_at};
+use protocol::meter::{MeterId, NodeId, Quality, Quantity, booked_at};
 use protocol::wmbus::ExtraQuantity;
 use raft_store::state::State;
 use security::caller::Caller;
@@ -46,6 +47,7 @@ impl Readings for Admin {
         export(api::ExportReadingsRequest) -> Self::ExportStream = start_export;
         export_parquet(api::ExportReadingsRequest) -> Self::ExportParquetStream = start_parquet_export;
         list(api::ListReadingsRequest) -> api::ListReadingsReply = list_readings;
+        feed(api::FeedRequest) -> api::FeedPage = feed_page;
         series(api::SeriesRequest) -> api::SeriesReply = meter_series;
     }
 
@@ -240,25 +242,6 @@ fn missed_text(miss: &SpooledMiss) -> String {
     if miss.detail.is_empty() { miss.reason.clone() } else { format!("{}: {}", miss.reason, miss.detail) }
 }
 
-/// The number of a kind, which is the same in spool records and in the table `reading`.
-pub(super) fn kind(number: i32) -> &'static str {
-    match Kind::try_from(number) {
-        Ok(Kind::Scheduled) => "scheduled",
-        Ok(Kind::OnDemand) => "on-demand",
-        Ok(Kind::Unspecified) | Err(_) => "",
-    }
-}
-
-/// The number of a valve's state, which is the same in spool records and in the table `reading`; 0: the meter has no valve.
-pub(super) const fn valve(number: u32) -> &'static str {
-    match number {
-        1 => ValveState::Open.name(),
-        2 => ValveState::Closed.name(),
-        3 => ValveState::Fault.name(),
-        _ => "",
-    }
-}
-
 /// `None` for a quantity of a later release.
 fn spooled_value(value: &SpooledValue) -> Option<api::Value> {
     let index = usize::try_from(value.quantity).ok()?.checked_sub(1)?;
@@ -277,6 +260,7 @@ pub(super) fn value_message(quantity: Quantity, value: i64) -> api::Value {
 
 #[cfg(test)]
 mod tests {
+    use protocol::api::peer::spool_record::Kind;
     use status::testing;
 
     use super::*;

@@ -112,6 +112,10 @@ fn describe(state: &State, entry: &Entry) -> Audited<Message> {
             Some(act) => act,
             None => return Audited::NotForUsers,
         },
+        Entry::ChangeOutlet { name, change } => match super::outlets::act(state, name, change) {
+            Some(act) => act,
+            None => return Audited::NotForUsers,
+        },
         Entry::ChangeFleet { changes, .. } => super::fleet::act(state, changes),
         Entry::SetValveRules { demands, .. } => control::valve_rules::act(*demands),
         Entry::ChangeInventory { change: InventoryChange::AcceptLoss(_), .. } => {

@@ -147,6 +147,12 @@ settings! {
         listen: SocketAddr = SocketAddr::from(([127, 0, 0, 1], 7400)),
         /// A further address and port, which serves the resident's page and nothing else.
         residents_listen: Option<SocketAddr> = None,
+        /// A further address and port, which takes the deliveries of gateways and nothing else. It also accepts TLS 1.2.
+        deliveries_listen: Option<SocketAddr> = None,
+        /// A PEM file with a certificate and its chain, such as one of Let's Encrypt, for browsers, gateways and HTTP clients that ask for one of its names. It is read again when it changes.
+        certificate_file: Option<PathBuf> = None,
+        /// The PEM file with the key of that certificate; absent: the key is in `certificate_file`.
+        key_file: Option<PathBuf> = None,
         /// The `host:port` by which others reach this node, where it differs from `listen`.
         advertise: Option<String> = None,
         /// More names by which browsers reach this node, for example that of a load balancer. Its certificate has them.

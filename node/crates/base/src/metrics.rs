@@ -12,7 +12,7 @@ use std::time::Duration;
 use kinds::{Durations, Reasons};
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::gauge::Gauge;
-use protocol::api::admin::{MeterCounts, NodeReport, UnknownUnit};
+use protocol::api::admin::{MeterCounts, NodeReport, PublicCertificate, UnknownUnit};
 use protocol::miss_reason::MissReason;
 
 use crate::clock::{Moment, cluster_now};
@@ -48,6 +48,7 @@ struct Values {
     backup_error: Mutex<String>,
     has_backups_on_own_disk: AtomicBool,
     disk_free_bytes: Mutex<Option<u64>>,
+    public_certificate: Mutex<Option<PublicCertificate>>,
     log_stalled_ms: Gauge,
     exchanges: Counter,
     exchange_durations: Durations,
@@ -105,6 +106,14 @@ impl Metrics {
 
     pub fn set_backups_on_own_disk(&self, are_on_own_disk: bool) {
         self.values.has_backups_on_own_disk.store(are_on_own_disk, Ordering::Relaxed);
+    }
+
+    pub fn set_public_certificate(&self, certificate: PublicCertificate) {
+        *self.values.public_certificate.lock().unwrap_or_else(PoisonError::into_inner) = Some(certificate);
+    }
+
+    fn public_certificate(&self) -> Option<PublicCertificate> {
+        self.values.public_certificate.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     pub fn self_checked(&self, disk_free_bytes: Option<u64>, log_stalled: Duration) {
@@ -314,6 +323,7 @@ impl Metrics {
             backup_error: n.backup_error.lock().unwrap_or_else(PoisonError::into_inner).clone(),
             has_backups_on_own_disk: n.has_backups_on_own_disk.load(Ordering::Relaxed),
             disk_free_bytes: *n.disk_free_bytes.lock().unwrap_or_else(PoisonError::into_inner),
+            public_certificate: self.public_certificate(),
             log_stalled_ms: value(&n.log_stalled_ms),
             exchanges: n.exchanges.get(),
             readings_accepted: n.readings_accepted.get(),

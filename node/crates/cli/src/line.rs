@@ -158,11 +158,11 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
                 ..Default::default()
             };
             let lines = list(session, &request).await?;
-            out.list(&List { json: &json::line, ..List::of("lines", &lines) }, || lines_text(&lines, down, out))
+            out.list(&List::of("lines", &lines), || lines_text(&lines, down, out))
         }
         Command::Show { name } => {
             let line = get(session, name).await?;
-            out.show(|| json::line(&line), || line_text(&line))
+            out.show(|| json::message(&line), || line_text(&line))
         }
         Command::Unregistered => unregistered_units(session, out).await,
         Command::Remove { name, yes } => {
@@ -177,7 +177,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             let request = api::WatchLinesRequest { send_present: present };
             let mut stream = session.lines().watch(request).await.map_err(Failure::of_read)?.into_inner();
             while let Some(line) = stream.message().await.map_err(Failure::of_read)? {
-                out.item(|| json::line(&line), || change_text(&line))?;
+                out.item(|| json::message(&line), || change_text(&line))?;
             }
             Ok(())
         }

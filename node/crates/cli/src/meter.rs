@@ -133,13 +133,13 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
                 selector = labels.join(",");
             }
             let meters = list(session, line, selector, words.join(" ")).await?;
-            out.list(&List { json: &json::meter, ..List::of("meters", &meters) }, || {
+            out.list(&List::of("meters", &meters), || {
                 if out.is_wide() { wide_meters_table(&meters) } else { meters_table(&meters) }
             })
         }
         Command::Show { name } => {
             let meter = get(session, name).await?;
-            out.show(|| json::meter(&meter), || meter_text(&meter))
+            out.show(|| json::message(&meter), || meter_text(&meter))
         }
         Command::Remove { name, yes } => {
             let meter = get(session, name.clone()).await?;
@@ -163,7 +163,7 @@ fn names(meters: &[api::Meter]) -> Vec<String> {
 async fn set_enabled(session: &Session, name: String, enabled: bool, out: Out) -> Result<(), Failure> {
     let request = api::SetMeterEnabledRequest { name, enabled, key: String::new() };
     let meter = session.meters().set_enabled(request).await.map_err(Failure::of_change)?.into_inner();
-    out.show(|| json::meter(&meter), || meter_text(&meter))
+    out.show(|| json::message(&meter), || meter_text(&meter))
 }
 
 async fn get(session: &Session, name: String) -> Result<api::Meter, Failure> {

@@ -1,4 +1,4 @@
-//! `hearth reading`: list, watch, export and edit readings, and the long series of a meter.
+//! `hearth reading`: list, watch, export, follow and edit readings, and the long series of a meter.
 
 use clap::Subcommand;
 use client::failure::Failure;
@@ -11,7 +11,7 @@ use protocol::api::admin as api;
 use protocol::meter::Quality;
 
 use super::billing::edits;
-use super::{export, redecode, series};
+use super::{export, feed, redecode, series};
 use crate::reading_text::{readings_table, row};
 
 /// How far back readings are searched by their marks or by a selector, if --from is not given: the database has no index for them.
@@ -57,6 +57,9 @@ pub enum Command {
     /// Write readings from the database to a CSV, XLSX or Parquet file
     #[command(after_long_help = export::AFTER_HELP)]
     Export(export::Args),
+    /// Print every reading that was stored or changed since the last run
+    #[command(after_long_help = feed::AFTER_HELP)]
+    Feed(feed::Args),
     /// Decode stored telegrams again after a profile was corrected; shows what changes, and asks first
     Redecode(redecode::Args),
     /// Enter a reading that was taken by hand; needs --reason
@@ -90,6 +93,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
         }
         Command::Series(args) => series::run(args, session, out).await,
         Command::Export(args) => export::run(args, session).await,
+        Command::Feed(args) => feed::run(args, session, out).await,
         Command::Redecode(args) => redecode::run(args, session, out).await,
         Command::Enter(args) => edits::reading("reading", args, session, out).await,
         Command::Correct(args) => edits::reading("correction", args, session, out).await,

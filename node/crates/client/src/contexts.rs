@@ -16,12 +16,16 @@ use raft_store::state::access::Secret;
 use rustix::fs::{FlockOperation, flock};
 use security::tls::connector::probe;
 use security::tls::credentials::write_secret;
+use security::token::Token;
 use serde::{Deserialize, Serialize};
 
 use super::failure::{Failure, NoSession};
 
 /// Names another file, for scripts and tests.
 const FILE_VARIABLE: &str = "HEARTH_CONTEXTS";
+/// With these two a script needs no context.
+const TOKEN_VARIABLE: &str = "HEARTH_TOKEN";
+const AUTHORITY_VARIABLE: &str = "HEARTH_AUTHORITY";
 /// The most addresses of a cluster that are kept.
 const ADDRESSES_MAX: usize = 20;
 
@@ -31,7 +35,7 @@ const ADDRESSES_MAX: usize = 20;
 pub struct Context {
     /// Addresses of its nodes, `host:port`.
     pub at: Vec<String>,
-    /// Its id.
+    /// Its id; empty in a context from the environment.
     pub cluster: String,
     pub user: String,
     #[serde(with = "secret")]
@@ -179,6 +183,11 @@ impl Contexts {
     }
 }
 
+/// `None` if it is empty.
+fn variable(name: &str) -> Option<String> {
+    std::env::var(name).ok().filter(|value| !value.is_empty())
+}
+
 /// Where a command connects to, and as whom.
 #[derive(Debug, Clone)]
 pub struct Login {
@@ -192,8 +201,12 @@ pub struct Login {
 }
 
 impl Login {
-    /// By the context called `name`, or the one in use. `at` names other addresses, also of another cluster.
+    /// By the context called `name`, else the token in the environment, else the context in use. `at` names other addresses, also of
+    /// another cluster.
     pub fn find(name: Option<&str>, at: &[String]) -> Result<Self, Failure> {
+        if let Some(token) = variable(TOKEN_VARIABLE).filter(|_| name.is_none()) {
+            return Self::of_environment(&token, at);
+        }
         let all = Contexts::load()?;
         let (found, context) = all.find(name)?;
         if at.is_empty() {
@@ -203,6 +216,24 @@ impl Login {
         let certain = if name.is_some() { Some(context) } else { all.context.values().find(has_address) };
         let contexts = certain.map_or_else(|| all.context.values().cloned().collect(), |certain| vec![certain.clone()]);
         Ok(Self { at: at.to_vec(), reason: String::new(), contexts, learns: None })
+    }
+
+    fn of_environment(token: &str, at: &[String]) -> Result<Self, Failure> {
+        let token = Token::parse(token.trim()).map_err(|error| Failure::Usage(format!("{TOKEN_VARIABLE}: {error}")))?;
+        let Some(authority) = variable(AUTHORITY_VARIABLE).filter(|_| !at.is_empty()) else {
+            return Err(Failure::Usage(format!(
+                "{TOKEN_VARIABLE} is set: also set HEARTH_AT to HOST:PORT and {AUTHORITY_VARIABLE} to the cluster's authorities.pem, or name a --context"
+            )));
+        };
+        let authority = if authority.contains("-----BEGIN") {
+            authority
+        } else {
+            let text = base::encoding::read_file(Path::new(&authority));
+            text.map_err(|error| Failure::Usage(format!("{AUTHORITY_VARIABLE}: {authority}: {error}")))?
+        };
+        let token = Secret(token.reveal());
+        let context = Context { at: at.to_vec(), cluster: String::new(), user: String::new(), token, authority };
+        Ok(Self::of(context, at.to_vec()))
     }
 
     pub fn of(context: Context, at: Vec<String>) -> Self {
@@ -215,13 +246,18 @@ impl Login {
     }
 
     /// The context for the node at `at`.
-    pub async fn context(&self, at: &str) -> Result<&Context, NoSession> {
-        if let [only] = self.contexts.as_slice() {
-            return Ok(only);
+    pub async fn context(&self, at: &str) -> Result<Context, NoSession> {
+        let only = if let [only] = self.contexts.as_slice() { Some(only) } else { None };
+        if let Some(only) = only.filter(|only| !only.cluster.is_empty()) {
+            return Ok(only.clone());
         }
         let answering = probe(at).await.map_err(|error| NoSession::Unreachable(error.to_string()))?;
         let cluster = answering.name.cluster;
-        let known = self.contexts.iter().find(|context| context.cluster == cluster);
+        if let Some(only) = only {
+            // The context's authority has to have signed that name.
+            return Ok(Context { cluster, ..only.clone() });
+        }
+        let known = self.contexts.iter().find(|context| context.cluster == cluster).cloned();
         known.ok_or_else(|| {
             NoSession::Refused(format!("you are not logged in to cluster {cluster}: use `hearth login USER --at {at}`"))
         })

@@ -152,6 +152,9 @@ impl Readings for FakeNode {
     async fn list(&self, _: Request<api::ListReadingsRequest>) -> Result<Response<api::ListReadingsReply>, Status> {
         no_answer()
     }
+    async fn feed(&self, _: Request<api::FeedRequest>) -> Result<Response<api::FeedPage>, Status> {
+        no_answer()
+    }
     async fn series(&self, _: Request<api::SeriesRequest>) -> Result<Response<api::SeriesReply>, Status> {
         no_answer()
     }

@@ -1,36 +1,10 @@
 //! Answers as JSON, for programs: messages as they are, with the names of their fields in admin.proto.
 //!
-//! Only lines, meters and the ledger differ from their messages.
+//! Only the ledger differs from its message.
 
-use protocol::api::admin::{LedgerSummaryReply, Line, Meter};
-use serde::Serialize;
+use protocol::api::admin::LedgerSummaryReply;
+pub use protocol::api::json_calls::to_json as message;
 use serde_json::{Value, json};
-
-pub fn message(message: &impl Serialize) -> Value {
-    serde_json::to_value(message).expect("the keys of messages are texts, and their numbers are finite")
-}
-
-/// Only a single line that listens has `messages`: lists get no column for them.
-pub fn line(line: &Line) -> Value {
-    let mut value = with_spec_inline(message(line));
-    if let Some(fields) = value.as_object_mut().filter(|_| line.messages.is_none()) {
-        fields.remove("messages");
-    }
-    value
-}
-
-pub fn meter(meter: &Meter) -> Value {
-    with_spec_inline(message(meter))
-}
-
-/// The fields of `spec` stand beside the others, which count where both have a field: a meter has the schedule it follows, and
-/// its line's labels too.
-fn with_spec_inline(value: Value) -> Value {
-    let Value::Object(mut fields) = value else { return value };
-    let Some(Value::Object(mut all)) = fields.remove("spec") else { return Value::Object(fields) };
-    all.append(&mut fields);
-    Value::Object(all)
-}
 
 /// With what it is grouped `by`, which only the request says.
 pub fn ledger(by: &[String], reply: &LedgerSummaryReply) -> Value {
@@ -44,6 +18,7 @@ pub fn ledger(by: &[String], reply: &LedgerSummaryReply) -> Value {
 #[cfg(test)]
 mod tests {
     use protocol::api::admin as api;
+    use serde::Serialize;
 
     use super::*;
     use crate::output::List;
@@ -62,10 +37,10 @@ mod tests {
             "status without anything": message(&api::StatusReply::default()),
             "nodes": list("nodes", &full.status.nodes),
             "node without anything": message(&api::Node::default()),
-            "lines": list("lines", &[line(&full.line)]),
-            "line without anything": line(&api::Line::default()),
-            "meters": list("meters", &[meter(&full.meter)]),
-            "meter without anything": meter(&api::Meter::default()),
+            "lines": list("lines", &[message(&full.line)]),
+            "line without anything": message(&api::Line::default()),
+            "meters": list("meters", &[message(&full.meter)]),
+            "meter without anything": message(&api::Meter::default()),
             "calendar": message(&full.calendar),
             "policies": list("policies", std::slice::from_ref(&full.policy)),
             "schedule effect": message(&full.schedule_effect),

@@ -16,6 +16,7 @@ use protocol::api::admin::heat_client::HeatClient;
 use protocol::api::admin::ledger_client::LedgerClient;
 use protocol::api::admin::lines_client::LinesClient;
 use protocol::api::admin::meters_client::MetersClient;
+use protocol::api::admin::outlets_client::OutletsClient;
 use protocol::api::admin::plant_client::PlantClient;
 use protocol::api::admin::radio_client::RadioClient;
 use protocol::api::admin::readings_client::ReadingsClient;
@@ -137,6 +138,10 @@ impl Session {
         RadioClient::new(self.console())
     }
 
+    pub fn outlets(&self) -> OutletsClient<Console> {
+        OutletsClient::new(self.console())
+    }
+
     pub fn fleet(&self) -> FleetClient<Console> {
         FleetClient::new(self.channel.clone())
     }
@@ -200,7 +205,7 @@ async fn session(endpoint: &Endpoint, trust: Trust, server: String, token: ShowT
 /// Also asks the node whether it knows a leader: a process that is stopped still accepts connections.
 async fn connect(at: &str, endpoint: &Endpoint, login: &Login) -> Result<(Session, bool), NoSession> {
     let context = login.context(at).await?;
-    let Context { cluster, token, authority, .. } = context;
+    let Context { cluster, token, authority, .. } = &context;
     let config = credentials::client(authority, None).map_err(|error| NoSession::Refused(error.to_string()))?;
     let token = format!("Bearer {}", token.0).parse().ok().filter(|_| !token.0.is_empty());
     let token = ShowToken { token, reason: login.reason.clone() };

@@ -65,6 +65,7 @@ fn nodes() -> Vec<api::Node> {
 
 fn node(id: u64, name: &str, role: api::NodeRole, health: api::NodeHealth, lines_held: u32) -> api::Node {
     let report = api::NodeReport {
+        public_certificate: None,
         units_connected: 1,
         unknown_units: vec![api::UnknownUnit {
             unit: "00012345".to_owned(),
@@ -396,6 +397,7 @@ fn full_counts() -> api::MeterCounts {
 fn full_node() -> api::Node {
     let unit = api::UnknownUnit { unit: text("0001"), peer: text("10.0.0.9:1"), at: 1, calls: 2 };
     let report = api::NodeReport {
+        public_certificate: None,
         exchanges: 1,
         readings_accepted: 2,
         readings_missed: 3,

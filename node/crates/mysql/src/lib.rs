@@ -3,6 +3,7 @@
 //! ```text
 //!   write        records of the spools, the last reading of each meter, copies of lines, meters and commands
 //!   read         lists of readings for the console, exports, freezes that nobody read
+//!   feed         which readings were stored or changed, in the order of their commits
 //!   redecode     stored telegrams, and the rows that change when they are decoded again; kept: those that wait for a key
 //!   rollup       days and months of each meter
 //!   flagged      the index by which flagged readings are found
@@ -26,6 +27,7 @@ pub mod count_marks;
 pub mod derived;
 mod examine;
 pub mod extra;
+mod feed;
 mod flagged;
 mod growing_spans;
 pub mod heat_requests;
@@ -48,6 +50,7 @@ mod write;
 
 pub use clocks::{CLOCK_TOLERANCE_MS, Clocks, repair_duties, repair_latest, repair_progress};
 pub use examine::{Growth, ServerFacts, examine, growth};
+pub use feed::{FeedBatch, FeedBatches, FeedGap, FeedPosition, FeedStart, expire_feed};
 pub use flagged::verify as flag_index;
 pub use flagged::{forget_old_flags, index_older_flags};
 pub use kept::{KeptRow, kept_telegrams};
@@ -65,6 +68,7 @@ pub use rollup::counter_days::Register;
 pub use rollup::counter_months::CounterMonth;
 pub use rollup::{RollupSpan, roll_up};
 pub use selection::MeterCondition;
+pub use slot_key::SlotKey;
 pub use sql::connection::checkpoint::{
     LoadWatch, SampleRow, SpoolPosition, StoredCheckpoint, inspect, require_checkpoint,
 };

@@ -4,7 +4,7 @@ mod audit;
 mod commands;
 mod days;
 mod export;
-mod export_page;
+pub(crate) mod export_page;
 mod export_spans;
 mod marked;
 mod missing_freezes;
@@ -99,6 +99,15 @@ impl Reader {
     /// The meters for which all conditions hold, also removed ones.
     pub async fn meters_selected(&self, conditions: &[MeterCondition]) -> Result<Vec<u64>, DatabaseError> {
         self.connection.run(async |session| selection::meters_selected(session, conditions).await).await
+    }
+
+    /// Those of `meters` for which all conditions hold.
+    pub async fn selected_among(
+        &self,
+        meters: &[u64],
+        conditions: &[MeterCondition],
+    ) -> Result<Vec<u64>, DatabaseError> {
+        self.connection.run(async |session| selection::selected_among(session, meters, conditions).await).await
     }
 
     /// Readings and missed slots, newest first.

@@ -17,7 +17,8 @@ use sql::connection::{DatabaseError, as_ms, cell, millis};
 use super::rollup::{RollupSpan, days_over, request};
 use super::write::{QUANTITIES, RecordWriter, update_last_readings};
 use crate::plant_zone::PlantZone;
-use crate::{extra, flagged};
+use crate::slot_key::SlotKey;
+use crate::{extra, feed, flagged};
 
 /// Rows of a page, and so of a transaction.
 const PAGE_ROWS: usize = 1_000;
@@ -156,7 +157,8 @@ impl TelegramStore {
         flagged::note(session, &records).await?;
         let slots = corrections.iter().map(|correction| (correction.after.meter, correction.after.slot));
         let now = cluster_now();
-        request(session, RollupSpan::Day, days_over(&self.zone, now, slots), now).await
+        request(session, RollupSpan::Day, days_over(&self.zone, now, slots), now).await?;
+        feed::append(session, &Vec::from_iter(records.into_iter().filter_map(SlotKey::of))).await
     }
 
     fn within(&self, meter: u64, span: SlotSpan) -> Result<(String, Vec<Value>), DatabaseError> {

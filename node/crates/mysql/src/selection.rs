@@ -109,6 +109,20 @@ pub async fn meters_selected(session: &mut Session, conditions: &[MeterCondition
     session.select(&sql, values, only).await
 }
 
+/// Those of `meters` for which all conditions hold.
+pub async fn selected_among(
+    session: &mut Session,
+    meters: &[u64],
+    conditions: &[MeterCondition],
+) -> Result<Vec<u64>, DatabaseError> {
+    let (sql, values) = MeterCondition::together(conditions);
+    let meters = crate::meter_sets::list(meters);
+    let sql = format!(
+        "SELECT m.meter_id FROM meter m LEFT JOIN line l ON l.line_id = m.line_id WHERE m.meter_id IN ({meters}) AND {sql}"
+    );
+    session.select(&sql, values, only).await
+}
+
 /// Whether there is a meter or line for which the condition holds, or was one.
 pub async fn is_known(session: &mut Session, condition: &MeterCondition) -> Result<bool, DatabaseError> {
     let table = if condition.is_about_lines() { "line l" } else { "meter m" };

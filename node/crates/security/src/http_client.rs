@@ -8,8 +8,12 @@ use std::time::Duration;
 use reqwest::header::HeaderMap;
 use reqwest::redirect::Policy;
 use reqwest::{Client, IntoUrl, RequestBuilder, StatusCode};
+use ring::hmac;
 
 use crate::tls::{self, TlsError};
+
+/// The header of a webhook with the HMAC-SHA256 of its body, in hexadecimal.
+pub const SIGNATURE: &str = "hearth-signature";
 
 const CONNECT_LIMIT: Duration = Duration::from_secs(3);
 /// For the whole answer.
@@ -89,12 +93,27 @@ impl HttpClient {
     }
 }
 
+/// The value of [`SIGNATURE`].
+pub fn signature(secret: &str, body: &[u8]) -> String {
+    let key = hmac::Key::new(hmac::HMAC_SHA256, secret.as_bytes());
+    let digest = hmac::sign(&key, body);
+    let hex: String = digest.as_ref().iter().map(|byte| format!("{byte:02x}")).collect();
+    format!("sha256={hex}")
+}
+
 #[cfg(test)]
 mod tests {
     use std::io::{Read as _, Write as _};
     use std::net::TcpListener;
 
     use super::*;
+
+    /// RFC 4231, test case 2.
+    #[test]
+    fn a_request_is_signed_with_hmac_sha256() {
+        let expected = "sha256=5bdcc146bf60754e6a042426089575c75a003f089d2739839dec58b964ec3843";
+        assert_eq!(signature("Jefe", b"what do ya want for nothing?"), expected);
+    }
 
     /// Answers one request with `head` and so many bytes.
     fn service(head: &'static str, bytes: usize) -> String {

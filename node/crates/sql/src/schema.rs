@@ -63,6 +63,7 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (29, "cost kinds", include_str!("../../../../migrations/0029_cost_kinds.sql")),
     (30, "label additions", include_str!("../../../../migrations/0030_label_additions.sql")),
     (31, "fewer counts", include_str!("../../../../migrations/0031_fewer_counts.sql")),
+    (32, "feed", include_str!("../../../../migrations/0032_feed.sql")),
 ];
 
 /// The feature level that each migration waits for: the lowest at which every node can work with its result.
@@ -101,6 +102,8 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     FeatureLevel::CARRIED_CHARGES,
     // Nodes below this level use the tables that it drops.
     FeatureLevel::CARRIED_CHARGES,
+    // A node below this level would write readings that the feed lacks.
+    FeatureLevel::FEED,
 ];
 
 /// Of migration 1 of release 0.1.0, which numbered its migrations differently.

@@ -11,6 +11,7 @@ mod fleet;
 mod mail;
 mod meter_clocks;
 mod nodes;
+mod outlets;
 mod radio;
 mod restores;
 #[cfg(test)]
@@ -66,6 +67,7 @@ pub fn find(view: &ClusterView<'_>, reply: &StatusReply) -> Vec<Problem> {
     problems.extend(access::authority(view));
     problems.extend(alarms::find(view));
     problems.extend(mail::find(view, reply));
+    problems.extend(outlets::find(view, reply));
     problems.extend(fleet::find(view));
     problems.extend(alarms::other_settings(reply));
     problems.extend(node_versions(reply));

@@ -161,6 +161,7 @@ pub fn leader_view() -> LeaderViewReply {
         alarm_channels: Vec::new(),
         outbox_failure: None,
         information_failure: None,
+        outlets: Default::default(),
     }
 }
 

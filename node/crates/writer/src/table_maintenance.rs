@@ -149,7 +149,8 @@ impl TableMaintenance {
             let meters = self.cluster.state().state.registry.meters.len();
             let counted = ledger::count_closed_slots(session, &zone, now).await?;
             let packed = self.packer.step(session, &zone, meters >= self.config.ledger.count_ahead_meters).await?;
-            if ![rolled, emptied, flags_left, counted, packed].contains(&true) {
+            let expired = mysql::expire_feed(session, now).await?;
+            if ![rolled, emptied, flags_left, counted, packed, expired].contains(&true) {
                 break;
             }
         }

@@ -74,6 +74,9 @@ export const PROBLEMS: Table = {
   "cluster-restored": [{ zh: "集群已于 {at|time} 恢复到较早的状态：其后的更改可能已丢失，此前的住户链接已暂停", de: "Der Cluster wurde am {at|time} auf einen früheren Stand zurückgesetzt: Spätere Änderungen können verloren sein, und ältere Links der Bewohner sind ausgesetzt", remedyZh: "重做其后的操作：清除住户信息；撤销链接、用户、令牌和密码；新增的无线密钥；计费数据。查明哪些批次已签发和寄出，然后确认", remedyDe: "Wiederholen Sie, was seither geschah: Löschungen von Mietern; Widerrufe von Links, Benutzern, Token und Passwörtern; neue Funkschlüssel; Abrechnungsdaten. Klären Sie, welche Läufe ausgestellt und versandt wurden, und quittieren Sie dann" }],
   "links-suspended": [{ zh: "恢复之前的住户链接已暂停，因为其中一些可能已被撤销", de: "Links der Bewohner von vor einer Wiederherstellung sind ausgesetzt, weil einige seither widerrufen sein können", remedyZh: "重做丢失的撤销和迁出，然后保留这些链接；或全部撤销", remedyDe: "Wiederholen Sie verlorene Widerrufe und Auszüge, und behalten Sie dann die Links; oder widerrufen Sie alle" }],
   "backups-on-own-disk": [{ zh: "所有自动备份都与节点的数据位于同一磁盘：磁盘损坏时会一并丢失", de: "Alle automatischen Sicherungen liegen auf derselben Platte wie die Daten des Knotens und gehen mit ihr verloren", remedyZh: "将 backup.dir 设为另一磁盘或网络共享，或每天将备份复制到别处", remedyDe: "Setzen Sie backup.dir auf eine andere Platte oder eine Freigabe, oder kopieren Sie die Sicherungen täglich an einen anderen Ort" }],
+  "outlet-behind": [{ zh: "推送出口 {outlet} 自 {since|time} 起滞后，{backlog|number} 条读数在等待：{error}", de: "Der Ausgang {outlet} ist seit {since|time} im Rückstand, {backlog|number} Ablesungen warten: {error}", remedyZh: "请修复接收方或更正推送出口；读数保留在数据流中，将自动重试", remedyDe: "Reparieren Sie den Empfänger, oder berichtigen Sie den Ausgang; die Ablesungen bleiben im Feed, und es wird automatisch erneut versucht" }],
+  "public-certificate-ends": [{ en: "The public certificate of node {name} ends on {ends_at|time}", zh: "节点 {name} 的公共证书于 {ends_at|time} 到期", de: "Das öffentliche Zertifikat des Knotens {name} läuft am {ends_at|time} ab", remedyZh: "请续期 node.certificate_file 中的证书；节点会自动重新读取", remedyDe: "Erneuern Sie das Zertifikat in node.certificate_file; der Knoten liest es von selbst neu" }],
+  "public-certificate-unreadable": [{ zh: "节点 {name} 无法使用新的公共证书，仍在使用原证书：{error}", de: "Der Knoten {name} kann sein neues öffentliches Zertifikat nicht verwenden und zeigt das bisherige: {error}", remedyZh: "请在重启节点之前修复这些文件", remedyDe: "Berichtigen Sie die Dateien, bevor der Knoten neu startet" }],
 };
 
 export const CAUSES: Table = {
@@ -250,6 +253,7 @@ export const EVENTS: Table = {
   "machine-retired": [{ zh: "云主机 {machine} 不再需要，正在下线", de: "Die Cloud-Maschine {machine} wird nicht mehr gebraucht und stillgelegt" }],
   "machine-gone": [{ zh: "云主机 {machine} 已删除", de: "Die Cloud-Maschine {machine} ist gelöscht" }],
   "machine-orphan": [{ zh: "云主机 {machine}（{server}）不属于本集群的任何节点，已删除", de: "Die Cloud-Maschine {machine} ({server}) gehörte zu keinem Knoten und wurde gelöscht" }],
+  "outlet-gap": [{ zh: "推送出口 {outlet} 无法从原位置继续，已通知接收方：{error}", de: "Der Ausgang {outlet} konnte an seiner Position nicht fortfahren und hat es dem Empfänger mitgeteilt: {error}" }],
 };
 
 export const FAULTS: Table = {
@@ -445,6 +449,25 @@ export const ERRORS: Table = {
   "links-undecided": [{ zh: "恢复之前的住户链接已暂停：请指定 --keep-links 或 --revoke-links", de: "Die Links der Bewohner von vor der Wiederherstellung sind ausgesetzt: Geben Sie --keep-links oder --revoke-links an" }],
   "account-outside-area": [{ zh: "用户编号 {account} 属于您的区域（{area}）之外的住户：请核对编号，或请没有区域限制的用户处理", de: "Konto {account} gehört zu einer Nutzeinheit außerhalb Ihres Bereichs {area}: Prüfen Sie die Nummer, oder fragen Sie einen Benutzer ohne Bereich" }],
   "account-spans-areas": [{ zh: "用户编号 {account} 在您的区域（{area}）之外也有住户：请让没有区域限制的用户处理；如属误录，请其撤销该记录", de: "Konto {account} hat auch eine Nutzeinheit außerhalb Ihres Bereichs {area}: Bitten Sie einen Benutzer ohne Bereich, dies zu erledigen oder einen irrtümlichen Eintrag zurückzunehmen" }],
+  "feed-expired": [{ en: "the cursor is older than the feed (mysql.feed_retention): export the readings from {from|time} on, and continue with the cursor {cursor}", zh: "游标早于数据流的保留期（mysql.feed_retention）：请导出 {from|time} 起的读数，再用游标 {cursor} 继续", de: "Der Cursor ist älter als der Feed (mysql.feed_retention): Exportieren Sie die Ablesungen ab {from|time}, und fahren Sie mit dem Cursor {cursor} fort" }],
+  "feed-restored": [{ en: "the database was restored to before the cursor, or the cursor is another cluster's: fetch what was stored since {since|time} again, with the cursor {cursor}", zh: "数据库已恢复到游标之前，或该游标属于其他集群：请用游标 {cursor} 重新获取 {since|time} 以来存储的读数", de: "Die Datenbank wurde auf einen Stand vor dem Cursor zurückgesetzt, oder der Cursor gehört zu einem anderen Cluster: Holen Sie alles seit {since|time} Gespeicherte mit dem Cursor {cursor} erneut ab" }],
+  "feed-cursor-wrong": [{ zh: "“{cursor}”不是数据流的游标：请原样发送上一页的游标，或不带游标重新开始", de: "„{cursor}“ ist kein Cursor des Feeds: Senden Sie den Cursor der letzten Seite unverändert, oder keinen, um neu zu beginnen" }],
+  "outlet-name-wrong": [{ zh: "“{name}”不能用作推送出口的名称：请使用 1 至 {most} 个字母、数字、- 或 _", de: "„{name}“ kann kein Name eines Ausgangs sein: Verwenden Sie 1 bis {most} Buchstaben, Ziffern, - und _" }],
+  "outlet-exists": [{ zh: "推送出口 {name} 已存在：请修改它，或另选名称", de: "Den Ausgang {name} gibt es schon: Ändern Sie ihn, oder wählen Sie einen anderen Namen" }],
+  "outlets-too-many": [{ zh: "推送出口已达上限 {most} 个：请删除一个，或让接收方自行拉取数据流", de: "Es gibt {most} Ausgänge, mehr sind nicht möglich: Entfernen Sie einen, oder lassen Sie den Empfänger den Feed abholen" }],
+  "outlet-url-wrong": [{ zh: "推送出口的 URL 不是 https://HOST/PATH、mqtts://USER@HOST:PORT/TOPIC 或 file:///PATH：请更正", de: "Die URL des Ausgangs ist weder https://HOST/PATH noch mqtts://USER@HOST:PORT/TOPIC noch file:///PATH: Berichtigen Sie sie" }],
+  "outlet-topic-wrong": [{ zh: "“{topic}”不能用作主题前缀：请去掉 +、#、$ 和控制字符", de: "Mit „{topic}“ kann kein Topic beginnen: Lassen Sie +, #, $ und Steuerzeichen weg" }],
+  "outlet-login-wrong": [{ zh: "登录代理需要 URL 中的用户名和作为密钥的密码：请同时提供或都不提供，且不要把密码写在 URL 中", de: "Die Anmeldung am Broker braucht einen Benutzer in der URL und ein Passwort als Geheimnis: Geben Sie beides oder keines an, und kein Passwort in der URL" }],
+  "outlet-secret-missing": [{ zh: "Webhook 需要签名，但它没有密钥：请提供密钥", de: "Ein Webhook wird signiert, und dieser hat kein Geheimnis: Geben Sie eines an" }],
+  "outlet-setting-too-large": [{ zh: "推送出口的 {setting} 为 {value}，最多为 {most}：请减小", de: "{setting} des Ausgangs ist {value} und darf höchstens {most} sein: Verringern Sie den Wert" }],
+  "outlet-path-unusable": [{ zh: "无法使用 {path}：{error}：请在每个节点上为 hearth 的用户提供它", de: "{path} ist nicht verwendbar: {error}: Stellen Sie es auf jedem Knoten für den Benutzer von hearth bereit" }],
+  "home-assistant-unfit": [{ zh: "Home Assistant 需要 MQTT 推送出口，且其选择器最多选中 {most} 块表：请指定代理和这样的选择器", de: "Home Assistant braucht einen MQTT-Ausgang, dessen Selektor höchstens {most} Zähler nennt: Geben Sie einen Broker und einen solchen Selektor an" }],
+  "request-not-json": [{ zh: "请求不是 JSON：{error}：请发送含 {message} 字段的对象", de: "Die Anfrage ist kein JSON: {error}: Senden Sie ein Objekt mit den Feldern von {message}" }],
+  "request-too-large": [{ zh: "请求超过 {most} 字节：请分批发送", de: "Die Anfrage hat mehr als {most} Bytes: Senden Sie sie in Teilen" }],
+  "request-field-unknown": [{ zh: "请求中没有字段“{field}”，可用字段：{fields}", de: "Die Anfrage hat kein Feld „{field}“: Ihre Felder sind {fields}" }],
+  "request-field-wrong": [{ zh: "字段 {field} 的值为 {value}：请写成 {expected}", de: "Das Feld {field} ist {value}: Schreiben Sie {expected}" }],
+  "call-unknown": [{ zh: "没有调用 {call}：/api/v1/openapi.json 描述了全部调用", de: "Den Aufruf {call} gibt es nicht: /api/v1/openapi.json beschreibt alle" }],
+  "method-not-allowed": [{ zh: "{call} 不接受 {method}：请使用 {allowed}", de: "{call} nimmt kein {method} an: Verwenden Sie {allowed}" }],
   "heat-not-ready": [{ zh: "热量分析的数据表尚未建立：主节点升级到本版本并连上数据库后会自动建立", de: "Die Tabellen der Wärmeauswertung fehlen noch: Der Leader legt sie an, sobald er diese Version ausführt und die Datenbank erreicht" }],
   "heat-period-too-long": [{ zh: "{days} 天的周期过长：最多 {most} 天", de: "Ein Zeitraum von {days} Tagen ist zu lang: Wählen Sie höchstens {most} Tage" }],
   "heat-selection-too-large": [{ zh: "需要汇总 {parts} 个热表和位置共 {days} 天的数据：请选择一个位置，或缩短周期", de: "{parts} Zähler und Orte müssten über {days} Tage summiert werden: Wählen Sie einen Ort oder einen kürzeren Zeitraum" }],
@@ -833,6 +856,9 @@ export const ACTS: Table = {
   "suspended-links-kept": [{ zh: "保留恢复之前的住户链接", de: "Links der Bewohner von vor der Wiederherstellung behalten" }],
   "suspended-links-revoked": [{ zh: "撤销恢复之前的住户链接", de: "Links der Bewohner von vor der Wiederherstellung widerrufen" }],
   "restore-acknowledged": [{ zh: "确认集群的恢复", de: "Wiederherstellung des Clusters quittieren" }],
+  "outlet-added": [{ zh: "添加推送出口 {outlet}：{after}", de: "Ausgang {outlet} hinzufügen: {after}" }],
+  "outlet-changed": [{ zh: "修改推送出口 {outlet}：{before} -> {after}", de: "Ausgang {outlet} ändern: {before} -> {after}" }],
+  "outlet-removed": [{ zh: "删除推送出口 {outlet}", de: "Ausgang {outlet} entfernen" }],
   "finding-confirmed": [{ zh: "确认热表 {meter} 的诊断结果 {id} 属实", de: "Befund {id} des Zählers {meter} bestätigen" }],
   "finding-dismissed": [{ zh: "将热表 {meter} 的诊断结果 {id} 标为误报", de: "Befund {id} des Zählers {meter} als falsch verwerfen" }],
   "finding-visited": [{ zh: "记录热表 {meter} 诊断结果 {id} 的一次上门，尚无结论", de: "Besuch zu Befund {id} des Zählers {meter} ohne Ergebnis erfassen" }],

@@ -30,6 +30,19 @@ export const COLUMNS = [
   ["unit", "text", "unit"],
   ["household", "text", "household"],
   ["labels", "text", "labels"],
+  ["allocator_units", "thousandths", "allocatorMilliUnits"],
+  ["room_temp [degC]", "thousandths", "roomMilliCelsius"],
+  ["radiator_temp [degC]", "thousandths", "radiatorMilliCelsius"],
+  ["humidity [%]", "thousandths", "humidityMilliPercent"],
+  ["due_energy [kWh]", "kwh", "dueEnergyJoule"],
+  ["due_cooling_energy [kWh]", "kwh", "dueCoolingEnergyJoule"],
+  ["due_volume [m3]", "millionths", "dueVolumeMillilitre"],
+  ["due_allocator_units", "thousandths", "dueAllocatorMilliUnits"],
+  ["target_temp [degC]", "thousandths", "targetMilliCelsius"],
+  ["valve_position [%]", "whole", "valvePercent"],
+  ["due_date", "text", "dueDate"],
+  ["identity", "text", "identity"],
+  ["meter_id", "id", "meterId"],
 ] as const;
 
 /** By their bits. */

@@ -42,12 +42,15 @@ function cell(row: ExportRow, [, format, field]: (typeof COLUMNS)[number], zone:
       return flags(row[field]);
     case "text":
     case "whole":
+    case "id":
       return row[field] ?? "";
   }
 }
 
-/** The words of the flags come last, so that no column of earlier files moves. */
-const ORDERED = [...COLUMNS.filter(([, format]) => format !== "flags"), ...COLUMNS.filter(([, format]) => format === "flags")];
+/** The words of the flags follow the labels, so that no column of earlier files moves. */
+const ORDERED = COLUMNS.filter(([, format]) => format !== "flags").flatMap((column) =>
+  column[0] === "labels" ? [column, ...COLUMNS.filter(([, format]) => format === "flags")] : [column],
+);
 
 /** Local times are left out where they are those of UTC. */
 const columns = (zone: string) => ORDERED.filter(([, format]) => zone !== "UTC" || format !== "local");

@@ -2,15 +2,12 @@
 
 use base::clock::wall_now;
 use base::config::{Webhook, WebhookFormat as Format};
-use ring::hmac;
-use security::http_client::HttpClient;
+use security::http_client::{HttpClient, SIGNATURE, signature};
 use serde_json::Value;
 use url::Url;
 
 use super::{Notice, Receipt, chat};
 
-/// The header with the HMAC-SHA256 of the body, in hexadecimal.
-const SIGNATURE: &str = "hearth-signature";
 /// What a receiver answered, at most so many characters of it.
 const ANSWER_SHOWN: usize = 200;
 const SET_FORMAT: &str = ": if it is a chat service, set alarms.webhook.format";
@@ -41,7 +38,7 @@ async fn post(client: &HttpClient, settings: &Webhook, notices: &[Notice]) -> Re
         request = request.bearer_auth(token);
     }
     if let Some(secret) = settings.secret.get() {
-        request = request.header(SIGNATURE, signature(secret, &body));
+        request = request.header(SIGNATURE, signature(secret, body.as_bytes()));
     }
     let answer = client.send(request.body(body)).await.map_err(|error| error.to_string())?;
     let said = String::from_utf8_lossy(&answer.body);
@@ -86,23 +83,9 @@ fn refusal(format: Format, body: &str) -> Option<&'static str> {
     }
 }
 
-fn signature(secret: &str, body: &str) -> String {
-    let key = hmac::Key::new(hmac::HMAC_SHA256, secret.as_bytes());
-    let digest = hmac::sign(&key, body.as_bytes());
-    let hex: String = digest.as_ref().iter().map(|byte| format!("{byte:02x}")).collect();
-    format!("sha256={hex}")
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    /// RFC 4231, test case 2.
-    #[test]
-    fn a_request_is_signed_with_hmac_sha256() {
-        let expected = "sha256=5bdcc146bf60754e6a042426089575c75a003f089d2739839dec58b964ec3843";
-        assert_eq!(signature("Jefe", "what do ya want for nothing?"), expected);
-    }
 
     #[test]
     fn a_refusal_in_the_body_is_no_delivery() {

@@ -46,6 +46,9 @@ impl Config {
         if let Some(peer) = self.node.peers.iter().find(|peer| !has_port(peer)) {
             return Err(WrongSetting::new("node.peers", format!("\"{peer}\""), "has to be HOST:PORT"));
         }
+        if let (None, Some(key_file)) = (&self.node.certificate_file, &self.node.key_file) {
+            return Err(WrongSetting::new("node.key_file", key_file.display(), "needs node.certificate_file"));
+        }
         self.check_elections()?;
         self.check_lease()?;
         self.mysql.check()?;

@@ -142,6 +142,8 @@ settings! {
         missed_retention: Duration as "humantime_serde" = days(400),
         /// How long the audit log is kept, in whole days; 0: for ever.
         audit_retention: Duration as "humantime_serde" = days(400),
+        /// How long a reader of the feed or an outlet may stay away without a gap, in whole days; 0: as long as readings are kept.
+        feed_retention: Duration as "humantime_serde" = days(35),
         /// How long the raw telegrams of readings are kept, in whole days; 0: as long as their readings. With an archive, none are deleted.
         raw_retention: Duration as "humantime_serde" = Duration::ZERO,
         /// How long after its end a day is rolled up for all meters. Readings that come later are added then.
@@ -277,6 +279,7 @@ impl Mysql {
             ("mysql.missed_retention", self.missed_retention),
             ("mysql.raw_retention", self.raw_retention),
             ("mysql.audit_retention", self.audit_retention),
+            ("mysql.feed_retention", self.feed_retention),
         ];
         if let Some((key, span)) = kept.into_iter().find(|(_, span)| span.as_secs() % days(1).as_secs() != 0) {
             return Err(WrongSetting::span(key, span, "has to be whole days"));

@@ -15,6 +15,9 @@ const HEAD: &str = "\
 const EXAMPLES: &[(&str, &str)] = &[
     ("node.advertise", "\"server-1.example.com:7400\""),
     ("node.residents_listen", "\"0.0.0.0:7443\""),
+    ("node.deliveries_listen", "\"0.0.0.0:7444\""),
+    ("node.certificate_file", "\"/etc/hearth/fullchain.pem\""),
+    ("node.key_file", "\"/etc/hearth/privkey.pem\""),
     ("node.names", "[\"hearth.example.com\"]"),
     ("node.labels", "{ site = \"north\" }"),
     ("node.profiles", "\"/etc/hearth/profiles\""),

@@ -12,7 +12,7 @@ use prometheus_client::metrics::counter::ConstCounter;
 use prometheus_client::metrics::family::Family;
 use prometheus_client::metrics::gauge::{ConstGauge, Gauge};
 use prometheus_client::registry::{Metric, Registry};
-use protocol::api::admin::LedgerStatus;
+use protocol::api::admin::{LedgerStatus, OutletProgress};
 use rustix::process::{Resource, getrlimit};
 use rustix::time::{ClockId, clock_gettime};
 
@@ -62,6 +62,8 @@ pub struct ClusterFacts {
     /// It takes what the leader writes.
     pub is_database_up: bool,
     pub ledger: LedgerStatus,
+    /// By name.
+    pub outlets: BTreeMap<String, OutletProgress>,
 }
 
 /// The metrics whose names begin with the same word.
@@ -234,6 +236,9 @@ impl Metrics {
         hearth.gauge("clock_offset_seconds", offset, facts.clock_ahead_ms as f64 / 1_000.0);
         let ends = "When the node's certificate expires, Unix time";
         hearth.gauge("certificate_expiry_timestamp_seconds", ends, facts.certificate_ends_at / 1_000);
+        let public_ends = "When the certificate in node.certificate_file expires, Unix time; 0 without one";
+        let public_ends_at = self.public_certificate().map_or(0, |certificate| certificate.ends_at);
+        hearth.gauge("public_certificate_expiry_timestamp_seconds", public_ends, public_ends_at / 1_000);
         hearth.counter("logins_refused", "Wrong passwords and tokens", n.logins_refused.get());
         let refused = "Connections closed because of what the other side did, by reason";
         hearth.reasons("connections_refused", refused, &n.connections_refused);
@@ -259,6 +264,25 @@ impl ClusterFacts {
         hearth.gauge("ledger_slots_unaccounted", lost, unaccounted);
         let by_leader = "Slots that the leader marked as missed, because no node had accounted for them";
         hearth.counter("ledger_slots_marked", by_leader, marked);
+        self.add_outlets(hearth);
+    }
+
+    fn add_outlets(&self, hearth: &mut Group<'_>) {
+        type OutletLabel = [(&'static str, String); 1];
+        let lag = Family::<OutletLabel, Gauge>::default();
+        let backlog = Family::<OutletLabel, Gauge>::default();
+        let delivered = Family::<OutletLabel, prometheus_client::metrics::counter::Counter>::default();
+        for (name, progress) in &self.outlets {
+            let label = [("outlet", name.clone())];
+            let since = [progress.waiting_since, progress.failing_since].into_iter().filter(|since| *since > 0).min();
+            lag.get_or_create(&label)
+                .set(signed(since.map_or(0, |since| cluster_now().0.saturating_sub(since) / 1_000)));
+            backlog.get_or_create(&label).set(signed(progress.backlog));
+            delivered.get_or_create(&label).inc_by(progress.delivered);
+        }
+        hearth.add("outlet_lag_seconds", "For how long readings have waited for an outlet, or it has failed", lag);
+        hearth.add("outlet_backlog_readings", "Readings in the feed behind an outlet's position", backlog);
+        hearth.add("outlet_readings_delivered", "Readings that an outlet's receiver has acknowledged", delivered);
     }
 }
 

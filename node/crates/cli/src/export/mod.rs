@@ -33,8 +33,9 @@ Examples:
 Columns:
   meter, line, slot (when the reading was due), kind, read_at, a column for each quantity, meter_time (the meter's own clock),
   valve, quality (the quality flags as a number), quality_words (by name, such as low-battery+jump), missed (the reason, if it was not
-  read), and where the meter is: region, station, community, building, unit, household, and all other labels. What a meter did
-  not say is empty. A removed meter keeps its name and place.
+  read), and where the meter is: region, station, community, building, unit, household, and all other labels. Then come
+  the quantities of allocators, room sensors and valves, the values at the due date, identity (the device that answered) and meter_id.
+  What a meter did not say is empty. A removed meter keeps its name and place.
 
 Formats:
   csv      exact decimals, in kWh, m3, kW, m3/h, degC, K and s. kWh have seven digits, so that no joule is lost

@@ -1,4 +1,4 @@
-//! Writes rows to a file in one of the formats, and the CSV format itself.
+//! Writes rows to a file in one of the formats.
 
 use std::fs::File;
 use std::io::{BufWriter, Seek as _, Write as _};
@@ -7,9 +7,8 @@ use std::path::Path;
 use anyhow::Result;
 use client::bom;
 use client::time::Zone;
-use lists::csv_writer::CsvWriter;
 use lists::language::Language;
-use lists::reading_export::columns::{Cell, Column, columns, utc_text};
+use lists::reading_export::csv;
 use lists::reading_export::parquet::ParquetWriter;
 use lists::reading_export::xlsx::{self, XlsxWriter};
 use protocol::api::admin::ExportRow;
@@ -26,7 +25,7 @@ pub(super) enum WriteJob {
 }
 
 enum FormatWriter {
-    Csv(Box<CsvReadings>),
+    Csv(BufWriter<File>, Zone),
     Xlsx(Box<XlsxWriter>, BufWriter<File>),
     Parquet(Box<ParquetWriter<BufWriter<File>>>),
 }
@@ -58,7 +57,11 @@ impl FormatWriter {
     fn new(format: Format, file: File, dir: &Path, zone: &Zone) -> Result<Self> {
         let file = BufWriter::new(file);
         Ok(match format {
-            Format::Csv => Self::Csv(Box::new(CsvReadings::new(file, zone)?)),
+            Format::Csv => {
+                let mut file = bom::begin(file)?;
+                csv::write_header(&mut file, zone.rules())?;
+                Self::Csv(file, zone.clone())
+            }
             Format::Xlsx => {
                 Self::Xlsx(Box::new(XlsxWriter::new(dir, zone.rules(), Language::English, xlsx::SHEET_ROWS)?), file)
             }
@@ -68,7 +71,7 @@ impl FormatWriter {
 
     fn rows(&mut self, rows: &[ExportRow]) -> Result<()> {
         match self {
-            Self::Csv(csv) => csv.rows(rows),
+            Self::Csv(file, zone) => Ok(csv::write_rows(file, zone.rules(), rows)?),
             Self::Xlsx(xlsx, _) => Ok(xlsx.rows(rows)?),
             Self::Parquet(parquet) => Ok(parquet.rows(rows)?),
         }
@@ -76,7 +79,7 @@ impl FormatWriter {
 
     fn finish(self) -> Result<()> {
         match self {
-            Self::Csv(csv) => csv.finish()?,
+            Self::Csv(mut file, _) => file.flush()?,
             Self::Xlsx(xlsx, file) => finish_xlsx(*xlsx, file)?,
             Self::Parquet(parquet) => parquet.finish()?.flush()?,
         }
@@ -95,41 +98,4 @@ fn finish_xlsx(xlsx: XlsxWriter, mut file: BufWriter<File>) -> Result<()> {
         std::io::copy(&mut whole, &mut file)?;
     }
     Ok(file.flush()?)
-}
-
-/// UTF-8 with commas, and quotes where they are needed.
-struct CsvReadings {
-    csv: CsvWriter<BufWriter<File>>,
-    zone: Zone,
-    columns: Vec<(String, &'static Column)>,
-}
-
-impl CsvReadings {
-    fn new(file: BufWriter<File>, zone: &Zone) -> Result<Self> {
-        let mut csv = CsvWriter::with_line_feeds(bom::begin(file)?);
-        let columns = columns(zone.rules());
-        csv.row(columns.iter().map(|(name, _)| name))?;
-        Ok(Self { csv, zone: zone.clone(), columns })
-    }
-
-    fn rows(&mut self, rows: &[ExportRow]) -> Result<()> {
-        for row in rows {
-            self.csv.row(self.columns.iter().map(|(_, column)| match (column.cell)(row) {
-                Cell::Empty => "".into(),
-                Cell::Text(text) => text,
-                Cell::Utc(at) => utc_text(at).into(),
-                Cell::Local(at) => match self.zone.local_time(at) {
-                    Some(time) => time.strftime("%Y-%m-%d %H:%M:%S%.3f").to_string().into(),
-                    None => at.to_string().into(),
-                },
-                Cell::Number(decimal) => decimal.to_string().into(),
-            }))?;
-        }
-        Ok(())
-    }
-
-    fn finish(self) -> Result<()> {
-        self.csv.finish()?;
-        Ok(())
-    }
 }

@@ -76,7 +76,7 @@ impl Backup {
         Self { created_at, position, state: State::clone(&applied.state) }
     }
 
-    /// The meters' keys and the brokers' passwords go only into a backup that `is_encrypted`. Another one says who had keys.
+    /// Keys, passwords and the outlets' secrets go only into a backup that `is_encrypted`. Another one says who had keys.
     #[must_use]
     pub fn for_file(mut self, is_encrypted: bool) -> Self {
         if !is_encrypted {
@@ -85,6 +85,7 @@ impl Backup {
                 radio.lost_keys.extend(radio.keys.keys().copied());
             }
             radio.remove_secrets();
+            self.state.outlets.remove_secrets();
         }
         self
     }

@@ -6,6 +6,7 @@
 //!   heat                         days of meters, sums of places, findings           the crate consumption
 //!   alarms                       what has been wrong for a while, and who is told   the crate alarms
 //!   letters                      monthly information, and the outbox                the crate delivery
+//!   outlets                      the feed, pushed to other systems                  the crate feed
 //!   machines                     nodes on the company's cloud                       the crate fleet
 //!
 //!   inventory                    what has to be in the database and the spools      inventory, undelivered
@@ -128,6 +129,7 @@ impl Leader {
         let plant = delivery::Plant { cluster: cluster(), config: config() };
         tasks.spawn(delivery::InformationScheduler { plant: plant.clone(), leader_status: status() }.run(stop()));
         tasks.spawn(delivery::Sender::new(plant, status()).run(stop()));
+        tasks.spawn(feed::outlets::run(cluster(), status(), config(), stop()));
         tasks.spawn(assigner::Assigner::new(cluster(), status(), config()).run(stop()));
         tasks.spawn(membership::Membership::new(cluster(), status(), config()).run(stop()));
         tasks.spawn(fleet::run(cluster(), status(), config(), stop()));

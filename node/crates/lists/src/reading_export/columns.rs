@@ -67,6 +67,7 @@ macro_rules! columns {
     (millionths $value:expr) => { scaled($value, 6) };
     (thousandths $value:expr) => { scaled($value, 3) };
     (whole $value:expr) => { scaled($value.map(i64::from), 0) };
+    (id $value:expr) => { Cell::Number(Decimal { units: $value.into(), digits: 0 }) };
     (flags $value:expr) => { quality_words($value).map_or(Cell::Empty, |words| Cell::Text(words.into())) };
 }
 
@@ -101,6 +102,19 @@ columns! {
     "unit": text(unit),
     "household": text(household),
     "labels": text(labels),
+    "allocator_units": thousandths(allocator_milli_units),
+    "room_temp [degC]": thousandths(room_milli_celsius),
+    "radiator_temp [degC]": thousandths(radiator_milli_celsius),
+    "humidity [%]": thousandths(humidity_milli_percent),
+    "due_energy [kWh]": kwh(due_energy_joule),
+    "due_cooling_energy [kWh]": kwh(due_cooling_energy_joule),
+    "due_volume [m3]": millionths(due_volume_millilitre),
+    "due_allocator_units": thousandths(due_allocator_milli_units),
+    "target_temp [degC]": thousandths(target_milli_celsius),
+    "valve_position [%]": whole(valve_percent),
+    "due_date": text(due_date),
+    "identity": text(identity),
+    "meter_id": id(meter_id),
 }
 
 /// The columns with their names. Those for local times are left out where the zone is UTC.

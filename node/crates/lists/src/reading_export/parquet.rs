@@ -51,6 +51,19 @@ const SCHEMA: &str = "message reading {
   OPTIONAL BYTE_ARRAY unit (UTF8);
   OPTIONAL BYTE_ARRAY household (UTF8);
   OPTIONAL BYTE_ARRAY labels (UTF8);
+  OPTIONAL INT64 allocator_milli_units;
+  OPTIONAL INT64 room_milli_celsius;
+  OPTIONAL INT64 radiator_milli_celsius;
+  OPTIONAL INT64 humidity_milli_percent;
+  OPTIONAL INT64 due_energy_joule;
+  OPTIONAL INT64 due_cooling_energy_joule;
+  OPTIONAL INT64 due_volume_millilitre;
+  OPTIONAL INT64 due_allocator_milli_units;
+  OPTIONAL INT64 target_milli_celsius;
+  OPTIONAL INT64 valve_percent;
+  OPTIONAL BYTE_ARRAY due_date (UTF8);
+  OPTIONAL BYTE_ARRAY identity (UTF8);
+  REQUIRED INT64 meter_id;
 }";
 
 pub struct ParquetWriter<W: Write> {
@@ -138,7 +151,7 @@ impl<W: Write + Send> ParquetWriter<W> {
 }
 
 /// In the order of [`SCHEMA`].
-fn fields<'r>(row: &'r ExportRow, zone: &TimeZone) -> Result<[Field<'r>; 30]> {
+fn fields<'r>(row: &'r ExportRow, zone: &TimeZone) -> Result<[Field<'r>; 43]> {
     let text = |text: &'r str| Field::Text(Cow::Borrowed(text));
     let optional = |words: &'r str| if words.is_empty() { Field::Nothing } else { text(words) };
     Ok([
@@ -172,6 +185,19 @@ fn fields<'r>(row: &'r ExportRow, zone: &TimeZone) -> Result<[Field<'r>; 30]> {
         optional(&row.unit),
         optional(&row.household),
         optional(&row.labels),
+        Field::Long(row.allocator_milli_units),
+        Field::Long(row.room_milli_celsius),
+        Field::Long(row.radiator_milli_celsius),
+        Field::Long(row.humidity_milli_percent),
+        Field::Long(row.due_energy_joule),
+        Field::Long(row.due_cooling_energy_joule),
+        Field::Long(row.due_volume_millilitre),
+        Field::Long(row.due_allocator_milli_units),
+        Field::Long(row.target_milli_celsius),
+        Field::Long(row.valve_percent),
+        optional(&row.due_date),
+        optional(&row.identity),
+        Field::Long(Some(i64::try_from(row.meter_id)?)),
     ])
 }
 

@@ -16,9 +16,10 @@ use tokio::task::spawn_blocking;
 use super::catalogue::{self, ArchiveFile};
 use super::comparison::FileFault;
 use super::{mark, rows, unusable};
-use crate::flagged;
 use crate::plant_zone::PlantZone;
 use crate::rollup::{RollupSpan, request};
+use crate::slot_key::SlotKey;
+use crate::{feed, flagged};
 
 /// `paths` are [unlisted](super::ArchiveComparison::unlisted). Returns those that are damaged.
 pub async fn take_back_files(session: &mut Session, paths: &[String]) -> Result<Vec<FileFault>, DatabaseError> {
@@ -35,10 +36,26 @@ pub async fn take_back_files(session: &mut Session, paths: &[String]) -> Result<
         if catalogue::state(session).await?.is_none_or(|state| state.before_day <= file.day) {
             put_back(session, &readings).await?;
         }
-        catalogue::add(session, &file, true).await?;
+        list_again(session, &file, &readings).await?;
         tracing::info!(path, "a file of the archive is listed again");
     }
     Ok(faults)
+}
+
+/// The feed has lost their keys with the rest of the database.
+async fn list_again(session: &mut Session, file: &ArchiveFile, readings: &[Reading]) -> Result<(), DatabaseError> {
+    let keys =
+        Vec::from_iter(readings.iter().map(Reading::key).map(|(meter, slot, kind)| SlotKey { meter, slot, kind }));
+    session.begin().await?;
+    let listed = async {
+        catalogue::add(session, file, true).await?;
+        for keys in keys.chunks(session.settings.batch_rows) {
+            feed::append(session, keys).await?;
+        }
+        Ok(())
+    };
+    let listed = listed.await;
+    session.end_transaction(listed).await
 }
 
 /// `None` if it is damaged.

@@ -3,11 +3,13 @@
 use archive::Reading;
 use mysql_async::{Row, Value};
 use protocol::meter::Quantity;
+use protocol::wmbus::ExtraQuantity;
 use sql::connection::{DatabaseError, Session, as_ms, cell, millis, moment};
 
 use super::export_spans::ExportSpan;
 use super::{METER_TIME, reason_and_detail};
 use crate::archive::{ArchiveQuery, archived, merged, meter_time, quantities};
+use crate::extra::{self, Extra};
 use crate::slot_key::SlotKey;
 use crate::write::QUANTITIES;
 
@@ -23,6 +25,12 @@ pub struct ExportedRow {
     pub line_id: u64,
     /// The values, in the order of [`Quantity::ALL`].
     pub values: [Option<i64>; Quantity::ALL.len()],
+    /// In the order of [`ExtraQuantity::ALL`].
+    pub extra_values: [Option<i64>; ExtraQuantity::ALL.len()],
+    /// Of the values of a due date.
+    pub due_date: String,
+    /// The identity in the answer; of a missed slot, that of the meter that answered instead.
+    pub identity: String,
     /// The meter's own clock, ISO 8601; empty where it gave none.
     pub meter_time: String,
     /// 1 open, 2 closed, 3 fault; 0: no valve.
@@ -36,6 +44,11 @@ pub struct ExportedRow {
 impl ExportedRow {
     pub const fn key(&self) -> SlotKey {
         SlotKey { meter: self.meter_id, slot: self.slot, kind: self.kind }
+    }
+
+    fn set_extra(&mut self, extra: &Extra) {
+        self.extra_values = ExtraQuantity::ALL.map(|quantity| extra.get(quantity.name())?.as_i64());
+        self.due_date = extra::due_date(extra);
     }
 }
 
@@ -61,7 +74,7 @@ impl ExportPage<'_> {
         let sql = format!(
             "SELECT {} FROM {} t FORCE INDEX (PRIMARY) WHERE {conditions} \
              ORDER BY t.meter_id, t.slot, t.kind LIMIT {}",
-            columns(is_missed),
+            if is_missed { missed_columns() } else { reading_columns() },
             self.table,
             self.rows
         );
@@ -105,36 +118,48 @@ impl ExportPage<'_> {
     }
 }
 
-fn archived_row(reading: &Reading) -> ExportedRow {
+pub(crate) fn archived_row(reading: &Reading) -> ExportedRow {
     let (meter_id, slot, kind) = reading.key();
-    ExportedRow {
+    let mut row = ExportedRow {
         meter_id,
         slot,
         kind,
         at: reading.unsigned("read_at"),
         line_id: reading.unsigned("line_id"),
         values: quantities(reading),
+        identity: reading.text("identity"),
         meter_time: meter_time(reading),
         valve: reading.unsigned("valve") as u8,
         quality: Some(reading.unsigned("quality") as u32),
-        missed: None,
-    }
+        ..ExportedRow::default()
+    };
+    row.set_extra(&extra::parse(Some(reading.bytes("extra"))).unwrap_or_default());
+    row
 }
 
-fn columns(is_missed: bool) -> String {
-    let at = millis(if is_missed { "t.at" } else { "t.read_at" });
-    let common = format!("t.meter_id, {}, t.kind, {at} AS at_ms, t.line_id", as_ms("t.slot"));
-    if is_missed {
-        return format!("{common}, t.reason, t.detail");
-    }
+fn common_columns(at: &str) -> String {
+    format!("t.meter_id, {}, t.kind, {} AS at_ms, t.line_id, t.identity", as_ms("t.slot"), millis(at))
+}
+
+fn missed_columns() -> String {
+    format!("{}, t.reason, t.detail", common_columns("t.at"))
+}
+
+pub(crate) fn reading_columns() -> String {
     let quantities = QUANTITIES.map(|column| format!("t.{column}")).join(", ");
-    format!("{common}, {quantities}, {METER_TIME} AS meter_time, t.valve, t.quality")
+    format!("{}, {quantities}, {METER_TIME} AS meter_time, t.valve, t.quality, t.extra", common_columns("t.read_at"))
 }
 
-fn exported_row(row: &Row, is_missed: bool) -> Option<ExportedRow> {
-    let (meter_id, line_id, kind) = (cell(row, "meter_id")?, cell(row, "line_id")?, cell(row, "kind")?);
-    let (slot, at) = (cell(row, "slot_ms")?, cell(row, "at_ms")?);
-    let mut it = ExportedRow { meter_id, slot, kind, at, line_id, ..ExportedRow::default() };
+pub(crate) fn exported_row(row: &Row, is_missed: bool) -> Option<ExportedRow> {
+    let mut it = ExportedRow {
+        meter_id: cell(row, "meter_id")?,
+        slot: cell(row, "slot_ms")?,
+        kind: cell(row, "kind")?,
+        at: cell(row, "at_ms")?,
+        line_id: cell(row, "line_id")?,
+        identity: cell(row, "identity")?,
+        ..ExportedRow::default()
+    };
     if is_missed {
         it.missed = Some(reason_and_detail(cell(row, "reason")?, &cell::<String>(row, "detail")?));
         return Some(it);
@@ -144,5 +169,8 @@ fn exported_row(row: &Row, is_missed: bool) -> Option<ExportedRow> {
     }
     it.meter_time = cell::<Option<String>>(row, "meter_time")?.unwrap_or_default();
     it.valve = cell::<Option<u8>>(row, "valve")?.unwrap_or_default();
+    if let Some(text) = cell::<Option<Vec<u8>>>(row, "extra")? {
+        it.set_extra(&extra::parse(Some(&text)).unwrap_or_default());
+    }
     Some(ExportedRow { quality: Some(cell(row, "quality")?), ..it })
 }

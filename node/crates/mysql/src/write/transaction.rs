@@ -7,6 +7,7 @@
 //!   3  missed slots   the first row of a slot stays, but a node's own replaces one of the ledger, and one that keeps
 //!                     a telegram replaces one that does not
 //!   4  missed rows    of these slots, where a reading was written meanwhile: deleted
+//!   5  the feed       gets the keys of the readings
 //! ```
 //!
 //! Readings come before missed slots in every transaction, so that two writers cannot leave both for one slot: an INSERT
@@ -20,6 +21,7 @@ use std::sync::LazyLock;
 use mysql_async::Value;
 use protocol::MissReason;
 use protocol::meter::Quality;
+use raft_store::planted::Bug;
 use sql::connection::{
     Cell, DatabaseError, Delete, Insert, OnDuplicate, Session, as_ms, cell, civil_moment, push_literal,
 };
@@ -27,8 +29,8 @@ use sql::connection::{
 use super::load_file::load;
 use super::pushed_order;
 use super::rows::{MISSED_COLUMNS, READING_COLUMNS, RecordRow};
-use crate::flagged;
 use crate::slot_key::SlotKey;
+use crate::{feed, flagged};
 
 static ASSIGN_OVER_BACKFILLED: LazyLock<String> = LazyLock::new(|| {
     let backfilled = Quality::BACKFILLED.0;
@@ -131,6 +133,8 @@ async fn write_tables(
     MISSED.insert(session, others).await?;
     KEPT_TELEGRAMS.insert(session, kept).await?;
     MISSED_BUT_READ.delete(session, keys).await?;
+    let fed = readings.iter().filter(|row| row.is_new || !Bug::FeedSkipsLate.is_planted());
+    feed::append(session, &Vec::from_iter(fed.map(|row| row.key))).await?;
     Ok(Some(but_read.into_iter().filter_map(|(key, has_frame)| has_frame.then_some(key)).collect()))
 }
 

@@ -14,8 +14,8 @@ use std::sync::{Arc, PoisonError, RwLock};
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::server::WebPkiClientVerifier;
-use rustls::version::TLS13;
-use rustls::{ClientConfig, ServerConfig};
+use rustls::version::{TLS12, TLS13};
+use rustls::{ClientConfig, ServerConfig, SupportedProtocolVersion};
 
 use super::authority::KeyAndCertificate;
 use super::certificate::{self, Facts};
@@ -40,6 +40,8 @@ pub struct Credentials {
 pub struct Present {
     pub client: Arc<ClientConfig>,
     pub server: Arc<ServerConfig>,
+    /// Also with TLS 1.2, and so not for nodes.
+    pub for_gateways: Arc<ServerConfig>,
     pub certificate: Facts,
     /// The fingerprint of the authority that signed the certificate.
     pub signed_by: [u8; 32],
@@ -113,6 +115,8 @@ impl Present {
         let signed_by = chain.get(1).map(certificate::fingerprint).unwrap_or_default();
         Ok(Self {
             client: client(&authorities, Some((chain.clone(), key.clone_key())))?,
+            for_gateways: without_client_certificates(&[&TLS13, &TLS12], chain.clone(), key.clone_key())
+                .map_err(|error| unusable(&error))?,
             server: server(&authorities, chain, key).map_err(|error| unusable(&error))?,
             certificate: facts,
             signed_by,
@@ -148,8 +152,24 @@ fn server(
     let config = ServerConfig::builder_with_provider(provider()).with_protocol_versions(&[&TLS13]);
     let config = config.map_err(|error| unusable(&error))?.with_client_cert_verifier(callers);
     let mut config = config.with_single_cert(chain, key).map_err(|error| unusable(&error))?;
-    config.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
+    config.alpn_protocols = http_versions();
     Ok(Arc::new(config))
+}
+
+/// No client of such a server counts as a node.
+pub(super) fn without_client_certificates(
+    versions: &[&'static SupportedProtocolVersion],
+    chain: Vec<CertificateDer<'static>>,
+    key: PrivateKeyDer<'static>,
+) -> Result<Arc<ServerConfig>, rustls::Error> {
+    let config = ServerConfig::builder_with_provider(provider()).with_protocol_versions(versions)?;
+    let mut config = config.with_no_client_auth().with_single_cert(chain, key)?;
+    config.alpn_protocols = http_versions();
+    Ok(Arc::new(config))
+}
+
+fn http_versions() -> Vec<Vec<u8>> {
+    vec![b"h2".to_vec(), b"http/1.1".to_vec()]
 }
 
 /// Writes a file that only its owner can read: all of it or nothing.

@@ -15,8 +15,10 @@ pub mod certificate_request;
 pub mod company_authority;
 pub mod connector;
 pub mod credentials;
+pub mod handshake;
 mod pem;
 pub mod port;
+pub mod public_certificate;
 pub mod service;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;

@@ -27,13 +27,14 @@ use hyper_util::service::TowerToHyperService;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::{Instant, sleep, sleep_until, timeout};
-use tokio_rustls::TlsAcceptor;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use tower::ServiceExt as _;
 
 use super::certificate::{self, NodeName};
 use super::credentials::Credentials;
+use super::handshake::{self, Clients};
+use super::public_certificate::PublicCertificate;
 use super::unread_answers::UnreadAnswers;
 
 /// For the two sides to agree on a connection.
@@ -81,6 +82,8 @@ impl Connection {
 #[derive(Clone)]
 pub struct Port {
     pub credentials: Credentials,
+    pub public_certificate: Option<PublicCertificate>,
+    pub clients: Clients,
     pub app: Router,
     pub metrics: Metrics,
     /// A connection is closed if its client takes nothing of an answer for so long.
@@ -155,11 +158,11 @@ impl Port {
             tracing::debug!(%error, "answers on a connection may come late: TCP_NODELAY cannot be set");
         }
         let (accepted_with, closed) = (self.credentials.present(), place.closed.clone());
-        let server = TlsAcceptor::from(Arc::clone(&accepted_with.server));
+        let accepted = handshake::accept(stream, self.clients, &accepted_with, self.public_certificate.as_ref());
         let stream = tokio::select! {
             () = self.stop.cancelled() => return Ok(()),
             () = closed.cancelled() => return Err(Refusal::TooMany),
-            stream = timeout(HANDSHAKE_LIMIT, server.accept(stream)) => stream,
+            stream = timeout(HANDSHAKE_LIMIT, accepted) => stream,
         };
         let stream = stream.ok().and_then(Result::ok).ok_or(Refusal::NotEncrypted)?;
         let certificate = stream.get_ref().1.peer_certificates().and_then(<[_]>::first);

@@ -50,6 +50,10 @@ async fn serve_with(credentials: Credentials, app: Router, stop: CancellationTok
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
     let address = listener.local_addr().expect("it is bound").to_string();
     let unread_limit = Duration::from_secs(60);
-    tokio::spawn(Port { credentials, app, metrics: Metrics::default(), unread_limit, stop }.serve(listener));
+    let clients = super::handshake::Clients::Any;
+    tokio::spawn(
+        Port { credentials, public_certificate: None, clients, app, metrics: Metrics::default(), unread_limit, stop }
+            .serve(listener),
+    );
     address
 }

@@ -16,7 +16,9 @@ use base::config::Config;
 use cluster::service::LeaderAnswers;
 pub use commit_watchers::WatchEnd;
 use commit_watchers::{CommitWatcher, CommitWatchers};
-use protocol::api::admin::{AlarmChannel, DatabaseStatus, Event, FleetStatus, LedgerStatus, RetentionStatus};
+use protocol::api::admin::{
+    AlarmChannel, DatabaseStatus, Event, FleetStatus, LedgerStatus, OutletProgress, RetentionStatus,
+};
 use protocol::api::peer::{GatewayReport, LeaderViewReply, MailFailure, RecentSlotsReply, SpoolRecord, UnreadMeters};
 use protocol::codes::Coded;
 use protocol::meter::MeterId;
@@ -47,6 +49,8 @@ struct StatusValues {
     fleet: Option<FleetStatus>,
     /// By name.
     alarm_channels: BTreeMap<String, AlarmChannel>,
+    /// By name.
+    outlets: BTreeMap<String, OutletProgress>,
     /// The newest first.
     events: VecDeque<Event>,
     gateways: Arc<ledger::GatewayCoverage>,
@@ -156,6 +160,18 @@ impl LeaderStatus {
         self.with(|status| status.alarm_channels.values().cloned().collect())
     }
 
+    pub fn set_outlet(&self, name: &str, progress: OutletProgress) {
+        self.with(|status| status.outlets.insert(name.to_owned(), progress));
+    }
+
+    pub fn retain_outlets(&self, is_kept: impl Fn(&str) -> bool) {
+        self.with(|status| status.outlets.retain(|name, _| is_kept(name)));
+    }
+
+    pub fn outlets(&self) -> BTreeMap<String, OutletProgress> {
+        self.with(|status| status.outlets.clone())
+    }
+
     /// Why the outbox is not sent; `None` ends the failure.
     pub fn set_outbox_error(&self, error: Option<String>) {
         self.with(|status| set_failure(&mut status.outbox_failure, error));
@@ -187,6 +203,7 @@ impl LeaderAnswers for LeaderStatus {
             ledger: Some(self.ledger()),
             alarm_channels: self.alarm_channels(),
             fleet: self.fleet(),
+            outlets: self.outlets().into_iter().collect(),
             unread: self.with(|status| status.reception_faults.unread.clone()),
             unreadable_meters: self.with(|status| status.reception_faults.unreadable_meters.clone()),
             faulty_gateways: self.with(|status| status.reception_faults.faulty_gateways.clone()),

@@ -16,7 +16,9 @@ const ENDS_SOON_MS: u64 = 14 * 24 * 3600 * 1000;
 const AUTHORITY_ENDS_SOON_MS: u64 = 90 * 24 * 3600 * 1000;
 
 pub(super) fn of_node(view: &ClusterView<'_>, node: &Node) -> impl Iterator<Item = Problem> {
-    [logins(node), certificate(view, node)].into_iter().flatten()
+    [logins(node), certificate(view, node), public_certificate_ends(view, node), public_certificate_unreadable(node)]
+        .into_iter()
+        .flatten()
 }
 
 fn logins(node: &Node) -> Option<Problem> {
@@ -36,6 +38,27 @@ fn certificate(view: &ClusterView<'_>, node: &Node) -> Option<Problem> {
     let coded = || coded!(problem::CertificateEnds { node: node.id, name: node.name, ends_at });
     let remedy = "its log says why; restart the node, which renews it, too";
     (is_ending && is_long).then(|| critical(coded(), what, remedy))
+}
+
+fn public_certificate_ends(view: &ClusterView<'_>, node: &Node) -> Option<Problem> {
+    let certificate = report(node).public_certificate?;
+    let ends_at = certificate.ends_at;
+    // ACME clients renew a certificate when a third of its life is left.
+    let notice_ms = ENDS_SOON_MS.min(ends_at.saturating_sub(certificate.begins_at) / 4);
+    let coded = coded!(problem::PublicCertificateEnds { node: node.id, name: node.name, ends_at });
+    let what = format!("the public certificate of {} ends on {}", node_text(node), day_of(ends_at));
+    let remedy = "renew the certificate in node.certificate_file; the node reads it again by itself";
+    if ends_at <= view.now.0 {
+        return Some(critical(coded, what, remedy));
+    }
+    (ends_at < view.now.plus(notice_ms).0).then(|| warning(coded, what, remedy))
+}
+
+fn public_certificate_unreadable(node: &Node) -> Option<Problem> {
+    let error = report(node).public_certificate?.error;
+    let coded = coded!(problem::PublicCertificateUnreadable { node: node.id, name: node.name, error });
+    let what = format!("{} still shows its earlier public certificate: {error}", node_text(node));
+    (!error.is_empty()).then(|| warning(coded, what, "correct the files before the node restarts"))
 }
 
 pub(super) fn authority(view: &ClusterView<'_>) -> Option<Problem> {

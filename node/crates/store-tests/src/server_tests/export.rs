@@ -137,7 +137,7 @@ async fn an_exported_row_is_what_is_stored_to_the_last_digit() {
         meter_time: "2026-02-30T24:00".to_owned(),
         valve: 3,
         quality: Some(u32::MAX),
-        missed: None,
+        ..Default::default()
     };
     assert_eq!(rows, [first, last]);
 }

@@ -6,6 +6,7 @@ mod bills;
 mod connection;
 mod dump;
 mod export;
+mod feed;
 mod flagged;
 mod galera;
 mod ledger;

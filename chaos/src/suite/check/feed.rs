@@ -1,0 +1,37 @@
+//! What the reader of the feed and the receiver of an outlet have in the end.
+
+use std::collections::BTreeMap;
+
+use super::{Evidence, Findings};
+use crate::suite::history::{DAY, FeedRow, Ms};
+
+/// Older readings are in the archive.
+const AGE_MAX: Ms = 100 * DAY;
+
+fn key(row: &FeedRow) -> (u64, u64, &str) {
+    (row.meter_id, row.slot, &row.kind)
+}
+
+pub fn check(evidence: &Evidence, findings: &mut Findings) {
+    let history = evidence.history;
+    let stored = BTreeMap::from_iter(history.feed.stored.iter().map(|row| (key(row), row)));
+    for (who, received) in &history.feed.received {
+        if let Some(error) = &received.error_at_end {
+            findings.violation(history.span.to, format!("{who}: {error}"));
+            continue;
+        }
+        // The last delivery of a key counts.
+        let last = BTreeMap::from_iter(received.rows.iter().enumerate().map(|(index, row)| (key(row), (index, row))));
+        for (key, row) in &stored {
+            findings.expect(last.contains_key(key), row.slot as Ms, || format!("{who} lacks {row:?}"));
+        }
+        for (key, (index, row)) in last {
+            // A restore can take a row from the database, and then the receiver is told.
+            let is_excused = index < received.before_last_gap || (row.slot as Ms) < history.span.from - AGE_MAX;
+            let in_database = stored.get(&key);
+            findings.expect(is_excused || in_database == Some(&row), row.slot as Ms, || {
+                format!("{who} has {row:?}, and was not told that the database has {in_database:?}")
+            });
+        }
+    }
+}

@@ -1,0 +1,51 @@
+//! Pages of the feed, within the caller's area.
+
+use ::feed::{FeedError, FeedQuery, Start};
+use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::escaped;
+use tonic::Status;
+
+use super::Admin;
+use super::errors::{cluster_error, database_error};
+use super::selection::selector;
+
+const ROWS: u32 = 5_000;
+const ROWS_MAX: u32 = 10_000;
+
+impl Admin {
+    pub(super) async fn feed_page(&self, request: api::FeedRequest) -> Result<api::FeedPage, Status> {
+        let limit = match request.limit {
+            0 => ROWS,
+            limit @ ..=ROWS_MAX => limit,
+            limit => return Err(coded!(error::PageTooLong { limit, most: ROWS_MAX }).invalid_argument()),
+        };
+        let first = start(&request.start, Start::Oldest)?;
+        let start = if request.cursor.is_empty() { first } else { Start::After(&request.cursor) };
+        let asked = selector(&self.read().await?.state, &request.selector)?;
+        let selectors = Vec::from_iter(asked.into_iter().chain(self.area().cloned()));
+        let page = self.feed.page(FeedQuery { start, selectors: &selectors, limit: limit as usize }).await;
+        let page = page.map_err(feed_error)?;
+        Ok(api::FeedPage { rows: page.rows, cursor: page.cursor, has_more: page.has_more, deleted: page.deleted })
+    }
+}
+
+pub(super) fn start(text: &str, default: Start<'static>) -> Result<Start<'static>, Status> {
+    match text {
+        "" => Ok(default),
+        "oldest" => Ok(Start::Oldest),
+        "now" => Ok(Start::Now),
+        _ => Err(coded!(error::ChoiceUnknown { kind: "start", text: escaped(text), choices: "oldest, now" })
+            .invalid_argument()),
+    }
+}
+
+pub(super) fn feed_error(error: FeedError) -> Status {
+    match error {
+        FeedError::Gap(gap) => gap.message.failed_precondition(),
+        FeedError::WrongCursor(message) => message.invalid_argument(),
+        FeedError::Unavailable(message) => message.failed_precondition(),
+        FeedError::Database(error) => database_error(error),
+        FeedError::Cluster(error) => cluster_error(error),
+    }
+}

@@ -1,0 +1,130 @@
+//! Outlets, for administrators. No reply and no audit entry has a secret, but the reply that has generated it.
+
+use ::feed::Start;
+use ::feed::outlets::settings;
+use protocol::api::admin as api;
+use protocol::api::admin::outlets_server::Outlets;
+use protocol::coded;
+use protocol::codes::Message;
+use raft_store::state::outlets::{Outlet, OutletChange, OutletSettings};
+use raft_store::state::{Entry, State};
+use std::sync::Arc;
+use tonic::Status;
+
+use super::errors::not_found;
+use super::feed::{feed_error, start};
+use super::selection::selector;
+use super::{Admin, run_blocking};
+
+impl Outlets for Admin {
+    calls! {
+        list(api::ListOutletsRequest) -> api::ListOutletsReply = list_outlets;
+        add(api::AddOutletRequest) -> api::AddOutletReply = add_outlet;
+        change(api::ChangeOutletRequest) -> api::Outlet = change_outlet;
+        remove(api::RemoveOutletRequest) -> api::RemoveOutletReply = remove_outlet;
+    }
+}
+
+impl Admin {
+    async fn list_outlets(&self, _: api::ListOutletsRequest) -> Result<api::ListOutletsReply, Status> {
+        let state = self.read().await?.state;
+        // A leader that was just elected has no view yet.
+        let mut progress = self.cluster.leader_view().await.map(|view| view.outlets).unwrap_or_default();
+        let outlet = |(name, outlet): (&String, &Outlet)| api::Outlet {
+            progress: progress.remove(name),
+            ..message(name, &outlet.settings)
+        };
+        Ok(api::ListOutletsReply { outlets: state.outlets.all.iter().map(outlet).collect() })
+    }
+
+    async fn add_outlet(&self, request: api::AddOutletRequest) -> Result<api::AddOutletReply, Status> {
+        let api::AddOutletRequest { name, settings: given, start: first } = request;
+        settings::check_name(&name).map_err(Message::invalid_argument)?;
+        let first = start(&first, Start::Now)?;
+        let mut given = given.unwrap_or_default();
+        let mut generated = String::new();
+        let is_webhook = settings::kind(given.url.as_deref().unwrap_or_default()) == "webhook";
+        if is_webhook && given.secret.as_ref().is_none_or(String::is_empty) {
+            generated =
+                settings::random_secret().map_err(|error| Status::internal(format!("no random numbers: {error}")))?;
+            given.secret = Some(generated.clone());
+        }
+        let settings = checked(self.read().await?.state, None, given).await?;
+        let outlet = Some(message(&name, &settings));
+        let cursor = self.feed.cursor_at(first).await.map_err(feed_error)?;
+        self.propose(Entry::ChangeOutlet { name, change: OutletChange::Add(Outlet { settings, cursor }) }).await?;
+        Ok(api::AddOutletReply { outlet, secret: generated })
+    }
+
+    async fn change_outlet(&self, request: api::ChangeOutletRequest) -> Result<api::Outlet, Status> {
+        let name = request.name;
+        let state = self.read().await?.state;
+        let before = state.outlets.all.get(&name).ok_or_else(|| not_found("outlet", &name))?.settings.clone();
+        let settings = checked(state, Some(before), request.settings.unwrap_or_default()).await?;
+        let outlet = message(&name, &settings);
+        self.propose(Entry::ChangeOutlet { name, change: OutletChange::Configure(settings) }).await?;
+        Ok(outlet)
+    }
+
+    async fn remove_outlet(&self, request: api::RemoveOutletRequest) -> Result<api::RemoveOutletReply, Status> {
+        if !self.read().await?.state.outlets.all.contains_key(&request.name) {
+            return Err(not_found("outlet", &request.name));
+        }
+        self.propose(Entry::ChangeOutlet { name: request.name, change: OutletChange::Remove }).await?;
+        Ok(api::RemoveOutletReply {})
+    }
+}
+
+/// This looks at files and at every meter.
+async fn checked(
+    state: Arc<State>,
+    before: Option<OutletSettings>,
+    given: api::OutletSettings,
+) -> Result<OutletSettings, Status> {
+    run_blocking(move || {
+        let selector = selector(&state, given.selector.as_deref().unwrap_or_default())?;
+        settings::changed(before.as_ref(), given, selector, &state.registry).map_err(Message::invalid_argument)
+    })
+    .await
+}
+
+fn message(name: &str, settings: &OutletSettings) -> api::Outlet {
+    api::Outlet {
+        name: name.to_owned(),
+        kind: settings::kind(&settings.receiver).to_owned(),
+        receiver: settings.receiver.clone(),
+        selector: settings.selector.as_ref().map(ToString::to_string).unwrap_or_default(),
+        authority_file: settings.authority_file.clone(),
+        interval_s: settings.interval_s,
+        home_assistant: settings.home_assistant,
+        progress: None,
+    }
+}
+
+/// For the audit log; `None` for what the leader does.
+pub(super) fn act(state: &State, outlet: &str, change: &OutletChange) -> Option<Message> {
+    match change {
+        OutletChange::Add(added) => Some(coded!(act::OutletAdded { outlet, after: audit_text(&added.settings) })),
+        OutletChange::Configure(settings) => {
+            let before = state.outlets.all.get(outlet).map(|outlet| outlet.settings.clone()).unwrap_or_default();
+            let secret = if before.secrets == settings.secrets { "" } else { " (new URL or secret)" };
+            Some(coded!(act::OutletChanged {
+                outlet,
+                before: audit_text(&before),
+                after: audit_text(settings) + secret
+            }))
+        }
+        OutletChange::Remove => Some(coded!(act::OutletRemoved { outlet })),
+        OutletChange::Advance { .. } => None,
+    }
+}
+
+fn audit_text(settings: &OutletSettings) -> String {
+    let options = [
+        settings.selector.as_ref().map(|selector| format!(" --for {selector}")),
+        (settings.interval_s > 0).then(|| format!(" --every {}s", settings.interval_s)),
+        (!settings.authority_file.is_empty()).then(|| format!(" --authority-file {}", settings.authority_file)),
+        settings.home_assistant.then(|| " --home-assistant".to_owned()),
+    ];
+    settings.receiver.clone() + &String::from_iter(options.into_iter().flatten())
+}

@@ -1,0 +1,173 @@
+//! `hearth reading feed`: prints the readings since the last run.
+//!
+//! ```text
+//!   cursor file --> page --> stdout, synced if it is a file --> cursor file --> next page
+//! ```
+
+use std::fs::File;
+use std::io::{ErrorKind, Seek as _, Write as _};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use client::bom;
+use client::failure::Failure;
+use client::output::Out;
+use client::session::Session;
+use client::target::Target;
+use client::time::Zone;
+use lists::reading_export::{csv, json_lines};
+use protocol::api::admin as api;
+use protocol::codes::error::{FeedExpired, FeedRestored};
+use protocol::codes::{Message, counted};
+use tonic::{Response, Status};
+
+pub const AFTER_HELP: &str = "\
+Examples:
+  hearth reading feed --cursor-file erp.cursor >> readings.jsonl
+  hearth reading feed --cursor-file north.cursor --for region=north -o csv >> north.csv
+
+It prints a JSON object for each reading, or with -o csv the columns of `hearth reading export`, and ends when it has caught up. A
+reading can come more than once: it replaces an earlier one with the same meter_id, slot and kind.
+
+The cursor is saved after each page is written. Write to a file: what a pipe has taken counts as delivered, even if its reader fails.
+
+A script needs no login if it sets HEARTH_AT, HEARTH_TOKEN, and HEARTH_AUTHORITY (the cluster's authorities.pem, or its path).";
+
+const PAGE_ROWS: u32 = 10_000;
+const FOLLOW_EVERY: Duration = Duration::from_millis(500);
+
+#[derive(Debug, clap::Args)]
+pub struct Args {
+    /// File that keeps the position between runs; it is created by the first one
+    #[arg(long, value_name = "FILE")]
+    cursor_file: PathBuf,
+    /// Only meters that match this selector, such as station=S1,building=12*
+    #[arg(long = "for", value_name = "SELECTOR", default_value = "", hide_default_value = true)]
+    selector: String,
+    /// Where the first run begins
+    #[arg(long, default_value = "oldest", value_parser = ["oldest", "now"])]
+    start: String,
+    /// Keep printing new readings, until Ctrl-C or an error
+    #[arg(long)]
+    follow: bool,
+    /// Continue although the cursor has expired, or the database was restored
+    #[arg(long)]
+    accept_gap: bool,
+}
+
+pub async fn run(args: Args, session: &Session, out: Out) -> Result<(), Failure> {
+    let cursor_file = CursorFile::lock(&args.cursor_file)?;
+    let mut output = Output::open(session, out).await?;
+    let mut request =
+        api::FeedRequest { cursor: cursor_file.read()?, selector: args.selector, start: args.start, limit: PAGE_ROWS };
+    loop {
+        let page = match session.readings().feed(request.clone()).await.map(Response::into_inner) {
+            Ok(page) => page,
+            Err(status) => after_gap(status, args.accept_gap)?,
+        };
+        output.write(&page.rows)?;
+        if page.deleted > 0 {
+            eprintln!(
+                "hearth: warning: the database has deleted {} that this feed had not fetched",
+                counted(page.deleted, "reading")
+            );
+        }
+        if page.cursor != request.cursor {
+            cursor_file.write(&page.cursor)?;
+            request.cursor = page.cursor;
+        }
+        match page.has_more {
+            true => {}
+            false if args.follow => tokio::time::sleep(FOLLOW_EVERY).await,
+            false => return Ok(()),
+        }
+    }
+}
+
+/// An empty page that leads over the gap, if `status` is one and it `is_accepted`.
+fn after_gap(status: Status, is_accepted: bool) -> Result<api::FeedPage, Failure> {
+    let message = Message::from(&status);
+    let is_gap = [FeedExpired::CODE, FeedRestored::CODE].contains(&message.code.as_str());
+    let Some(cursor) = message.parameter("cursor").filter(|_| is_gap) else { return Err(Failure::of_read(status)) };
+    if !is_accepted {
+        return Err(Failure::Refused(format!("{}: --accept-gap does that", message.text)));
+    }
+    eprintln!("hearth: warning: {}", message.text);
+    Ok(api::FeedPage { cursor: cursor.to_owned(), has_more: true, ..Default::default() })
+}
+
+struct CursorFile {
+    path: PathBuf,
+    /// Of FILE.lock: two runs at once would print every reading twice, and could move the cursor back.
+    _lock: File,
+}
+
+impl CursorFile {
+    fn lock(path: &Path) -> Result<Self, Failure> {
+        let lock = File::create(format!("{}.lock", path.display())).map_err(|error| refused(path, &error))?;
+        lock.try_lock().map_err(|_| refused(path, &"another run uses it: wait for that one, or name another file"))?;
+        Ok(Self { path: path.to_owned(), _lock: lock })
+    }
+
+    /// Empty before the first run.
+    fn read(&self) -> Result<String, Failure> {
+        match base::encoding::read_file(&self.path) {
+            Ok(text) => Ok(text.trim().to_owned()),
+            Err(error) if error.kind() == ErrorKind::NotFound => Ok(String::new()),
+            Err(error) => Err(refused(&self.path, &error)),
+        }
+    }
+
+    fn write(&self, cursor: &str) -> Result<(), Failure> {
+        let target = Target::open(&self.path, true)?;
+        writeln!(target.file()?, "{cursor}").map_err(|error| refused(&self.path, &error))?;
+        target.finish()
+    }
+}
+
+fn refused(path: &Path, why: &dyn std::fmt::Display) -> Failure {
+    Failure::Refused(format!("{}: {why}", path.display()))
+}
+
+struct Output {
+    stdout: File,
+    is_file: bool,
+    /// For CSV.
+    zone: Option<Zone>,
+}
+
+impl Output {
+    async fn open(session: &Session, out: Out) -> Result<Self, Failure> {
+        let stdout = Target::Stdout.file()?;
+        let file = stdout.metadata().ok().filter(std::fs::Metadata::is_file);
+        let zone = if out.is_csv() { Some(Zone::of_plant(session).await?) } else { None };
+        let mut output = Self { stdout, is_file: file.is_some(), zone };
+        // A file that is appended to has its header.
+        if let Some(zone) = output.zone.as_ref().filter(|_| file.is_none_or(|file| file.len() == 0)) {
+            let header = bom::begin(&mut output.stdout).and_then(|stdout| csv::write_header(stdout, zone.rules()));
+            header.map_err(|error| not_written(&error))?;
+        }
+        Ok(output)
+    }
+
+    fn write(&mut self, rows: &[api::ExportRow]) -> Result<(), Failure> {
+        if rows.is_empty() {
+            return Ok(());
+        }
+        let length = self.stdout.metadata().map(|file| file.len());
+        let written = match &self.zone {
+            Some(zone) => csv::write_rows(&mut self.stdout, zone.rules(), rows),
+            None => json_lines::write_rows(&mut self.stdout, rows),
+        };
+        let synced = written.and_then(|()| if self.is_file { self.stdout.sync_data() } else { Ok(()) });
+        if let (Err(_), Ok(length)) = (&synced, length) {
+            // The next run would append to half a line.
+            let _ = self.stdout.set_len(length).and_then(|()| self.stdout.seek(std::io::SeekFrom::End(0)));
+        }
+        synced.map_err(|error| not_written(&error))
+    }
+}
+
+fn not_written(error: &std::io::Error) -> Failure {
+    Failure::Refused(format!("stdout: {error}: the next run prints this page again"))
+}

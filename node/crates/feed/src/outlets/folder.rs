@@ -1,0 +1,84 @@
+//! Deliveries as files, each of which gets its name when it is complete and synced:
+//!
+//! ```text
+//!   OUTLET_TIME_FROM_CURSOR.csv   readings. FROM is a checksum of the cursor before them, CURSOR the one after them
+//!   OUTLET_TIME_gap.json          what is missing, and what to fetch
+//! ```
+//!
+//! The names tell a new leader about a file whose cursor did not reach the replicated log, so that it does not write those rows again.
+
+use std::fs::{self, File};
+use std::io::{self, Write as _};
+use std::path::{Path, PathBuf};
+
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use lists::reading_export::csv;
+use tokio::task::spawn_blocking;
+
+use super::delivery::Delivery;
+
+pub(super) struct Folder {
+    path: PathBuf,
+}
+
+impl Folder {
+    pub(super) const fn new(path: PathBuf) -> Self {
+        Self { path }
+    }
+
+    pub(super) async fn deliver(&self, delivery: &Delivery<'_>, zone: &TimeZone) -> Result<(), String> {
+        let time = Timestamp::from_millisecond(delivery.at.cast_signed()).unwrap_or_default();
+        let prefix = format!("{}_{}", delivery.outlet, time.strftime("%Y%m%dT%H%M%S%3fZ"));
+        let mut files =
+            Vec::from_iter(delivery.notice().map(|notice| (format!("{prefix}_gap.json"), notice.into_bytes())));
+        if !delivery.readings.is_empty() {
+            let mut text = Vec::new();
+            let written =
+                csv::write_header(&mut text, zone).and_then(|()| csv::write_rows(&mut text, zone, delivery.readings));
+            written.map_err(|error| error.to_string())?;
+            files.push((format!("{prefix}{}{}.csv", mark(delivery.outlet, delivery.from), delivery.cursor), text));
+        }
+        self.blocking(move |folder| files.iter().try_for_each(|(name, bytes)| write(folder, name, bytes))).await
+    }
+
+    /// The cursor at the end of each file that begins at `from`.
+    pub(super) async fn ends_of_files(&self, outlet: &str, from: &str) -> Result<Vec<String>, String> {
+        let mark = mark(outlet, from);
+        let end = move |name: &str| Some(name.strip_suffix(".csv")?.rsplit_once(&mark)?.1.to_owned());
+        let list = move |folder: &Path| {
+            let mut ends = Vec::new();
+            for file in fs::read_dir(folder)? {
+                ends.extend(end(&file?.file_name().to_string_lossy()));
+            }
+            Ok(ends)
+        };
+        self.blocking(list).await
+    }
+
+    async fn blocking<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&Path) -> io::Result<T> + Send + 'static,
+    ) -> Result<T, String> {
+        let folder = self.path.clone();
+        let done = spawn_blocking(move || work(&folder)).await.unwrap_or_else(|error| Err(error.into()));
+        done.map_err(|error| format!("{}: {error}: let hearth's user write there on every node", self.path.display()))
+    }
+}
+
+fn mark(outlet: &str, from: &str) -> String {
+    format!("_{:08x}_", crc32c::crc32c(format!("{outlet}/{from}").as_bytes()))
+}
+
+fn write(folder: &Path, name: &str, bytes: &[u8]) -> io::Result<()> {
+    let draft = folder.join(format!(".{name}.partial"));
+    let mut file = File::create_new(&draft)?;
+    let written =
+        file.write_all(bytes).and_then(|()| file.sync_all()).and_then(|()| fs::rename(&draft, folder.join(name)));
+    if written.is_err() {
+        // Otherwise each retry on a full disk would leave one.
+        let _ = fs::remove_file(&draft);
+    }
+    written?;
+    File::open(folder)?.sync_all()
+}

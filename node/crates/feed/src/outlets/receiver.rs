@@ -1,0 +1,55 @@
+//! The three kinds of receiver.
+
+use jiff::tz::TimeZone;
+use raft_store::state::outlets::OutletSettings;
+
+use super::broker::Broker;
+use super::delivery::Delivery;
+use super::folder::Folder;
+use super::home_assistant::HomeAssistant;
+use super::settings::{Target, authority_path};
+use super::webhook::Webhook;
+use crate::Feed;
+
+pub(super) enum Receiver {
+    Webhook(Webhook),
+    Broker(Box<Broker>),
+    Folder(Folder),
+}
+
+impl Receiver {
+    pub(super) fn new(settings: &OutletSettings, feed: &Feed) -> Result<Self, String> {
+        if settings.secrets.is_none() {
+            return Err("its URL and secret were not in the backup, which was not encrypted: set both again".to_owned());
+        }
+        Ok(match Target::of(settings).map_err(|wrong| wrong.text)? {
+            Target::Webhook { url, secret } => {
+                Self::Webhook(Webhook::new(url, secret, authority_path(settings).as_deref())?)
+            }
+            Target::Broker { broker, topic } => {
+                let selector = settings.selector.clone().filter(|_| settings.home_assistant);
+                let home_assistant = selector.map(|selector| HomeAssistant::new(feed.clone(), selector, &topic));
+                Self::Broker(Box::new(Broker::new(broker, topic, home_assistant)))
+            }
+            Target::Folder(path) => Self::Folder(Folder::new(path)),
+        })
+    }
+
+    /// The most readings of one delivery.
+    pub(super) const fn readings_at_once(&self) -> usize {
+        match self {
+            Self::Webhook(webhook) => webhook.readings_at_once(),
+            Self::Broker(_) => 1_000,
+            Self::Folder(_) => 20_000,
+        }
+    }
+
+    /// Returns once the receiver has acknowledged it. `zone` is the plant's.
+    pub(super) async fn deliver(&mut self, delivery: &Delivery<'_>, zone: &TimeZone) -> Result<(), String> {
+        match self {
+            Self::Webhook(webhook) => webhook.deliver(delivery).await,
+            Self::Broker(broker) => broker.deliver(delivery).await,
+            Self::Folder(folder) => folder.deliver(delivery, zone).await,
+        }
+    }
+}

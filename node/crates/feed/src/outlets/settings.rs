@@ -1,0 +1,217 @@
+//! Checks what an administrator sets, and reads an outlet's URL.
+
+use std::path::{Path, PathBuf};
+
+use mqtt::Login;
+use percent_encoding::percent_decode_str;
+use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::{Message, escaped};
+use raft_store::state::outlets::{OutletSecrets, OutletSettings};
+use raft_store::state::plant::Selector;
+use raft_store::state::radio::Password;
+use raft_store::state::registry::Registry;
+use url::Url;
+
+const NAME_CHARACTERS_MAX: usize = 64;
+const TEXT_BYTES_MAX: usize = 4_096;
+const INTERVAL_S_MAX: u32 = 86_400;
+const FOLDER_INTERVAL_S: u32 = 60;
+/// More would swamp it.
+const HOME_ASSISTANT_METERS_MAX: usize = 1_000;
+const DEFAULT_TOPIC: &str = "hearth";
+
+/// Where an outlet delivers.
+pub(super) enum Target {
+    Webhook { url: Url, secret: String },
+    Broker { broker: mqtt::Broker, topic: String },
+    Folder(PathBuf),
+}
+
+/// `webhook`, `mqtt` or `folder`, by the scheme of `url`.
+pub fn kind(url: &str) -> &'static str {
+    match Url::parse(url).as_ref().map(Url::scheme) {
+        Ok("http" | "https") => "webhook",
+        Ok("mqtt" | "mqtts") => "mqtt",
+        _ => "folder",
+    }
+}
+
+/// It becomes part of file names and metrics.
+pub fn check_name(name: &str) -> Result<(), Message> {
+    let is_allowed = |letter: char| letter.is_alphanumeric() || ['-', '_'].contains(&letter);
+    // A file name has at most 255 bytes.
+    let fits = (1..=NAME_CHARACTERS_MAX).contains(&name.chars().count()) && name.len() <= 2 * NAME_CHARACTERS_MAX;
+    if fits && name.chars().all(is_allowed) {
+        return Ok(());
+    }
+    let shown: String = name.chars().take(NAME_CHARACTERS_MAX + 1).collect();
+    Err(coded!(error::OutletNameWrong { name: escaped(&shown), most: NAME_CHARACTERS_MAX }))
+}
+
+/// A key for a webhook's signature: 32 random bytes in hexadecimal.
+pub fn random_secret() -> Result<String, getrandom::Error> {
+    let mut bytes = [0_u8; 32];
+    getrandom::fill(&mut bytes)?;
+    Ok(bytes.iter().map(|byte| format!("{byte:02x}")).collect())
+}
+
+/// The settings of an outlet after `given` has changed those `before`. Its `selector` is parsed already.
+pub fn changed(
+    before: Option<&OutletSettings>,
+    given: api::OutletSettings,
+    selector: Option<Selector>,
+    registry: &Registry,
+) -> Result<OutletSettings, Message> {
+    let secrets_before = before.and_then(|before| before.secrets.as_ref());
+    let url = given.url.or_else(|| Some(secrets_before?.url.text.clone())).unwrap_or_default();
+    let is_same_kind = before.is_some_and(|before| kind(&before.receiver) == kind(&url));
+    let kept_secret = || secrets_before.filter(|_| is_same_kind)?.secret.as_ref().map(|secret| secret.text.clone());
+    let secret = given.secret.or_else(kept_secret).filter(|secret| !secret.is_empty());
+    let authority_file = given.authority_file.or_else(|| Some(before?.authority_file.clone())).unwrap_or_default();
+    for (setting, text) in
+        [("url", &*url), ("secret", secret.as_deref().unwrap_or_default()), ("authority_file", &authority_file)]
+    {
+        check_size(setting, text.len(), TEXT_BYTES_MAX)?;
+    }
+    let default_interval_s = if kind(&url) == "folder" { FOLDER_INTERVAL_S } else { 0 };
+    let interval_s = given.interval_s.or(before.map(|before| before.interval_s)).unwrap_or(default_interval_s);
+    check_size("interval_s", interval_s as usize, INTERVAL_S_MAX as usize)?;
+    let mut settings = OutletSettings {
+        receiver: url.trim().to_owned(),
+        secrets: Some(OutletSecrets {
+            url: Password { text: url.trim().to_owned() },
+            secret: secret.map(|text| Password { text }),
+        }),
+        selector: if given.selector.is_some() { selector } else { before.and_then(|before| before.selector.clone()) },
+        authority_file,
+        interval_s,
+        home_assistant: given.home_assistant.or(before.map(|before| before.home_assistant)).unwrap_or(false),
+    };
+    match Target::of(&settings)? {
+        Target::Webhook { url, .. } => settings.receiver = url.origin().ascii_serialization(),
+        Target::Broker { .. } => {}
+        Target::Folder(path) => drop(std::fs::read_dir(&path).map_err(|error| unusable(&path, &error))?),
+    }
+    if let Some(path) = authority_path(&settings) {
+        security::tls::to_services(Some(&path)).map_err(|error| unusable(&path, &error))?;
+    }
+    check_home_assistant(&settings, registry)?;
+    Ok(settings)
+}
+
+fn check_size(setting: &str, value: usize, most: usize) -> Result<(), Message> {
+    if value > most { Err(coded!(error::OutletSettingTooLarge { setting, value, most })) } else { Ok(()) }
+}
+
+fn unusable(path: &Path, error: &dyn std::fmt::Display) -> Message {
+    coded!(error::OutletPathUnusable { path: path.display(), error })
+}
+
+fn check_home_assistant(settings: &OutletSettings, registry: &Registry) -> Result<(), Message> {
+    let is_small = |selector: &Selector| {
+        let mut selected = registry.meters.values().filter(|meter| registry.is_selected(meter, selector));
+        selected.nth(HOME_ASSISTANT_METERS_MAX).is_none()
+    };
+    let is_fit = || kind(&settings.receiver) == "mqtt" && settings.selector.as_ref().is_some_and(is_small);
+    if settings.home_assistant && !is_fit() {
+        return Err(coded!(error::HomeAssistantUnfit { most: HOME_ASSISTANT_METERS_MAX }));
+    }
+    Ok(())
+}
+
+pub(super) fn authority_path(settings: &OutletSettings) -> Option<PathBuf> {
+    (!settings.authority_file.is_empty()).then(|| PathBuf::from(&settings.authority_file))
+}
+
+impl Target {
+    /// No error repeats the URL, which may be secret.
+    pub(super) fn of(settings: &OutletSettings) -> Result<Self, Message> {
+        let wrong = || coded!(error::OutletUrlWrong);
+        let OutletSecrets { url, secret } = settings.secrets.as_ref().ok_or_else(wrong)?;
+        let url = Url::parse(&url.text).map_err(|_| wrong())?;
+        let secret = secret.as_ref().map(|secret| secret.text.clone());
+        let has_more_than_path = url.query().is_some() || url.fragment().is_some();
+        match url.scheme() {
+            "http" | "https" => {
+                Ok(Self::Webhook { url, secret: secret.ok_or_else(|| coded!(error::OutletSecretMissing))? })
+            }
+            "mqtt" | "mqtts" if url.has_host() && !has_more_than_path => {
+                Self::broker(&url, secret, authority_path(settings))
+            }
+            "file" if !has_more_than_path => url.to_file_path().map(Self::Folder).map_err(|()| wrong()),
+            _ => Err(wrong()),
+        }
+    }
+
+    fn broker(url: &Url, password: Option<String>, authority_file: Option<PathBuf>) -> Result<Self, Message> {
+        let decoded = |text: &str| percent_decode_str(text).decode_utf8_lossy().into_owned();
+        let login = match password {
+            _ if url.password().is_some() => return Err(coded!(error::OutletLoginWrong)),
+            Some(password) if !url.username().is_empty() => Some(Login { user: decoded(url.username()), password }),
+            None if url.username().is_empty() => None,
+            _ => return Err(coded!(error::OutletLoginWrong)),
+        };
+        let topic = decoded(url.path().trim_matches('/'));
+        if topic.contains(|letter: char| ['+', '#', '$'].contains(&letter) || letter.is_control()) {
+            return Err(coded!(error::OutletTopicWrong { topic: escaped(&topic) }));
+        }
+        let is_encrypted = url.scheme() == "mqtts";
+        let host = url.host_str().unwrap_or_default().trim_matches(['[', ']']).to_owned();
+        let port = url.port().unwrap_or(if is_encrypted { 8883 } else { 1883 });
+        let broker = mqtt::Broker { host, port, is_encrypted, authority_file, login, client_id: None };
+        Ok(Self::Broker { broker, topic: if topic.is_empty() { DEFAULT_TOPIC.to_owned() } else { topic } })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn given(url: &str, secret: Option<&str>) -> api::OutletSettings {
+        api::OutletSettings { url: Some(url.to_owned()), secret: secret.map(str::to_owned), ..Default::default() }
+    }
+
+    fn new(given: api::OutletSettings) -> Result<OutletSettings, Message> {
+        changed(None, given, None, &Registry::default())
+    }
+
+    #[test]
+    fn a_wrong_url_is_refused_without_being_repeated() {
+        for (url, secret, code) in [
+            ("erp.example.com/s3cret", None, "outlet-url-wrong"),
+            ("ftp://me:s3cret@host/", None, "outlet-url-wrong"),
+            ("mqtt://host/plant/#", None, "outlet-url-wrong"),
+            ("file://host/share", None, "outlet-url-wrong"),
+            ("https://host/s3cret", None, "outlet-secret-missing"),
+            ("mqtt://me:s3cret@host", Some("x"), "outlet-login-wrong"),
+            ("mqtt://me@host", None, "outlet-login-wrong"),
+            ("mqtt://host", Some("s3cret"), "outlet-login-wrong"),
+            ("mqtt://host/a/+/b", None, "outlet-topic-wrong"),
+            ("file:///no/such/folder", None, "outlet-path-unusable"),
+        ] {
+            let refused = new(given(url, secret)).expect_err("refused");
+            assert!(refused.code == code && !refused.text.contains("s3cret"), "{url}: {refused:?}");
+        }
+    }
+
+    #[test]
+    fn a_change_keeps_the_secret_unless_it_changes_the_kind_of_receiver() {
+        let webhook = new(given("https://me:pass@erp.example.com/s3cret?key=1", Some("sesame"))).expect("valid");
+        assert_eq!(webhook.receiver, "https://erp.example.com");
+        let change = |given| changed(Some(&webhook), given, None, &Registry::default()).expect("valid");
+        let slower = change(api::OutletSettings { interval_s: Some(5), ..Default::default() });
+        assert_eq!(slower, OutletSettings { interval_s: 5, ..webhook.clone() });
+        assert_eq!(change(given("mqtt://broker", None)).secrets.expect("valid").secret, None);
+    }
+
+    #[test]
+    fn user_and_topic_are_decoded_from_the_url_of_a_broker() {
+        let settings = new(given("mqtts://me%40home@[::1]/供热/north/", Some("sesame"))).expect("valid");
+        let Ok(Target::Broker { broker, topic }) = Target::of(&settings) else { unreachable!() };
+        assert_eq!(
+            (&*broker.host, broker.port, &*broker.login.expect("valid").user, &*topic),
+            ("::1", 8883, "me@home", "供热/north")
+        );
+    }
+}

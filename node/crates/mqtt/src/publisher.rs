@@ -1,0 +1,66 @@
+//! A connection in the newest version that the broker speaks.
+
+use security::tls::service::{self, ServiceStream};
+use tokio::net::TcpStream;
+use tokio_util::either::Either;
+
+use crate::terms::{Broker, Message, MqttError};
+use crate::{v5, v311};
+
+pub struct Publisher(Version);
+
+enum Version {
+    V5(v5::Connection),
+    V311(v311::Connection),
+}
+
+impl Publisher {
+    pub async fn connect(broker: &Broker) -> Result<Self, MqttError> {
+        if let Some(connection) = v5::Connection::log_in(broker, stream(broker).await?).await? {
+            return Ok(Self(Version::V5(connection)));
+        }
+        Ok(Self(Version::V311(v311::Connection::log_in(broker, stream(broker).await?).await?)))
+    }
+
+    /// Otherwise the broker may acknowledge a message that it denies.
+    pub const fn is_version_5(&self) -> bool {
+        matches!(self.0, Version::V5(_))
+    }
+
+    /// Waits until all are acknowledged. Returns those that the broker has denied to this user.
+    pub async fn publish<'m>(&mut self, messages: &'m [Message]) -> Result<Vec<&'m Message>, MqttError> {
+        match &mut self.0 {
+            Version::V5(connection) => connection.publish(messages).await,
+            Version::V311(connection) => connection.publish(messages, None).await.map(|_| Vec::new()),
+        }
+    }
+
+    /// Returns whether the first message is known to be published. In version 3.1.1 only a subscription shows that, for which a broker
+    /// may close the connection.
+    pub async fn publish_and_verify(&mut self, messages: &[Message]) -> Result<bool, MqttError> {
+        match &mut self.0 {
+            Version::V5(connection) => Ok(connection.publish(messages).await?.first().copied() != messages.first()),
+            Version::V311(connection) => connection.publish(messages, messages.first()).await,
+        }
+    }
+
+    /// Everything is acknowledged, so a connection that breaks now harms nobody.
+    pub async fn close(self) {
+        match self.0 {
+            Version::V5(connection) => connection.close().await,
+            Version::V311(connection) => connection.close().await,
+        }
+    }
+}
+
+async fn stream(broker: &Broker) -> Result<ServiceStream, MqttError> {
+    let Broker { host, port, .. } = broker;
+    let stream =
+        TcpStream::connect((host.as_str(), *port)).await.and_then(|stream| stream.set_nodelay(true).map(|()| stream));
+    let stream = stream.map_err(|error| MqttError::Other(format!("{host}:{port}: {error}")))?;
+    if !broker.is_encrypted {
+        return Ok(Either::Left(stream));
+    }
+    let stream = service::encrypt(stream, host, broker.authority_file.as_deref()).await;
+    stream.map_err(|error| MqttError::Encryption(format!("{host}:{port}: {error}")))
+}

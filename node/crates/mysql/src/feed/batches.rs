@@ -1,0 +1,208 @@
+//! The batches that follow a position in the feed.
+
+use mysql_async::{Row, Value};
+use sql::connection::{DatabaseError, Session, as_ms, cell, millis, only};
+
+use super::keys;
+use crate::slot_key::SlotKey;
+use crate::{CLOCK_TOLERANCE_MS, Reader};
+
+/// Batches of the first query. Each further one takes four times as many, since a batch has one key or thousands.
+const FIRST_BATCHES: usize = 4;
+const BATCHES_MAX: usize = 1_024;
+
+/// A place between two keys of the feed. The default is before the first batch of any database.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct FeedPosition {
+    pub batch: u64,
+    pub token: u64,
+    /// So many keys of the batch are before it.
+    pub offset: u32,
+    /// Whatever was committed before this moment is before it, Unix ms.
+    pub at: u64,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum FeedStart {
+    Oldest,
+    Now,
+    After(FeedPosition),
+}
+
+/// The keys of one batch from a position on; at least one.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct FeedBatch {
+    pub start: FeedPosition,
+    pub keys: Vec<SlotKey>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct FeedBatches {
+    pub start: FeedPosition,
+    pub batches: Vec<FeedBatch>,
+    /// All keys of the feed behind `start`.
+    pub backlog: u64,
+}
+
+/// Why a position cannot be followed, and where to go on.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum FeedGap {
+    /// Keys behind it are not kept any more. None of them had a slot before `from_slot`.
+    Expired { from_slot: u64, resume: FeedPosition },
+    /// The database does not have its batch. It has all that its reader got before `resume`.
+    Restored { resume: FeedPosition },
+}
+
+/// A row of `feed_batch`. The default is row 0.
+#[derive(Debug, Default)]
+struct StoredBatch {
+    number: u64,
+    token: u64,
+    committed_at: u64,
+    readings: u32,
+    total: u64,
+    /// `None` once they have expired.
+    keys: Option<Vec<u8>>,
+}
+
+impl StoredBatch {
+    fn from_row(row: &Row) -> Option<Self> {
+        Some(Self {
+            number: cell(row, "number")?,
+            token: cell(row, "token")?,
+            committed_at: cell(row, "committed_at_ms")?,
+            readings: cell(row, "readings")?,
+            total: cell(row, "total")?,
+            keys: cell(row, "reading_keys")?,
+        })
+    }
+
+    const fn position(&self, offset: u32) -> FeedPosition {
+        FeedPosition { batch: self.number, token: self.token, offset, at: self.committed_at }
+    }
+
+    const fn end(&self) -> FeedPosition {
+        self.position(self.readings)
+    }
+}
+
+impl Reader {
+    /// The batches from `start` on, until they have about `keys` keys.
+    pub async fn feed_batches(
+        &self,
+        start: FeedStart,
+        keys: usize,
+    ) -> Result<Result<FeedBatches, FeedGap>, DatabaseError> {
+        let read = async |session: &mut Session| {
+            let start = match start {
+                FeedStart::Oldest => oldest(session).await?,
+                FeedStart::Now => newest(session).await?.end(),
+                FeedStart::After(position) => position,
+            };
+            batches_after(session, start, keys).await
+        };
+        self.connection.run(read).await
+    }
+}
+
+async fn batches_after(
+    session: &mut Session,
+    start: FeedPosition,
+    keys_wanted: usize,
+) -> Result<Result<FeedBatches, FeedGap>, DatabaseError> {
+    let first = match start.batch {
+        0 => StoredBatch::default(),
+        number => select(session, "WHERE number >= ? ORDER BY number LIMIT 1", vec![number.into()])
+            .await?
+            .pop()
+            .unwrap_or_default(),
+    };
+    if first.number > start.batch && first.keys.is_none() {
+        return expired(session, start.batch).await.map(Err);
+    }
+    if first.number != start.batch || first.token != start.token || first.readings < start.offset {
+        return restored(session, start).await.map(Err);
+    }
+    let keys_before = first.total.saturating_sub((first.readings - start.offset).into());
+    let mut batches = Vec::new();
+    let mut keys_found = 0;
+    let mut stored = vec![first];
+    let mut next_number = start.batch;
+    let mut limit = FIRST_BATCHES;
+    while !stored.is_empty() {
+        for batch in stored {
+            let offset = if batch.number == start.batch { start.offset } else { 0 };
+            let is_needed = offset < batch.readings;
+            if batch.number != next_number || is_needed && batch.keys.is_none() {
+                return expired(session, next_number).await.map(Err);
+            }
+            next_number += 1;
+            if is_needed {
+                let keys = keys_of(session, &batch)?.split_off(offset as usize);
+                keys_found += keys.len();
+                batches.push(FeedBatch { start: batch.position(offset), keys });
+            }
+        }
+        if keys_found >= keys_wanted || limit > BATCHES_MAX {
+            break;
+        }
+        let condition = format!("WHERE number >= ? ORDER BY number LIMIT {limit}");
+        stored = select(session, &condition, vec![next_number.into()]).await?;
+        limit *= 4;
+    }
+    let backlog = newest(session).await?.total.saturating_sub(keys_before);
+    Ok(Ok(FeedBatches { start, batches, backlog }))
+}
+
+fn keys_of(session: &Session, batch: &StoredBatch) -> Result<Vec<SlotKey>, DatabaseError> {
+    let keys = batch.keys.as_deref().and_then(keys::decode).filter(|keys| keys.len() == batch.readings as usize);
+    keys.ok_or_else(|| session.unexpected("table", "feed_batch"))
+}
+
+/// For a reader that lacks keys from batch `number` on.
+async fn expired(session: &mut Session, number: u64) -> Result<FeedGap, DatabaseError> {
+    let resume = oldest(session).await?;
+    // Rows that somebody has deleted by hand leave no slot behind.
+    let resume = if resume.batch < number { after_hole(session, number).await? } else { resume };
+    let sql = format!(
+        "SELECT {} FROM feed_batch WHERE number BETWEEN ? AND ? AND reading_keys IS NULL",
+        millis("MIN(oldest_slot)")
+    );
+    let slots = session.select(&sql, vec![number.into(), resume.batch.into()], only::<Option<u64>>).await?;
+    Ok(FeedGap::Expired { from_slot: slots.into_iter().flatten().next().unwrap_or(0), resume })
+}
+
+async fn after_hole(session: &mut Session, number: u64) -> Result<FeedPosition, DatabaseError> {
+    let next = select(session, "WHERE number >= ? ORDER BY number LIMIT 1", vec![number.into()]).await?;
+    Ok(next.first().map(|batch| batch.position(0)).unwrap_or_default())
+}
+
+/// Batches that are older than the lost one are from before the restore: those after it were committed later.
+async fn restored(session: &mut Session, lost: FeedPosition) -> Result<FeedGap, DatabaseError> {
+    let before = session.moment(lost.at.saturating_sub(CLOCK_TOLERANCE_MS))?;
+    let condition = "WHERE number < ? AND committed_at < ? ORDER BY number DESC LIMIT 1";
+    let common = select(session, condition, vec![lost.batch.into(), before]).await?;
+    Ok(FeedGap::Restored { resume: common.first().map(StoredBatch::end).unwrap_or_default() })
+}
+
+async fn oldest(session: &mut Session) -> Result<FeedPosition, DatabaseError> {
+    match select(session, "WHERE reading_keys IS NOT NULL ORDER BY number LIMIT 1", Vec::new()).await?.first() {
+        Some(batch) => Ok(batch.position(0)),
+        None => {
+            let expired =
+                select(session, "WHERE reading_keys IS NULL ORDER BY number DESC LIMIT 1", Vec::new()).await?;
+            Ok(expired.first().map(StoredBatch::end).unwrap_or_default())
+        }
+    }
+}
+
+async fn newest(session: &mut Session) -> Result<StoredBatch, DatabaseError> {
+    Ok(select(session, "ORDER BY number DESC LIMIT 1", Vec::new()).await?.pop().unwrap_or_default())
+}
+
+async fn select(session: &mut Session, condition: &str, values: Vec<Value>) -> Result<Vec<StoredBatch>, DatabaseError> {
+    let committed_at = as_ms("committed_at");
+    let sql =
+        format!("SELECT number, token, {committed_at}, readings, total, reading_keys FROM feed_batch {condition}");
+    session.select(&sql, values, StoredBatch::from_row).await
+}

@@ -1,0 +1,148 @@
+use std::collections::BTreeSet;
+
+use base::clock::cluster_now;
+use mysql::testing::TestDatabase;
+use mysql::{FeedGap, FeedPosition, FeedStart, Reader, RecordWriter, SessionPurpose, SlotKey, TelegramStore};
+use protocol::api::peer::SpoolRecord;
+use protocol::meter::Quality;
+
+use super::read::marked;
+use super::{NINE, QUARTER, WriteAll as _, miss, reading};
+
+const DAY: u64 = 86_400_000;
+
+/// The keys from `start` on, and the position behind them.
+pub async fn follow(reader: &Reader, mut start: FeedStart) -> Result<(Vec<SlotKey>, FeedPosition), FeedGap> {
+    let mut keys = Vec::new();
+    loop {
+        let found = reader.feed_batches(start, 10).await.unwrap()?;
+        let Some(last) = found.batches.last() else { return Ok((keys, found.start)) };
+        start = FeedStart::After(FeedPosition { offset: last.start.offset + last.keys.len() as u32, ..last.start });
+        keys.extend(found.batches.into_iter().flat_map(|batch| batch.keys));
+    }
+}
+
+/// Meter, quarter since nine, joule and quality of what follows `position`, which moves.
+async fn news(reader: &Reader, position: &mut FeedPosition) -> Vec<(u64, i64, i64, u32)> {
+    let (keys, end) = follow(reader, FeedStart::After(*position)).await.unwrap();
+    *position = end;
+    let rows = reader.readings_with(&BTreeSet::from_iter(keys)).await.unwrap();
+    let quarter = |slot: u64| (slot.cast_signed() - NINE.cast_signed()) / QUARTER.cast_signed();
+    rows.iter().map(|row| (row.meter_id, quarter(row.slot), row.values[0].unwrap(), row.quality.unwrap())).collect()
+}
+
+#[tokio::test]
+async fn late_replaced_and_redecoded_readings_come_once_more_and_missed_slots_do_not() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let mut writer = db.migrated().await;
+    let reader = Reader::new(db.config());
+    let mut position = follow(&reader, FeedStart::Now).await.unwrap().1;
+    let backfilled = marked(reading(1, NINE - QUARTER, 4), Quality::BACKFILLED);
+    writer.write_all(&[reading(1, NINE, 5), backfilled, miss(2, NINE, "no-answer")]).await.unwrap();
+    assert_eq!(news(&reader, &mut position).await, [(1, -1, 4, 4096), (1, 0, 5, 1)]);
+    assert_eq!(news(&reader, &mut position).await, []);
+
+    writer.write_all(&[reading(1, NINE - QUARTER, 3), reading(2, NINE - 400 * DAY, 7)]).await.unwrap();
+    assert_eq!(news(&reader, &mut position).await, [(1, -1, 3, 1), (2, -38_400, 7, 1)]);
+
+    let pushed =
+        |seconds: u64, joule| SpoolRecord { epoch: 0, heard_at: NINE + seconds * 1_000, ..reading(3, NINE, joule) };
+    for (record, stored) in [(pushed(20, 9), 9), (pushed(10, 8), 8), (pushed(30, 10), 8)] {
+        writer.write_all(&[record]).await.unwrap();
+        assert_eq!(news(&reader, &mut position).await, [(3, 0, stored, 1)]);
+    }
+
+    let mut store = TelegramStore::connect(&db.config(), 0, "UTC").await.unwrap();
+    let before = store.page(1, mysql::SlotSpan::default(), None).await.unwrap().remove(1);
+    store.write(&[mysql::Correction { before, after: reading(1, NINE, 50) }]).await.unwrap();
+    assert_eq!(news(&reader, &mut position).await, [(1, 0, 50, 1)]);
+}
+
+#[tokio::test]
+async fn a_reader_beside_three_writers_passes_no_reading() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    db.migrated().await;
+    let write = async |first_meter: u64| {
+        let mut writer = RecordWriter::connect(&db.config()).await.unwrap();
+        for round in 0..15 {
+            let meters = first_meter..first_meter + 1 + round % 3 * 120;
+            writer
+                .write_all(&Vec::from_iter(meters.map(|meter| reading(meter, NINE + round * QUARTER, 1))))
+                .await
+                .unwrap();
+        }
+    };
+    let reader = Reader::new(db.config());
+    let mut position = FeedPosition::default();
+    let mut received = BTreeSet::new();
+    let is_written = std::cell::Cell::new(false);
+    let writers = async {
+        tokio::join!(write(1_000), write(2_000), write(3_000));
+        is_written.set(true);
+    };
+    let read = async {
+        loop {
+            let is_last = is_written.get();
+            received.extend(news(&reader, &mut position).await);
+            if is_last {
+                break;
+            }
+        }
+    };
+    tokio::join!(writers, read);
+    assert_eq!([received.len().to_string()], *db.sql("SELECT COUNT(*) FROM reading").await);
+    assert_eq!(received.len(), 3 * 5 * (1 + 121 + 241));
+}
+
+#[tokio::test]
+async fn a_position_behind_expired_keys_names_their_oldest_slot_and_one_at_their_end_goes_on() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let mut writer = db.migrated().await;
+    let mut session = mysql::connect(&db.config(), SessionPurpose::Maintain).await.unwrap();
+    let reader = Reader::new(db.config());
+    let mut ends = vec![FeedPosition::default()];
+    for (day, slots) in [(40, [NINE - 9 * DAY, NINE]), (38, [NINE - 5 * DAY, NINE + QUARTER])] {
+        for slot in slots {
+            writer.write_all(&[reading(1, slot, 1)]).await.unwrap();
+            ends.push(follow(&reader, FeedStart::Now).await.unwrap().1);
+        }
+        db.sql(&format!(
+            "UPDATE feed_batch SET committed_at = UTC_DATE() - INTERVAL {day} DAY WHERE reading_keys IS NOT NULL"
+        ))
+        .await;
+        while mysql::expire_feed(&mut session, cluster_now()).await.unwrap() {}
+    }
+    writer.write_all(&[reading(2, NINE, 1)]).await.unwrap();
+    assert!(!mysql::expire_feed(&mut session, cluster_now()).await.unwrap());
+    assert_eq!(db.sql("SELECT number FROM feed_batch ORDER BY number").await, ["0", "2", "4", "5"]);
+
+    let kept = [SlotKey { meter: 2, slot: NINE, kind: 1 }];
+    for (position, days) in ends.iter().zip([9, 9, 5, 5]) {
+        let Err(FeedGap::Expired { from_slot, resume }) = follow(&reader, FeedStart::After(*position)).await else {
+            panic!("{position:?}")
+        };
+        assert_eq!(from_slot, NINE - days * DAY);
+        assert_eq!(follow(&reader, FeedStart::After(resume)).await.unwrap().0, kept);
+    }
+    for start in [FeedStart::After(ends[4]), FeedStart::Oldest] {
+        assert_eq!(follow(&reader, start).await.unwrap().0, kept);
+    }
+}
+
+#[tokio::test]
+async fn after_a_restore_a_lost_position_fails_also_once_its_number_is_given_again() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let mut writer = db.migrated().await;
+    let reader = Reader::new(db.config());
+    writer.write_all(&[reading(1, NINE, 1)]).await.unwrap();
+    db.sql("UPDATE feed_batch SET committed_at = committed_at - INTERVAL 1 DAY WHERE number = 1").await;
+    let dumped = follow(&reader, FeedStart::Now).await.unwrap().1;
+    writer.write_all(&[reading(2, NINE, 1)]).await.unwrap();
+    let lost = follow(&reader, FeedStart::Now).await.unwrap().1;
+    db.sql("DELETE FROM feed_batch WHERE number > 1").await;
+    for meter in 3..6 {
+        assert_eq!(follow(&reader, FeedStart::After(lost)).await, Err(FeedGap::Restored { resume: dumped }));
+        writer.write_all(&[reading(meter, NINE, 1)]).await.unwrap();
+    }
+    assert_eq!(follow(&reader, FeedStart::After(dumped)).await.unwrap().0.len(), 3);
+}

@@ -1,0 +1,62 @@
+//! The ways of docs/guide/connect.md, with real peers.
+
+mod certificate;
+mod feed;
+mod http;
+mod outlets;
+
+use std::collections::BTreeSet;
+use std::process::{Command, Output};
+
+use serde_json::Value;
+
+use crate::harness::{Node, access};
+
+/// It trusts the cluster's authority, and shows the administrator's token.
+fn curl(node: &Node, path: &str) -> Command {
+    let mut curl = anonymous_curl(node, path);
+    curl.args(["--oauth2-bearer", &access::token(&node.data_dir)]);
+    curl
+}
+
+pub fn anonymous_curl(node: &Node, path: &str) -> Command {
+    let mut curl = plain_curl();
+    curl.arg("--cacert")
+        .arg(node.data_dir.join("certificates/authorities.pem"))
+        .arg(format!("https://{}{path}", node.address()));
+    curl
+}
+
+/// The status follows the body, in a line of its own.
+fn plain_curl() -> Command {
+    let mut curl = Command::new("curl");
+    curl.args([
+        "--disable",
+        "--silent",
+        "--show-error",
+        "--noproxy",
+        "*",
+        "--max-time",
+        "60",
+        "--write-out",
+        "\n%{http_code}",
+    ]);
+    curl
+}
+
+/// The status and the body.
+pub fn fetch(curl: &mut Command) -> (u16, String) {
+    let Output { stdout, .. } = curl.output().expect("curl runs");
+    let text = String::from_utf8_lossy(&stdout);
+    let (body, status) = text.rsplit_once('\n').expect("a status");
+    (status.parse().expect("a number"), body.to_owned())
+}
+
+pub fn json(text: &str) -> Value {
+    serde_json::from_str(text).expect(text)
+}
+
+/// Meter and slot, as `plant::readings` gives them.
+fn keys<'a>(rows: impl IntoIterator<Item = &'a Value>) -> BTreeSet<String> {
+    rows.into_iter().map(|row| format!("{}\t{}", row["meter_id"], row["slot"])).collect()
+}
