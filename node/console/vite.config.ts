@@ -8,7 +8,7 @@ export default defineConfig({
   build: {
     target: "es2022",
     assetsInlineLimit: 0,
-    chunkSizeWarningLimit: 1100,
+    chunkSizeWarningLimit: 1200,
     modulePreload: { polyfill: false },
     // Of everything that is built in.
     license: { fileName: "licences.txt" },

@@ -17,6 +17,7 @@ mod files;
 pub mod history;
 mod names;
 mod office;
+mod tariffs;
 #[cfg(test)]
 mod tests;
 mod weather;

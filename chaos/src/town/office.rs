@@ -1,15 +1,13 @@
-//! What the demo's billing office needs to share costs and to send statements: the district's tariffs and costs, an issuer, and
-//! the addresses and advances of accounts.
+//! What the demo's billing office needs to send statements: tariffs, an issuer, and the addresses and advances of accounts.
 
-use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use anyhow::{Context as _, Result};
+use protocol::api::admin::Issuer;
 use protocol::api::admin::billing_client::BillingClient;
 use protocol::api::admin::delivery_client::DeliveryClient;
-use protocol::api::admin::{Cost, Issuer, Tariff};
 
-use super::files::{import, tariff};
+use super::files::import;
 use super::{DAY_S, Town, date};
 use crate::programs::Console;
 
@@ -17,28 +15,7 @@ impl Town {
     /// After [`Self::enter`]. Doing it again changes nothing.
     pub async fn open_office(&self, console: Console, from: i64) -> Result<()> {
         let mut billing = BillingClient::new(console.clone());
-        let buildings: BTreeSet<_> = self.allocators().filter_map(|device| device.labels.get(..4)).collect();
-        for building in buildings {
-            let selector =
-                Vec::from_iter(building.iter().skip(2).map(|(label, value)| format!("{label}={value}"))).join(",");
-            let rules = [("heating_by", "allocators"), ("hot_water_use_percent", "")]
-                .map(|(name, value)| (name.into(), value.into()));
-            let name = format!("shared, {}", building.last().map_or("", |(_, name)| name));
-            let shared = Tariff { name, selector, preset: "germany".into(), rules: rules.into(), ..tariff(from) };
-            billing.set_tariff(shared).await.context("the district's tariff")?;
-            let place = building.iter().map(|(label, value)| ((*label).to_owned(), value.clone())).collect();
-            let [name, currency, amount] = ["Maintenance and metering", "EUR", "730"].map(str::to_owned);
-            let cost = Cost {
-                place,
-                name,
-                from: date(from),
-                to: date(from + 365 * DAY_S),
-                currency,
-                amount,
-                ..Cost::default()
-            };
-            billing.set_cost(cost).await.context("the district's costs")?;
-        }
+        self.enter_tariffs(&mut billing, from).await?;
         let [name, address, contact, note] = [
             "Town Heat Works",
             "1 Boiler Lane\nHarbour",

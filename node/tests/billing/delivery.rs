@@ -65,7 +65,7 @@ impl Drop for MailServer {
 }
 
 /// As another program reads it, with single spaces.
-fn pdf_text(clerk: &Clerk, name: &str) -> String {
+pub fn pdf_text(clerk: &Clerk, name: &str) -> String {
     let output = Command::new("pdftotext").arg("-layout").arg(clerk.path(name)).arg("-").output().expect("it runs");
     assert!(output.status.success() && output.stderr.is_empty(), "{}", complaint(&output));
     String::from_utf8_lossy(&output.stdout).split_whitespace().collect::<Vec<_>>().join(" ")

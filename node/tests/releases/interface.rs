@@ -30,9 +30,10 @@ fn every_field_that_an_answer_has_gained_is_appended_in_csv() {
     let fields = |descriptors: &[u8]| -> BTreeMap<String, BTreeSet<String>> {
         let files = FileDescriptorSet::decode(descriptors).expect("descriptors").file.into_iter();
         let messages = files.filter(|file| file.package() == "hearth.admin.v1").flat_map(|file| file.message_type);
-        // The command line prints none of these.
+        // The command line prints none of these, or has its own list of their columns.
         let printed = messages.filter(|it| {
-            !it.name().ends_with("Request") && !["ScanReport", "ListPart", "ExportPart"].contains(&it.name())
+            !it.name().ends_with("Request")
+                && !["ScanReport", "ListPart", "ExportPart", "ExportRow"].contains(&it.name())
         });
         printed
             .map(|it| (it.name().to_owned(), it.field.iter().map(|field| field.name().to_owned()).collect()))
@@ -153,7 +154,9 @@ fn flags(help: &str) -> BTreeSet<String> {
 
 fn required(help: &str) -> usize {
     let usage = help.lines().find(|line| line.starts_with("Usage:")).expect("a usage line");
-    usage.split(' ').filter(|word| word.starts_with('<')).count()
+    // A group of alternatives, such as <--name <NAME>|--area <M2>>, is one requirement.
+    let is_alternative = |word: &&str| word.contains(">|");
+    usage.split(' ').filter(|word| word.starts_with('<') && !is_alternative(word)).count()
 }
 
 /// A test of `cli/json.rs` holds the golden file to what the program prints.

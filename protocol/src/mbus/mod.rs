@@ -45,6 +45,7 @@ pub mod selection;
 pub mod service;
 mod task;
 mod telegram;
+mod temperature_sums;
 pub mod text;
 pub mod time;
 pub mod transaction;

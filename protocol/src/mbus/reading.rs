@@ -59,6 +59,7 @@ pub(super) fn assemble(telegrams: &[Payload<'_>], profile: &Profile) -> Decoded 
         reading.due = Some(date);
         reading.extras.extend(values);
     }
+    reading.extras.extend(super::temperature_sums::find(header, &records));
     let unread = unread::registers(telegrams, &columns, &profile.skips, reading.extra(ExtraQuantity::AllocatorUnits));
     if !unread.is_empty() {
         reading.quality = reading.quality.with(Quality::UNREAD_REGISTER);

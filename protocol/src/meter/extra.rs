@@ -1,4 +1,4 @@
-//! The quantities of allocators, room sensors, valves and due dates, which have no column of their own.
+//! The quantities of allocators, room sensors, valves, due dates and mean temperatures, which have no column of their own.
 
 use super::Quantity;
 use crate::mbus::time::TimePoint;
@@ -26,11 +26,15 @@ pub enum ExtraQuantity {
     TargetTemp,
     /// How far a valve is open, per cent.
     ValvePercent,
+    /// A register that sums volume times supply temperature, L·°C.
+    SupplyTempVolume,
+    /// The same with the return temperature.
+    ReturnTempVolume,
 }
 
 impl ExtraQuantity {
     /// Spool records number them in this order, behind [`Quantity::ALL`]. Only append.
-    pub const ALL: [Self; 10] = [
+    pub const ALL: [Self; 12] = [
         Self::AllocatorUnits,
         Self::RoomTemp,
         Self::RadiatorTemp,
@@ -41,6 +45,8 @@ impl ExtraQuantity {
         Self::DueAllocatorUnits,
         Self::TargetTemp,
         Self::ValvePercent,
+        Self::SupplyTempVolume,
+        Self::ReturnTempVolume,
     ];
 
     /// Each with its number in a spool record.
@@ -66,6 +72,8 @@ impl ExtraQuantity {
             Self::DueAllocatorUnits => "due_allocator_units",
             Self::TargetTemp => "target_temp",
             Self::ValvePercent => "valve_percent",
+            Self::SupplyTempVolume => "supply_temp_volume",
+            Self::ReturnTempVolume => "return_temp_volume",
         }
     }
 
@@ -76,6 +84,7 @@ impl ExtraQuantity {
             Self::RoomTemp | Self::RadiatorTemp | Self::TargetTemp => Quantity::SupplyTemp.unit(),
             Self::Humidity => "m%RH",
             Self::ValvePercent => "%",
+            Self::SupplyTempVolume | Self::ReturnTempVolume => "L°C",
             Self::DueEnergy | Self::DueCoolingEnergy => Quantity::Energy.unit(),
             Self::DueVolume => Quantity::Volume.unit(),
         }

@@ -34,6 +34,8 @@ impl FeatureLevel {
     pub const CARRIED_CHARGES: Self = Self::OPTICAL_HEADS;
     /// State version 11: outlets. Every writer of readings adds them to the feed.
     pub const FEED: Self = Self::OPTICAL_HEADS;
+    /// Named charges, facts of homes and buildings, fuel with quantities, and imported temperatures.
+    pub const PRICE_LISTS: Self = Self::OPTICAL_HEADS;
     /// The highest level that this release reads.
     pub const NEWEST: Self = Self::OPTICAL_HEADS;
 

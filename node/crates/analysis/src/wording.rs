@@ -51,7 +51,16 @@ fn message(stored: &StoredFinding, meter: &MeterPlace, unit: Unit, tariffs: &Tar
     };
     let advice = advice.and_then(|known| known.advice.as_ref());
     let price = tariffs.heat_cost(&place, stored.last_day, it.cost);
+    let poor = billing::PoorCooling {
+        cooling: Decimal::new(it.value, 3),
+        target: Decimal::new(it.expected, 3),
+        excess_m3: Unit::M3.amount(it.water),
+    };
+    let is_poor_cooling = it.kind == heat::Kind::PoorCooling;
+    let customer_cost = is_poor_cooling.then(|| tariffs.cost_of_poor_cooling(&place, stored.last_day, poor)).flatten();
+    let currency = tariffs.on(&place, stored.last_day).filter(|_| price.is_some() || customer_cost.is_some());
     api::Finding {
+        customer_cost: customer_cost.map(|cost| cost.to_string()).unwrap_or_default(),
         id: stored.id,
         kind: code,
         parameters,
@@ -72,7 +81,7 @@ fn message(stored: &StoredFinding, meter: &MeterPlace, unit: Unit, tariffs: &Tar
         cost: amount(unit, it.cost),
         unit: unit.name().to_owned(),
         cost_amount: price.map(|(amount, _)| amount.to_string()).unwrap_or_default(),
-        currency: price.map(|(_, currency)| currency.to_owned()).unwrap_or_default(),
+        currency: currency.map(|tariff| tariff.message.currency.clone()).unwrap_or_default(),
         water_m3: amount(Unit::M3, it.water),
         evidence: (!it.evidence.is_empty()).then(|| evidence(it, unit)),
         alarm: None,

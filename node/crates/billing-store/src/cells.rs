@@ -1,7 +1,7 @@
 //! Values on their way into statements and out of rows.
 
 use mysql_async::{Row, Value};
-use sql::connection::cell;
+use sql::connection::{NamedRow, cell};
 
 pub fn message_cell<T: prost::Message + Default>(row: &Row, name: &str) -> Option<T> {
     T::decode(cell::<Vec<u8>>(row, name)?.as_slice()).ok()
@@ -35,4 +35,12 @@ pub fn containing(columns: &str, text: &str) -> (String, Value) {
         format!("LOCATE(CAST(? AS BINARY), CAST(LOWER(CONCAT_WS('\\n', {columns})) AS BINARY)) > 0")
     };
     (sql, text.into())
+}
+
+/// For a table that waits for the migration which adds that column.
+pub fn without_last_column(rows: &mut [NamedRow]) {
+    for (columns, values) in rows {
+        *columns = columns.split_last().map_or(&[], |(_, others)| others);
+        values.pop();
+    }
 }

@@ -7,7 +7,7 @@ use mysql_async::Row;
 use sql::connection::{DatabaseError, cell, only};
 
 use crate::cells::message_cell;
-use crate::store::BillingStore;
+use crate::store::{BillingStore, PRICE_LIST_MIGRATION};
 use mysql::PlantZone;
 
 /// A reading so far from the end of a period is still its value there, ms.
@@ -39,10 +39,12 @@ impl BillingStore {
     ) -> Result<Vec<(PlaceKey, String)>, DatabaseError> {
         let to = run.period.to;
         let of_household = format!("(from_day IS NULL OR from_day < '{to}')");
+        let has_details = self.has_migration(PRICE_LIST_MIGRATION).await?;
         let (table, name, concerns) = match kind {
             BuildingEntry::Household => ("household_entry", super::households::path(), of_household),
             BuildingEntry::Tenancy => {
-                let changes_amounts = "(account IS NOT NULL OR area_m2 IS NOT NULL OR cancels)";
+                let has_facts = if has_details { " OR facts IS NOT NULL" } else { "" };
+                let changes_amounts = format!("(account IS NOT NULL OR area_m2 IS NOT NULL OR cancels{has_facts})");
                 ("household_entry", super::households::path(), format!("{of_household} AND {changes_amounts}"))
             }
             // The entry that it replaces may have had other days.
@@ -50,7 +52,13 @@ impl BillingStore {
                 let same = "o.building_key = h.building_key AND o.name = h.name AND o.from_day = h.from_day";
                 let meets =
                     format!("EXISTS (SELECT 1 FROM cost_entry o WHERE {same} AND o.to_day > '{}')", run.period.from);
-                ("cost_entry", "name".to_owned(), format!("from_day < '{to}' AND {meets}"))
+                // A stock near its end counts, and so does every earlier delivery, which may be in its stocks.
+                let has_stock =
+                    "EXISTS (SELECT 1 FROM cost_entry s WHERE s.building_key = h.building_key AND s.kind = 'stock')";
+                let is_stored =
+                    format!(" OR details IS NOT NULL AND from_day < '{to}' + INTERVAL 1 MONTH AND {has_stock}");
+                let is_stored = if has_details { is_stored.as_str() } else { "" };
+                ("cost_entry", "name".to_owned(), format!("(from_day < '{to}' AND {meets}{is_stored})"))
             }
             BuildingEntry::Advance => ("advance_entry", "account".to_owned(), format!("day < '{to}'")),
         };

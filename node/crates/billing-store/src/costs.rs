@@ -1,19 +1,20 @@
 //! The table `cost_entry`.
 
-use billing::{Cost, CostKind, CostPart, Days, PlaceKey, Run, money};
+use billing::{Cost, CostDetails, CostKind, CostPart, Days, PlaceKey, Run, money};
 use mysql_async::Row;
+use prost::Message as _;
 use sql::connection::{DatabaseError, OnDuplicate, Table, cell, day_cell, day_value};
 use sql::row;
 
 use super::households::place;
-use crate::cells::{containing, decimal_cell, key_list};
-use crate::store::{Author, BillingStore};
+use crate::cells::{containing, decimal_cell, key_list, message_cell, without_last_column};
+use crate::store::{Author, BillingStore, PRICE_LIST_MIGRATION};
 use mysql::MeterCondition;
 use mysql::Page;
 use mysql::{Columns, Order};
 
 const ENTRIES: Table = Table { name: "cost_entry", on_duplicate: OnDuplicate::Keep };
-/// The table has no `kind` before its migration.
+/// The table has no `kind` and no `details` before their migrations.
 const COLUMNS: &str = "m.*";
 const KIND_MIGRATION: u32 = 29;
 const IN_EFFECT: &str = "cost_entry m WHERE NOT removes AND NOT EXISTS (SELECT 1 FROM cost_entry n \
@@ -25,13 +26,15 @@ pub const COST_COLUMNS: &Columns =
 fn cost(row: &Row) -> Option<Cost> {
     let (part, currency): (String, String) = (cell(row, "part")?, cell(row, "currency")?);
     let name: String = cell(row, "name")?;
+    let amount = money(decimal_cell(row, "amount")??, &currency);
     Some(Cost {
+        details: CostDetails::parse(&message_cell(row, "details").unwrap_or_default(), amount, &currency).ok()?,
         building: place(row)?,
         kind: CostKind::of(&cell::<String>(row, "kind").unwrap_or_default(), &name).ok()?,
         name,
         days: Days { from: day_cell(row, "from_day")?, to: day_cell(row, "to_day")? },
         part: CostPart::ALL.into_iter().find(|known| known.name() == part)?,
-        amount: money(decimal_cell(row, "amount")??, &currency),
+        amount,
         currency,
     })
 }
@@ -45,22 +48,22 @@ impl BillingStore {
         author: &Author,
     ) -> Result<(), DatabaseError> {
         let now = self.keep_new(ENTRIES.name, "entered_at").await?;
-        let row = |Cost { building: place, name, days, part, kind, currency, amount }: &Cost| {
+        let row = |Cost { building: place, name, days, part, kind, currency, amount, details }: &Cost| {
             let [region, station, community, building, unit, household] = &place.0;
             row! {
                 building_key: place.building_key(), sort_key: place.sort_key(),
                 region, station, community, building, unit, household,
                 name, from_day: day_value(days.from), to_day: day_value(days.to), part: part.name(), currency,
                 amount: amount.to_string(), removes, author: &author.name, reason: &author.reason, entered_at: &now,
-                kind: kind.name(),
+                kind: kind.name(), details: (!details.is_empty()).then(|| details.message().encode_to_vec()),
             }
         };
         let mut rows: Vec<_> = costs.iter().map(row).collect();
-        let is_told = costs.iter().all(|cost| cost.kind == CostKind::told_by(&cost.name));
-        if is_told && !self.has_migration(KIND_MIGRATION).await? {
-            for (columns, values) in &mut rows {
-                *columns = columns.split_last().map_or(&[], |(_, others)| others);
-                values.pop();
+        if costs.iter().all(|cost| cost.details.is_empty()) && !self.has_migration(PRICE_LIST_MIGRATION).await? {
+            without_last_column(&mut rows);
+            let is_told = costs.iter().all(|cost| cost.kind == CostKind::told_by(&cost.name));
+            if is_told && !self.has_migration(KIND_MIGRATION).await? {
+                without_last_column(&mut rows);
             }
         }
         ENTRIES.insert(&mut self.session, rows).await

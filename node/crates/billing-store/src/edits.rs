@@ -65,7 +65,8 @@ pub struct StoredEdit {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ImportedReading {
     pub meter: u64,
-    pub counter: Counter,
+    /// The name of a [`Counter`], or of a [`billing::TemperatureSeries`].
+    pub counter: &'static str,
     /// Unix ms.
     pub at: u64,
     pub value: i64,
@@ -203,7 +204,7 @@ impl BillingStore {
             let row = |reading: &ImportedReading| {
                 let ImportedReading { meter, counter, at, value, identity } = reading;
                 Ok(
-                    row! { meter_id: meter, counter: counter.name(), at: self.session.moment(*at)?, edit_id: edit, value, identity },
+                    row! { meter_id: meter, counter: *counter, at: self.session.moment(*at)?, edit_id: edit, value, identity },
                 )
             };
             let rows = readings.iter().map(row).collect::<Result<_, DatabaseError>>()?;

@@ -1,11 +1,11 @@
 //! The table `household_entry`.
 
-use billing::{HouseholdEntry, Households, Place, PlaceKey};
+use billing::{Facts, HouseholdEntry, Households, Place, PlaceKey};
 use mysql_async::Row;
 use sql::connection::{DatabaseError, OnDuplicate, Table, cell, day_value, only, optional_day};
 use sql::row;
 
-use crate::cells::key_list;
+use crate::cells::{key_list, without_last_column};
 use crate::store::{Author, BillingStore};
 use mysql::MeterCondition;
 use mysql::heat_requests::Request;
@@ -34,7 +34,9 @@ pub(super) fn path() -> String {
 }
 
 fn entry(row: &Row) -> Option<HouseholdEntry> {
+    let facts = cell::<Option<Vec<u8>>>(row, "facts").flatten();
     Some(HouseholdEntry {
+        facts: facts.map_or(Ok(Facts::new()), |facts| serde_json::from_slice(&facts)).ok()?,
         place: place(row)?,
         from: optional_day(row, "from_day")?,
         account: cell(row, "account")?,
@@ -56,16 +58,21 @@ impl BillingStore {
         for entries in entries.chunks(ENTRY_ROWS) {
             let now = self.keep_new(ENTRIES.name, "entered_at").await?;
             let row = |entry: &HouseholdEntry| {
-                let HouseholdEntry { place, from, account, name, area, cancels } = entry;
+                let HouseholdEntry { place, from, account, name, area, facts, cancels } = entry;
                 let [region, station, community, building, unit, household] = &place.0;
                 row! {
                     place_key: place.key(), building_key: place.building_key(), sort_key: place.sort_key(),
                     region, station, community, building, unit, household,
                     from_day: from.map(day_value), account, name, area_m2: area.map(|area| area.to_string()), cancels,
                     author: &author.name, reason: &author.reason, entered_at: &now,
+                    facts: serde_json::to_string(facts).ok().filter(|_| !facts.is_empty()),
                 }
             };
-            ENTRIES.insert(&mut self.session, entries.iter().map(row).collect()).await?;
+            let mut rows = Vec::from_iter(entries.iter().map(row));
+            if entries.iter().all(|entry| entry.facts.is_empty()) {
+                without_last_column(&mut rows);
+            }
+            ENTRIES.insert(&mut self.session, rows).await?;
         }
         Ok(())
     }
@@ -79,9 +86,9 @@ impl BillingStore {
     }
 
     async fn households(&mut self, index: &str, column: &str, keys: &[PlaceKey]) -> Result<Households, DatabaseError> {
+        // The table has no `facts` before its migration.
         let sql = format!(
-            "SELECT region, station, community, building, unit, household, from_day, account, name, \
-             area_m2, cancels FROM household_entry FORCE INDEX ({index}) WHERE {column} IN ({}) ORDER BY entry_id",
+            "SELECT * FROM household_entry FORCE INDEX ({index}) WHERE {column} IN ({}) ORDER BY entry_id",
             key_list(keys)
         );
         Ok(billing::households(self.select_if_there(&sql, Vec::new(), entry).await?))

@@ -45,6 +45,7 @@ mod runs;
 mod store;
 mod stored;
 mod tariffs;
+mod water;
 
 pub use accounts::ACCOUNT_COLUMNS;
 pub use advances::{ADVANCE_COLUMNS, AdvanceSpan};

@@ -138,8 +138,9 @@ impl BillingStore {
                 facts.has_extra_values |= !extra::values(&extra).is_empty();
             }
         }
+        let counters = Counter::ALL.map(|counter| format!("'{}'", counter.name())).join(", ");
         let given = format!(
-            "SELECT meter_id, counter FROM imported_reading WHERE meter_id IN ({meters}) GROUP BY meter_id, counter \
+            "SELECT meter_id, counter FROM imported_reading WHERE meter_id IN ({meters}) AND counter IN ({counters}) GROUP BY meter_id, counter \
              UNION SELECT meter_id, counter FROM billing_edit WHERE meter_id IN ({meters}) AND kind IN ('reading', 'exchange') AND withdrawn_at IS NULL"
         );
         let read =

@@ -7,6 +7,9 @@ use sql::connection::{DatabaseError, Session, millis, only};
 
 use mysql::{Clocks, Page, Reader, require_checkpoint};
 
+/// It adds the facts of households, and the details of costs.
+pub(crate) const PRICE_LIST_MIGRATION: u32 = 33;
+
 #[derive(Debug)]
 pub struct BillingStore {
     pub session: Session,

@@ -11,13 +11,16 @@ use crate::advances::deduct;
 use crate::balance::balances;
 use crate::days::Days;
 use crate::households::Households;
+use crate::information;
 use crate::place::Place;
-use crate::prices::{by_time, charge, shown_periods};
+use crate::price_list::Band;
+use crate::prices::{Portion, Pricing, by_time, shown_periods};
 use crate::row::Row;
 use crate::slice::{Slice, Terms};
 use crate::statement::{Balance, Charge, Correction, Item, Money, Statement};
 use crate::tariffs::{Tariff, money};
 use crate::taxes::taxes;
+use crate::term_charges::TermLedger;
 use crate::units::Counter;
 use crate::usage::{by_place, usage};
 
@@ -34,14 +37,25 @@ pub fn statements(terms: Terms<'_>, rows: &[Row], households: &Households) -> (V
         by_account.entry((slice.place, slice.account)).or_default().push(slice);
     }
     let mut statements: Vec<_> = by_account.values().filter_map(|slices| statement(terms, slices)).collect();
+    information::add(terms, households, &Vec::from_iter(by_account.values().map(Vec::as_slice)), &mut statements);
     deduct(terms.advances, terms.period, terms.has_whole_buildings, &mut statements);
     (statements, balances)
 }
 
 fn statement(terms: Terms<'_>, slices: &[Slice<'_>]) -> Option<Statement> {
     let (first, last) = (slices.first()?, slices.last()?);
+    let key = first.place.statement_key(first.account);
+    let issued: Vec<_> = terms.issued.iter().filter(|other| other.key == key).collect();
+    let ledger = TermLedger { tariffs: terms.tariffs, slices, issued: &issued };
+    let own_problems = |slice: &Slice<'_>| Vec::from_iter(slice.problems.iter().cloned().chain(problem(terms, slice)));
+    let mut found = Vec::from_iter(slices.iter().flat_map(own_problems));
+    let mut charges = Vec::new();
+    for slices in slices.chunk_by(|one, next| one.tariff == next.tariff) {
+        let more = charges_under_one_tariff(terms, ledger, slices, &charges, &mut found);
+        charges.extend(more);
+    }
     let mut problems: Vec<Message> = Vec::new();
-    for problem in slices.iter().flat_map(|slice| slice.problems.iter().cloned().chain(problem(terms, slice))) {
+    for problem in found {
         if !problems.contains(&problem) {
             problems.push(problem);
         }
@@ -49,10 +63,6 @@ fn statement(terms: Terms<'_>, slices: &[Slice<'_>]) -> Option<Statement> {
     let currencies: BTreeSet<&str> =
         slices.iter().filter_map(|slice| Some(slice.tariff?.message.currency.as_str())).collect();
     problems.extend((currencies.len() > 1).then(|| coded!(remark::CurrenciesDiffer)));
-    let key = first.place.statement_key(first.account);
-    let issued: Vec<_> = terms.issued.iter().filter(|other| other.key == key).collect();
-    let charges: Vec<_> =
-        slices.chunk_by(|one, next| one.tariff == next.tariff).flat_map(|slices| charges(slices, &issued)).collect();
     let kwh = |counter| slices.iter().map(|slice| slice.kwh(counter)).sum::<Decimal>().normalize();
     Some(Statement {
         key,
@@ -81,6 +91,7 @@ fn statement(terms: Terms<'_>, slices: &[Slice<'_>]) -> Option<Statement> {
         late_advances: None,
         doubts: Vec::new(),
         first_billed_meters: Vec::new(),
+        information: None,
     })
 }
 
@@ -90,7 +101,7 @@ fn problem(terms: Terms<'_>, slice: &Slice<'_>) -> Option<Message> {
         let is_unpaid = !terms.tariffs.0.is_empty() && slice.joules.values().any(|joules| !joules.is_zero());
         return is_unpaid.then(|| coded!(remark::NoTariff { from: slice.days.from, to: slice.days.to }));
     };
-    let needs_area = tariff.area_price.or(tariff.cap).is_some();
+    let needs_area = tariff.has(Item::Area) || tariff.cap.is_some();
     (needs_area && slice.area.is_none()).then(|| coded!(remark::AreaUnknown { tariff: tariff.name() }))
 }
 
@@ -98,42 +109,50 @@ fn sum(charges: &[Charge]) -> Decimal {
     charges.iter().map(|charge| charge.amount).sum()
 }
 
-/// `slices` have one tariff. Its cap holds for them and the `issued` statements of its term together, so that the runs of a term add
-/// up to what one run would charge.
-fn charges(slices: &[Slice<'_>], issued: &[&Statement]) -> Vec<Charge> {
-    let Some((tariff, first, last)) =
-        slices.first().zip(slices.last()).and_then(|(first, last)| Some((first.tariff?, first, last)))
-    else {
-        return Vec::new();
-    };
+/// `earlier` are the statement's charges before `slices`.
+fn charges_under_one_tariff(
+    terms: Terms<'_>,
+    ledger: TermLedger<'_>,
+    slices: &[Slice<'_>],
+    earlier: &[Charge],
+    problems: &mut Vec<Message>,
+) -> Vec<Charge> {
+    let Some(first) = slices.first() else { return Vec::new() };
+    let Some(tariff) = first.tariff else { return Vec::new() };
     if tariff.shares_costs() {
         return slices.iter().flat_map(|slice| slice.charges.clone()).collect();
     }
-    let (mut charges, mut caps) = (Vec::new(), Vec::new());
-    for slice in slices {
-        let by_area =
-            |item, price: Option<Decimal>| Some(by_time(tariff, item, slice.days, (slice.area?, "m2"), price?));
-        let by_energy = |item, counter, price: Option<Decimal>| {
-            let quantity = tariff.unit.amount(*slice.joules.get(&counter)?);
-            Some(charge(tariff, item, slice.days, (quantity, tariff.unit.name()), price?, quantity * price?))
-        };
-        charges.extend(tariff.fixed.map(|price| by_time(tariff, Item::Fixed, slice.days, (Decimal::ONE, ""), price)));
-        charges.extend(by_area(Item::Area, tariff.area_price));
-        charges.extend(by_energy(Item::Heat, Counter::Energy, tariff.heat_price));
-        charges.extend(by_energy(Item::Cooling, Counter::CoolingEnergy, tariff.cooling_price));
-        caps.extend(by_area(Item::Cap, tariff.cap));
-    }
-    let Some(cap) = caps.last() else { return charges };
-    let days = Days { from: first.days.from, to: last.days.to };
-    let before = Capped::of(tariff, days.from, issued);
-    let most = sum(&caps) + money(before.most, &tariff.message.currency);
-    let amount = -(sum(&charges) + before.charged - most).max(Decimal::ZERO) - before.taken_off;
-    if !amount.is_zero() {
-        let periods = shown_periods(tariff, tariff.periods(days).times(Decimal::ONE) + before.periods);
-        let (days, amount) = (Days { from: days.from, ..cap.days }, money(amount, &tariff.message.currency));
-        charges.push(Charge { days, periods, amount, ..cap.clone() });
-    }
+    let power = terms.power.iter().find(|(place, _)| place == first.place).map(|(_, power)| power);
+    let portions =
+        Vec::from_iter(slices.iter().map(|it| Portion { days: it.days, area: it.area, counted: &it.joules }));
+    let mut charges = Pricing { tariff, household: first.household, power }.lines(&portions, problems);
+    charges.extend(ledger.lines(tariff, slices, earlier, problems));
+    charges.extend(reduction_to_cap(tariff, slices, sum(&charges), ledger.issued));
     charges
+}
+
+/// The cap holds for `slices` and the `issued` statements of its term together, so that the runs of a term add up to what one run would
+/// charge.
+fn reduction_to_cap(tariff: &Tariff, slices: &[Slice<'_>], charged: Decimal, issued: &[&Statement]) -> Option<Charge> {
+    let band = Band { price: tariff.cap?, ..Band::default() };
+    let currency = &tariff.message.currency;
+    let of_slice = |slice: &Slice<'_>| {
+        let line = Charge { unit: "m2".to_owned(), ..Charge::new(Item::Cap, tariff.name(), slice.days) };
+        Some(by_time(line, tariff.cycle, band, slice.area?, currency))
+    };
+    let caps = Vec::from_iter(slices.iter().filter_map(of_slice));
+    let cap = caps.last()?;
+    let days = slices.iter().map(|slice| slice.days).reduce(Days::spanning)?;
+    let before = Capped::of(tariff, days.from, issued);
+    let most = sum(&caps) + money(before.most, currency);
+    let amount = -(charged + before.charged - most).max(Decimal::ZERO) - before.taken_off;
+    (!amount.is_zero()).then(|| Charge {
+        days: Days { from: days.from, ..cap.days },
+        periods: shown_periods(tariff.cycle, tariff.cycle.periods(days).times(Decimal::ONE) + before.periods),
+        fraction: String::new(),
+        amount: money(amount, currency),
+        ..cap.clone()
+    })
 }
 
 /// What issued statements have under a tariff in one of its terms.
@@ -160,21 +179,17 @@ impl Capped {
             if own.iter().any(|charge| charge.days.from < term.from || term.to < charge.days.to) {
                 continue;
             }
-            let mut areas = BTreeMap::<Days, Decimal>::new();
-            for charge in own {
-                if charge.item == Item::Cap {
-                    capped.taken_off += charge.amount;
-                    continue;
+            let (reductions, own): (Vec<&Charge>, Vec<&Charge>) = own.into_iter().partition(|it| it.item == Item::Cap);
+            capped.taken_off += reductions.iter().map(|charge| charge.amount).sum::<Decimal>();
+            capped.charged += own.iter().map(|charge| charge.amount).sum::<Decimal>();
+            for days in term.cut(own.iter().flat_map(|charge| [charge.days.from, charge.days.to])) {
+                let covering = || own.iter().filter(|charge| charge.days.meets(days));
+                if covering().next().is_some() {
+                    let area = covering().find(|charge| charge.item == Item::Area).map(|charge| charge.quantity);
+                    let area = area.or(statement.area).unwrap_or_default();
+                    capped.most += tariff.cycle.periods(days).times(area * tariff.cap.unwrap_or_default());
+                    capped.periods += tariff.cycle.periods(days).times(Decimal::ONE);
                 }
-                capped.charged += charge.amount;
-                let area = areas.entry(charge.days).or_insert(statement.area.unwrap_or_default());
-                if charge.item == Item::Area {
-                    *area = charge.quantity;
-                }
-            }
-            for (days, area) in areas {
-                capped.most += tariff.periods(days).times(area * tariff.cap.unwrap_or_default());
-                capped.periods += tariff.periods(days).times(Decimal::ONE);
             }
         }
         capped
@@ -193,7 +208,16 @@ pub fn compare(statements: &mut Vec<Statement>, corrected: Vec<Statement>) {
     for old in corrected.into_values() {
         let (days, heat_kwh, cooling_kwh, charges, amount, problems, shares, sharing) = Default::default();
         let (number, taxes, advances, late_advances, doubts, first_billed_meters) = Default::default();
-        let rest = Statement { number, taxes, advances, late_advances, doubts, first_billed_meters, ..old.clone() };
+        let rest = Statement {
+            number,
+            taxes,
+            advances,
+            late_advances,
+            doubts,
+            first_billed_meters,
+            information: None,
+            ..old.clone()
+        };
         let mut new = Statement { days, heat_kwh, cooling_kwh, charges, amount, problems, shares, sharing, ..rest };
         note_difference(&mut new, Some(&old));
         statements.push(new);

@@ -65,15 +65,21 @@ pub fn changed_places(period: Days, issued: &[Row], now: &[Row], carriers: &[Iss
     }
     let accounts: BTreeSet<(Place, String)> =
         open.keys().map(|(place, account, ..)| (place.clone(), account.clone())).collect();
+    let mut named = BTreeSet::new();
     for (place, account) in accounts {
         for (_, charge) in carried(carriers, &place.statement_key(&account), period) {
             let counter = if charge.item == Item::CoolingDifference { Counter::CoolingEnergy } else { Counter::Energy };
+            // Several named charges may have carried the same heat, or none of them.
+            if !charge.name.is_empty() {
+                named.insert(place.clone());
+                continue;
+            }
             let unit = Unit::named(&charge.unit, counter).unwrap_or(Unit::KWH);
             let kwh = Unit::KWH.amount(unit.exact(charge.quantity));
             *open.entry((place.clone(), account.clone(), counter, charge.days.from)).or_default() -= kwh;
         }
     }
-    open.into_iter().filter(|(_, amount)| !amount.is_zero()).map(|((place, ..), _)| place).collect()
+    open.into_iter().filter(|(_, amount)| !amount.is_zero()).map(|((place, ..), _)| place).chain(named).collect()
 }
 
 /// Compares what `run` has issued with what would be calculated `now` for the same homes.
@@ -151,8 +157,12 @@ impl Pair<'_> {
         issued.map(amounts).eq(self.due().into_iter().map(amounts)).then_some(())?;
         let mut all = Vec::<Charge>::new();
         for (_, carried) in &self.carried {
-            let is_alike =
-                |it: &&mut Charge| it.item == carried.item && it.days == carried.days && it.price == carried.price;
+            let is_alike = |it: &&mut Charge| {
+                it.item == carried.item
+                    && it.name == carried.name
+                    && it.days == carried.days
+                    && it.price == carried.price
+            };
             if let Some(reversal) = all.iter_mut().find(is_alike) {
                 reversal.quantity -= carried.quantity;
                 reversal.amount -= carried.amount;
@@ -174,16 +184,15 @@ impl Pair<'_> {
     fn charges(&self, tariffs: &Tariffs) -> Option<Vec<Charge>> {
         let (issued, now) = self.issued.as_ref().zip(self.now.as_ref())?;
         let is_own = |it: &Statement| it.sharing.is_none() && it.shares.is_empty();
-        // A cap joins the runs of its term.
-        let is_capped =
-            now.charges.iter().any(|it| tariffs.on(&now.place, it.days.from).is_some_and(|it| it.cap.is_some()));
+        let has_cap = |charge: &Charge| tariffs.on(&now.place, charge.days.from).is_some_and(|it| it.cap.is_some());
+        let joins_runs = now.charges.iter().any(|charge| has_cap(charge) || charge.term.is_some());
         let is_sound = now.status != Status::Held && now.problems.is_empty() && now.amount.is_some();
         let terms = |(charge, tax): (&Charge, Option<TaxRate>)| {
             let amount = charge.item.difference().is_none().then_some(charge.amount);
-            (charge.item, charge.days, charge.price, charge.unit.clone(), tax, amount)
+            (charge.item, charge.name.clone(), charge.days, charge.price, charge.unit.clone(), tax, amount)
         };
         let has_same_terms = issued.taxed_charges().map(terms).eq(now.taxed_charges().map(terms));
-        (is_own(issued) && is_own(now) && !is_capped && is_sound && has_same_terms).then_some(())?;
+        (is_own(issued) && is_own(now) && !joins_runs && is_sound && has_same_terms).then_some(())?;
         let run = self.run.id;
         let reason = if issued.status == Status::Estimated {
             coded!(remark::EstimateReplaced { run })
@@ -196,7 +205,7 @@ impl Pair<'_> {
             let before = charged
                 .iter()
                 .map(|(charge, _)| *charge)
-                .filter(|it| it.days == due.days && [item, due.item].contains(&it.item));
+                .filter(|it| it.days == due.days && it.name == due.name && [item, due.item].contains(&it.item));
             let quantity = (due.quantity - before.clone().map(|it| it.quantity).sum::<Decimal>()).normalize();
             let amount = due.amount - before.map(|it| it.amount).sum::<Decimal>();
             (!amount.is_zero()).then(|| Charge { item, quantity, amount, remarks: vec![reason.clone()], ..due.clone() })

@@ -2,12 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use jiff::ToSpan as _;
 use jiff::civil::date;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
 use rust_decimal::Decimal;
 
+use crate::cost_details::CostDetails;
 use crate::days::Days;
 use crate::input;
 use crate::place::{BUILDING, Place};
@@ -43,6 +45,8 @@ pub enum CostKind {
     Maintenance,
     Metering,
     Other,
+    /// The fuel in store at the beginning of a day.
+    Stock,
 }
 
 /// The parts of a name that tell its kind. The first that fits counts: the maintenance of a gas boiler is no fuel.
@@ -60,7 +64,8 @@ const KIND_WORDS: [(CostKind, &[&str]); 4] = [
 const FUEL_NAMES: [&str; 6] = ["gas", "oil", "öl", "coal", "wood", "gasrechnung"];
 
 impl CostKind {
-    pub const ALL: [Self; 5] = [Self::Fuel, Self::Electricity, Self::Maintenance, Self::Metering, Self::Other];
+    pub const ALL: [Self; 6] =
+        [Self::Fuel, Self::Electricity, Self::Maintenance, Self::Metering, Self::Other, Self::Stock];
 
     pub const fn name(self) -> &'static str {
         match self {
@@ -69,6 +74,7 @@ impl CostKind {
             Self::Maintenance => "maintenance",
             Self::Metering => "metering",
             Self::Other => "other",
+            Self::Stock => "stock",
         }
     }
 
@@ -98,6 +104,7 @@ pub struct Cost {
     pub currency: String,
     /// Negative for a credit.
     pub amount: Decimal,
+    pub details: CostDetails,
 }
 
 impl Cost {
@@ -107,12 +114,33 @@ impl Cost {
             return Err(coded!(error::BillingFieldMissing { field: "name" }));
         }
         let currency = input::currency(&given.currency)?;
-        let amount = parse_money(&given.amount, &currency)?;
+        let kind = CostKind::of(&given.kind, &name)?;
+        let amount = parse_money(
+            if kind == CostKind::Stock && given.amount.is_empty() { "0" } else { &given.amount },
+            &currency,
+        )?;
+        let details = CostDetails::parse(given, amount, &currency)?;
+        if kind == CostKind::Stock && !details.is_storable() {
+            return Err(coded!(error::BillingFieldMissing { field: "quantity in l, kg or t" }));
+        }
+        // A quantity whose name tells nothing is fuel.
+        let kind = if given.kind.is_empty() && kind == CostKind::Other && details.quantity.is_some() {
+            CostKind::Fuel
+        } else {
+            kind
+        };
+        let from = input::day("from", &given.from)?;
+        let is_of_one_day = kind == CostKind::Stock || given.to.is_empty() && details.is_storable();
         Ok(Self {
             building: Self::building(&given.place)?,
-            kind: CostKind::of(&given.kind, &name)?,
+            kind,
             name,
-            days: Days::parse(&given.from, &given.to)?,
+            details,
+            days: if is_of_one_day {
+                Days { from, to: from.saturating_add(1.day()) }
+            } else {
+                Days::parse(&given.from, &given.to)?
+            },
             part: input::choice("part", &given.part, &CostPart::ALL.map(|part| (part.name(), part)))?,
             amount,
             currency,
@@ -138,7 +166,22 @@ impl Cost {
             currency: self.currency.clone(),
             amount: self.amount.to_string(),
             kind: self.kind.name().to_owned(),
+            ..self.details.message()
         }
+    }
+
+    /// Whether it is a stock, or a delivery into one.
+    pub fn is_stored(&self) -> bool {
+        matches!(self.kind, CostKind::Fuel | CostKind::Stock)
+            && self.details.is_storable()
+            && self.amount >= Decimal::ZERO
+    }
+
+    /// `days` of it that cost `amount`.
+    fn part(&self, days: Days, amount: Decimal) -> Self {
+        let by_days = Decimal::from(days.count()) / Decimal::from(self.days.count());
+        let details = self.details.times(amount.checked_div(self.amount).unwrap_or(by_days), &self.currency);
+        Self { days, amount, details, ..self.clone() }
     }
 
     /// Its part by days. Those of adjacent periods add up to it.
@@ -148,7 +191,7 @@ impl Cost {
             let past = Decimal::from(Days { to, ..self.days }.count());
             money(self.amount * past / Decimal::from(self.days.count()), &self.currency)
         };
-        Some(Self { days, amount: until(days.to) - until(days.from), ..self.clone() })
+        Some(self.part(days, until(days.to) - until(days.from)))
     }
 
     /// Its part among the costs that an issued run has shared.
@@ -172,14 +215,14 @@ impl Cost {
         let left = self.amount - billed.iter().map(|part| part.amount).sum::<Decimal>();
         let amount = (left * own).checked_div(open().map(weight).sum()).unwrap_or_default();
         let days = Days { from: self.days.from.max(period.from), to: self.days.to.min(period.to) };
-        Self { days, amount: money(amount, &self.currency), ..self.clone() }
+        self.part(days, money(amount, &self.currency))
     }
 }
 
 /// For each building, calendar year and currency; the newest year of a building first.
 pub fn yearly_sums(costs: &[Cost]) -> Vec<api::CostSum> {
     let mut sums = BTreeMap::<(Vec<u8>, String, &str), BTreeMap<i16, Decimal>>::new();
-    for cost in costs {
+    for cost in costs.iter().filter(|cost| cost.kind != CostKind::Stock) {
         let years = sums.entry((cost.building.sort_key(), cost.building.path(), &cost.currency)).or_default();
         for year in cost.days.from.year()..=cost.days.to.year() {
             let first = date(year, 1, 1);

@@ -47,6 +47,22 @@ impl Days {
         (0..self.count().max(0) as usize).map(move |number| self.day(number))
     }
 
+    /// The first days of the months that begin after its first day.
+    pub fn month_starts(self) -> impl Iterator<Item = Date> {
+        self.from.first_of_month().series(1.month()).skip(1).take_while(move |day| *day < self.to)
+    }
+
+    /// The days that both have.
+    pub fn shared_with(self, other: Self) -> Option<Self> {
+        self.meets(other).then(|| Self { from: self.from.max(other.from), to: self.to.min(other.to) })
+    }
+
+    /// From the first day of either to the last.
+    #[must_use]
+    pub fn spanning(self, other: Self) -> Self {
+        Self { from: self.from.min(other.from), to: self.to.max(other.to) }
+    }
+
     pub fn contains(self, day: Date) -> bool {
         (self.from..self.to).contains(&day)
     }

@@ -8,6 +8,7 @@ use rust_decimal::Decimal;
 
 use crate::input;
 use crate::place::{Labels, Place};
+use crate::units::Counter;
 
 const DUE_DATE: &str = "due_date";
 const FACTOR_MAX: u64 = 1_000;
@@ -21,6 +22,8 @@ pub enum Device {
     HotWater,
     /// Its operating time is the time for which it was open.
     Valve,
+    /// The heat meter of all homes whose devices have this register.
+    Group(Counter),
 }
 
 impl Device {
@@ -30,6 +33,8 @@ impl Device {
         match labels.get(MEASURES).map(String::as_str) {
             Some(HOT_WATER) => Some(Self::HotWater),
             Some("open-time") => Some(Self::Valve),
+            Some("allocator-group") => Some(Self::Group(Counter::AllocatorUnits)),
+            Some("valve-group") => Some(Self::Group(Counter::OpenTime)),
             // Heat meters have due dates too.
             _ => labels.contains_key(RATING_FACTOR).then_some(Self::Allocator),
         }
@@ -44,12 +49,13 @@ impl Device {
         DueDate::of(labels).map(drop).map_err(|text| wrong(DUE_DATE, text, "MM-DD, none"))
     }
 
-    /// Whether it measures the heat that a building puts into its hot water.
-    pub fn is_water_heater(labels: &Labels) -> bool {
-        Self::of(labels) == Some(Self::HotWater) && {
+    /// What it is, if it measures the heat that a building puts into its hot water, or into a group of its homes.
+    pub fn branch(labels: &Labels) -> Option<Self> {
+        let is_of_building = |_: &Self| {
             let place = Place::of(labels);
             place.has_building() && !place.is_home()
-        }
+        };
+        Self::of(labels).filter(|device| matches!(device, Self::HotWater | Self::Group(_))).filter(is_of_building)
     }
 }
 

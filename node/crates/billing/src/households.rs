@@ -1,6 +1,6 @@
-//! The accounts and floor areas of a household over time, from the entries that people have made.
+//! The accounts, floor areas and other facts of a household over time, from the entries that people have made.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::civil::Date;
 use protocol::api::admin as api;
@@ -9,8 +9,9 @@ use protocol::codes::Message;
 use rust_decimal::Decimal;
 
 use crate::days::Days;
+use crate::facts::{CLIMATE_FACTOR, Facts, checked_facts};
 use crate::input;
-use crate::place::Place;
+use crate::place::{BUILDING, Place};
 
 const AREA_MAX: u64 = 10_000_000;
 const AREA_DECIMALS: u32 = 2;
@@ -26,6 +27,7 @@ pub struct HouseholdEntry {
     pub account: Option<String>,
     pub name: Option<String>,
     pub area: Option<Decimal>,
+    pub facts: Facts,
     /// It takes back the earlier entries for `from`.
     pub cancels: bool,
 }
@@ -34,18 +36,27 @@ impl HouseholdEntry {
     pub fn parse(request: &api::SetHouseholdRequest) -> Result<Self, Message> {
         let text = |field, text: &Option<String>| text.as_deref().map(|text| input::text(field, text)).transpose();
         let area = request.area.as_deref().map(|area| input::decimal("area", area, AREA_MAX, AREA_DECIMALS));
+        let place = Place::parse(&request.place)?;
         let entry = Self {
-            place: Place::parse(&request.place)?,
+            facts: checked_facts(&request.facts, place.depth() == BUILDING)?,
+            place,
             from: input::optional_day("from", &request.from)?,
             account: text("account", &request.account)?,
             name: text("name", &request.name)?,
             area: area.transpose()?,
             cancels: request.cancel || request.remove,
         };
-        if !entry.cancels && entry.account.is_none() && entry.name.is_none() && entry.area.is_none() {
+        if !entry.cancels && !entry.is_of_tenancy() && entry.facts.is_empty() {
             return Err(coded!(error::BillingFieldMissing { field: "account, name or area" }));
         }
+        if entry.from.is_none() && entry.facts.contains_key(CLIMATE_FACTOR) {
+            return Err(coded!(error::BillingFieldMissing { field: "from" }));
+        }
         Ok(entry)
+    }
+
+    pub const fn is_of_tenancy(&self) -> bool {
+        self.account.is_some() || self.name.is_some() || self.area.is_some()
     }
 }
 
@@ -62,6 +73,8 @@ pub struct Tenancy {
 pub struct Household {
     /// In the order of time; each lasts until the next.
     tenancies: Vec<Tenancy>,
+    /// By name, and by the day from which each value holds.
+    facts: BTreeMap<String, BTreeMap<Option<Date>, String>>,
 }
 
 /// `entries` are in the order in which they were made.
@@ -79,7 +92,13 @@ impl Household {
     fn new(mut entries: Vec<HouseholdEntry>) -> Self {
         entries.sort_by_key(|entry| entry.from);
         let mut tenancies: Vec<Tenancy> = Vec::new();
-        for entry in entries {
+        let mut facts = BTreeMap::<String, BTreeMap<Option<Date>, String>>::new();
+        for entry in &entries {
+            for (name, value) in &entry.facts {
+                facts.entry(name.clone()).or_default().insert(entry.from, value.clone());
+            }
+        }
+        for entry in entries.into_iter().filter(|entry| entry.is_of_tenancy() || entry.facts.is_empty()) {
             let before = tenancies.pop_if(|last| last.from == entry.from).or_else(|| tenancies.last().cloned());
             let before = before.unwrap_or_default();
             let account = entry.account.unwrap_or_else(|| before.account.clone());
@@ -92,7 +111,36 @@ impl Household {
                 area: entry.area.or(before.area),
             });
         }
-        Self { tenancies }
+        Self { tenancies, facts }
+    }
+
+    /// Its value on `day`, and the day from which that holds.
+    pub(crate) fn dated_fact(&self, name: &str, day: Date) -> Option<(Option<Date>, &str)> {
+        let (from, value) = self.facts.get(name)?.range(..=Some(day)).next_back()?;
+        (!value.is_empty()).then_some((*from, value.as_str()))
+    }
+
+    pub(crate) fn fact(&self, name: &str, day: Date) -> Option<&str> {
+        self.dated_fact(name, day).map(|(_, value)| value)
+    }
+
+    /// The days on which a fact changes.
+    pub(crate) fn fact_dates(&self) -> impl Iterator<Item = Date> {
+        self.facts.values().flat_map(BTreeMap::keys).flatten().copied()
+    }
+
+    pub(crate) fn has_facts(&self) -> bool {
+        !self.facts.is_empty()
+    }
+
+    /// Otherwise it has only facts.
+    pub fn has_tenancies(&self) -> bool {
+        !self.tenancies.is_empty()
+    }
+
+    fn entry_days(&self) -> BTreeSet<Option<Date>> {
+        let of_facts = self.facts.values().flat_map(BTreeMap::keys).copied();
+        self.tenancies.iter().map(|tenancy| tenancy.from).chain(of_facts).collect()
     }
 
     pub fn dates(&self) -> impl Iterator<Item = Date> {
@@ -102,7 +150,7 @@ impl Household {
     /// The entries that take all of it back.
     pub fn cancellations(&self, place: &Place) -> Vec<HouseholdEntry> {
         let cancel = |from| HouseholdEntry { place: place.clone(), from, cancels: true, ..HouseholdEntry::default() };
-        self.tenancies.iter().map(|tenancy| cancel(tenancy.from)).collect()
+        self.entry_days().into_iter().map(cancel).collect()
     }
 
     /// One that has not may have been entered for its floor area alone.
@@ -111,7 +159,7 @@ impl Household {
     }
 
     pub fn has_entry(&self, from: Option<Date>) -> bool {
-        self.tenancies.iter().any(|tenancy| tenancy.from == from)
+        self.entry_days().contains(&from)
     }
 
     /// `None` before the first one.
@@ -124,6 +172,11 @@ impl Household {
         let pairs = self.tenancies.iter().zip(self.tenancies.iter().skip(1));
         let moves = pairs.filter(|(one, next)| one.account != next.account).filter_map(|(_, next)| next.from);
         (moves.clone().rfind(|moved| *moved <= day), moves.clone().find(|moved| *moved > day))
+    }
+
+    /// When the account of `day` moved in, also if it is the first that was entered; `None` if it was always there.
+    pub(crate) fn moved_in(&self, day: Date) -> Option<Date> {
+        self.tenancy_of(day).0.or_else(|| self.tenancies.first()?.from)
     }
 
     /// The days on which `account` has it, each with its last name. Open ends are the earliest and the latest day.
@@ -152,7 +205,15 @@ impl Household {
             name: tenancy.name.clone(),
             area: self.area_on(tenancy.from.unwrap_or(Date::MIN)).map(|area| area.to_string()).unwrap_or_default(),
         });
-        api::Household { place: place.labels(), path: place.path(), tenancies: tenancies.collect() }
+        let mut facts = Vec::new();
+        for (name, values) in &self.facts {
+            facts.extend(values.iter().map(|(from, value)| api::DatedFact {
+                from: from.map(|day| day.to_string()).unwrap_or_default(),
+                name: name.clone(),
+                value: value.clone(),
+            }));
+        }
+        api::Household { place: place.labels(), path: place.path(), tenancies: tenancies.collect(), facts }
     }
 }
 

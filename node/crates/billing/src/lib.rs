@@ -3,6 +3,7 @@
 //! ```text
 //!   assignments, households, tariffs --> slices of a period, for each of which a meter gets a row
 //!   rows of a building --> usage: own meters, or a share of the building's --> charges, taxes, advances --> statements
+//!                            |                        price_list --> prices, capacity, term_charges --^    information --^
 //!                            |--> monthly: the same heat without money, and averages of it
 //!                            |--> sharing: a share of the building's costs, by the rules of its tariff
 //!                            `--> reconciliation: one payer for each joule --> balance
@@ -15,15 +16,20 @@ mod allocation;
 mod assignments;
 mod averages;
 mod balance;
+mod capacity;
 mod charges;
 mod comparison;
 mod continuity;
+mod cost_details;
 mod costs;
+mod cycle;
 mod days;
 mod devices;
 mod doubts;
+mod facts;
 mod groups;
 mod households;
+mod information;
 mod input;
 mod issuers;
 mod mailing;
@@ -31,7 +37,9 @@ mod messages;
 mod monthly;
 mod nesting;
 mod place;
+mod price_list;
 mod prices;
+mod profile;
 mod reconciliation;
 mod row;
 mod rules;
@@ -43,6 +51,8 @@ mod statement;
 mod tariff_changes;
 mod tariffs;
 mod taxes;
+mod temperatures;
+mod term_charges;
 #[cfg(test)]
 mod tests;
 mod units;
@@ -53,13 +63,16 @@ pub use advances::{Advance, LateAdvance, deduct_late, doubt_early_advances, late
 pub use assignments::{Assignments, is_move};
 pub use averages::{Averages, ComparisonGroup, Tallies, hides_each_home};
 pub use balance::sum_balances;
+pub use capacity::DailyPower;
 pub use charges::{compare, statements};
 pub use comparison::{Use, usual_change};
 pub use continuity::{Difference, Issued, carry, changed_places, differences};
+pub use cost_details::CostDetails;
 pub use costs::{Cost, CostKind, CostPart, yearly_sums};
 pub use days::Days;
 pub use devices::{Device, DueDate};
 pub use doubts::{Baseline, doubt, earlier_meters, main_rows};
+pub use facts::Facts;
 pub use groups::{Groups, ROW_FIELDS};
 pub use households::{Household, HouseholdEntry, Households, households};
 pub use input::{choice, currency, day, decimal, optional_day, text};
@@ -68,6 +81,7 @@ pub use mailing::{Mailing, MessageState, month};
 pub use messages::remark;
 pub use monthly::{MonthlyUse, monthly_uses};
 pub use place::{BUILDING, Labels, Place, PlaceKey, content_id, push_sort_key};
+pub use price_list::{read_price_list, write_price_list};
 pub use row::{Row, RunRow};
 pub use rules::presets;
 pub use run::{Run, RunState};
@@ -77,4 +91,8 @@ pub use slice::{CHARGED, Terms};
 pub use statement::{Balance, Item, Money, Statement};
 pub use tariff_changes::{tariff_changes, with_rest_of};
 pub use tariffs::{Tariff, Tariffs, money};
+pub use temperatures::{
+    COVERAGE_MIN_PERCENT, NeededMeans, TemperatureBasis, TemperatureSeries, Temperatures, WaterSample,
+};
+pub use term_charges::PoorCooling;
 pub use units::{Counter, Unit};

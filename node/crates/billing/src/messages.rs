@@ -14,6 +14,7 @@ use crate::row::{Row, RunRow};
 use crate::run::Run;
 use crate::statement::{Balance, Charge, Correction, Item, Money, Share, Statement, Tax};
 use crate::tariffs::{TaxRate, money};
+use crate::temperatures::Temperatures;
 use crate::units::{Counter, Unit};
 
 /// Meters that a balance names.
@@ -58,6 +59,7 @@ impl Row {
             labels: self.labels.clone().into_iter().collect(),
             removed: self.removed,
             takes_share: self.takes_share,
+            temperatures: self.temperatures.map(Temperatures::message),
             part: self.part,
             identity: self.identity.clone(),
             begin: self.begin,
@@ -95,6 +97,7 @@ impl Row {
             account,
             removed,
             takes_share: it.takes_share,
+            temperatures: it.temperatures.as_ref().and_then(Temperatures::read),
             counter: counter(&it.counter)?,
             days: Days::parse(&it.from, &it.to).ok()?,
             part,
@@ -168,6 +171,7 @@ impl Statement {
             doubts: remarks(&self.doubts),
             late_advances: text(self.late_advances),
             first_billed_meters: self.first_billed_meters.clone(),
+            information: self.information.as_deref().cloned(),
         }
     }
 
@@ -212,6 +216,7 @@ impl Statement {
             late_advances: optional(&it.late_advances)?,
             doubts: read_remarks(it.doubts),
             first_billed_meters: it.first_billed_meters,
+            information: it.information.map(Box::new),
         })
     }
 }
@@ -233,6 +238,12 @@ impl Charge {
             amount: self.amount.to_string(),
             pool: text(pool),
             all_quantity: text(all_quantity),
+            name: self.name.clone(),
+            band_amount: text(self.band_amount),
+            fraction: self.fraction.clone(),
+            is_by_degree_days: self.is_by_degree_days,
+            peak_days: self.peak_days.clone(),
+            term: self.term.as_deref().cloned(),
             remarks: remarks(&self.remarks),
         }
     }
@@ -248,6 +259,12 @@ impl Charge {
             periods: optional(&it.periods)?.map(|periods| (periods, it.per)),
             amount: it.amount.parse().ok()?,
             pool: optional(&it.pool)?.zip(optional(&it.all_quantity)?),
+            name: it.name,
+            band_amount: optional(&it.band_amount)?,
+            fraction: it.fraction,
+            is_by_degree_days: it.is_by_degree_days,
+            peak_days: it.peak_days,
+            term: it.term.map(Box::new),
             remarks: read_remarks(it.remarks),
         })
     }

@@ -89,6 +89,11 @@ impl Place {
         self.label("building").is_some()
     }
 
+    /// It selects at least all that is in its building.
+    pub fn building_selector(&self) -> Selector {
+        self.top(BUILDING).labels().into_iter().collect()
+    }
+
     pub fn is_selected_by(&self, selector: &Selector) -> bool {
         selector.selects_by(|name| self.label(name))
     }

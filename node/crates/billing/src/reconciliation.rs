@@ -109,7 +109,10 @@ pub(crate) fn check_payers(terms: Terms<'_>, slices: &mut [Slice<'_>]) {
     let judged = |slice: &Slice<'_>| {
         let is_paid =
             |counter: &Counter| outer.iter().any(|outer| outer.includes(slice, *counter) && outer.is_priced(*counter));
-        let is_covered = slice.account.is_empty() && !slice.joules.is_empty() && slice.joules.keys().all(is_paid);
+        // The water of a heat meter goes with its heat.
+        let is_water = |counter: &Counter| *counter == Counter::Volume && slice.joules.contains_key(&Counter::Energy);
+        let is_all_paid = slice.joules.keys().all(|counter| is_paid(counter) || is_water(counter));
+        let is_covered = slice.account.is_empty() && !slice.joules.is_empty() && is_all_paid;
         (
             is_covered,
             if slice.account.is_empty() {
@@ -148,7 +151,7 @@ fn unpaid(terms: Terms<'_>, slice: &Slice<'_>, all: &[Slice<'_>]) -> Option<Mess
     if slice.place.is_home() {
         return Some(coded!(remark::HomeUnknown { meters, from: slice.days.from, to: slice.days.to }));
     }
-    if slice.is_shared && slice.rows.iter().all(|row| row.is_water_heater()) {
+    if slice.is_shared && slice.rows.iter().all(|row| row.branch().is_some()) {
         return None;
     }
     // The places below it may be in other runs.

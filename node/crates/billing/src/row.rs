@@ -7,6 +7,7 @@ use vee::Status;
 use crate::days::Days;
 use crate::devices::Device;
 use crate::place::{BUILDING, Labels, Place};
+use crate::temperatures::Temperatures;
 use crate::units::{Counter, Unit};
 
 /// Values are J or mL, and moments Unix ms; `admin.proto` describes each field.
@@ -34,6 +35,8 @@ pub struct Row {
     pub expected: Option<(i64, i64, String)>,
     pub register_unit: Option<Unit>,
     pub takes_share: bool,
+    /// Of a heat meter's volume, where a tariff charges by them.
+    pub temperatures: Option<Temperatures>,
 }
 
 /// A row as a run keeps it.
@@ -76,15 +79,17 @@ impl Row {
         !is_expected && self.used.map_or(self.expected.is_some(), |used| !is_near(used))
     }
 
-    pub(crate) fn is_water_heater(&self) -> bool {
-        self.counter == Counter::Energy && Device::is_water_heater(&self.labels)
+    /// What it measures, if it is a heat meter between the main meter and the homes.
+    pub(crate) fn branch(&self) -> Option<Device> {
+        Device::branch(&self.labels).filter(|_| self.counter == Counter::Energy)
     }
 
-    /// Where it counts in sums. The main meter has counted the heat of a water heater, so that is like a unit of its own.
+    /// Where it counts in sums. The main meter has counted the heat of a branch, so that is like a unit of its own.
     pub(crate) fn metered_place(&self) -> Place {
         let mut place = self.place();
-        if let Some(unit) = place.0.get_mut(BUILDING).filter(|_| self.is_water_heater()) {
-            "(hot water)".clone_into(unit);
+        if let Some((unit, branch)) = place.0.get_mut(BUILDING).zip(self.branch()) {
+            let name = if branch == Device::HotWater { "(hot water)" } else { "(group)" };
+            name.clone_into(unit);
         }
         place
     }

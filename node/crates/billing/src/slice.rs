@@ -2,17 +2,20 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use jiff::civil::Date;
 use protocol::api::admin as api;
 use protocol::codes::Message;
 use rust_decimal::Decimal;
 use vee::Status;
 
 use crate::advances::Advance;
+use crate::capacity::DailyPower;
 use crate::costs::Cost;
 use crate::days::Days;
+use crate::households::Household;
 use crate::place::Place;
 use crate::row::Row;
-use crate::statement::{Balance, Charge, Share, Statement};
+use crate::statement::{Balance, Charge, Item, Share, Statement};
 use crate::tariffs::{Tariff, Tariffs};
 use crate::units::{Counter, Unit};
 
@@ -26,7 +29,7 @@ pub struct Terms<'a> {
     pub tariffs: &'a Tariffs,
     /// Whether the run has every meter and home of its buildings.
     pub has_whole_buildings: bool,
-    /// The building's statements in the issued runs that [share a cap](Tariffs::share_a_cap) with this one.
+    /// The building's statements in the issued runs that [share a term](Tariffs::share_a_term) with this one.
     pub issued: &'a [Statement],
     /// For a place above the buildings: the sums of the balances below it.
     pub below: &'a [Balance],
@@ -34,6 +37,10 @@ pub struct Terms<'a> {
     pub costs: &'a [Cost],
     /// Those of the building's accounts.
     pub advances: &'a [Advance],
+    /// Of the places whose capacity is calculated.
+    pub power: &'a [(Place, DailyPower)],
+    /// The mean outdoor temperature of each day that has one, m°C.
+    pub outdoor: &'a [(Date, i32)],
     /// Only heat is shared, for a month's information. What guards money holds nothing: single months vary too much.
     pub is_information: bool,
 }
@@ -49,6 +56,8 @@ impl<'a> Terms<'a> {
             below: &[],
             costs: &[],
             advances: &[],
+            power: &[],
+            outdoor: &[],
             is_information: false,
         }
     }
@@ -63,6 +72,7 @@ pub(crate) struct Slice<'a> {
     pub name: &'a str,
     pub area: Option<Decimal>,
     pub tariff: Option<&'a Tariff>,
+    pub household: Option<&'a Household>,
     /// Somebody has said who has it on these days, or that it is vacant.
     pub is_entered: bool,
     /// Of its own meters.
@@ -71,6 +81,8 @@ pub(crate) struct Slice<'a> {
     pub joules: BTreeMap<Counter, Decimal>,
     /// The part of that heat which is for hot water, where the building's costs are shared.
     pub hot_water_kwh: Option<Decimal>,
+    /// In place of that heat, where a boiler has no main meter: its share of the fuel.
+    pub fuel_kwh: Option<Decimal>,
     pub status: Status,
     pub meters: BTreeSet<u64>,
     pub shares: Vec<Share>,
@@ -109,8 +121,8 @@ impl<'a> Slice<'a> {
 
     /// Without any tariff, somebody else prices the statements.
     pub fn is_priced(&self, counter: Counter) -> bool {
-        let price = |tariff: &Tariff| if counter == Counter::Energy { tariff.heat_price } else { tariff.cooling_price };
-        self.tariff.is_none_or(|tariff| price(tariff).is_some())
+        let item = if counter == Counter::Energy { Item::Heat } else { Item::Cooling };
+        self.tariff.is_none_or(|tariff| tariff.has(item))
     }
 
     /// Whether it is a customer with a main meter, whose statement has the heat of `inner`.

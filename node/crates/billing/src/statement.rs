@@ -50,6 +50,8 @@ pub struct Statement {
     pub late_advances: Option<Decimal>,
     pub doubts: Vec<Message>,
     pub first_billed_meters: Vec<String>,
+    /// Evidence: nothing is calculated from it.
+    pub information: Option<Box<api::StatementInformation>>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -84,9 +86,13 @@ pub enum Item {
     HotWaterArea,
     HeatDifference,
     CoolingDifference,
+    Water,
+    WaterDifference,
+    Capacity,
+    Temperature,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq)]
 pub struct Charge {
     pub item: Item,
     pub tariff: String,
@@ -100,6 +106,12 @@ pub struct Charge {
     /// Of shared costs: the amount and the quantity of all homes.
     pub pool: Option<(Decimal, Decimal)>,
     pub remarks: Vec<Message>,
+    pub name: String,
+    pub band_amount: Option<Decimal>,
+    pub fraction: String,
+    pub is_by_degree_days: bool,
+    pub peak_days: Vec<api::PeakDay>,
+    pub term: Option<Box<api::TermCharge>>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -132,8 +144,32 @@ impl Money {
     }
 }
 
+impl Charge {
+    /// Of nothing.
+    pub(crate) fn new(item: Item, tariff: &str, days: Days) -> Self {
+        Self {
+            item,
+            tariff: tariff.to_owned(),
+            days,
+            quantity: Decimal::ZERO,
+            unit: String::new(),
+            price: Decimal::ZERO,
+            periods: None,
+            amount: Decimal::ZERO,
+            pool: None,
+            remarks: Vec::new(),
+            name: String::new(),
+            band_amount: None,
+            fraction: String::new(),
+            is_by_degree_days: false,
+            peak_days: Vec::new(),
+            term: None,
+        }
+    }
+}
+
 impl Item {
-    pub const ALL: [Self; 11] = [
+    pub const ALL: [Self; 15] = [
         Self::Fixed,
         Self::Area,
         Self::Heat,
@@ -145,6 +181,10 @@ impl Item {
         Self::HotWaterArea,
         Self::HeatDifference,
         Self::CoolingDifference,
+        Self::Water,
+        Self::WaterDifference,
+        Self::Capacity,
+        Self::Temperature,
     ];
 
     pub const fn name(self) -> &'static str {
@@ -160,6 +200,10 @@ impl Item {
             Self::HotWaterArea => "hot-water-area",
             Self::HeatDifference => "heat-difference",
             Self::CoolingDifference => "cooling-difference",
+            Self::Water => "water",
+            Self::WaterDifference => "water-difference",
+            Self::Capacity => "capacity",
+            Self::Temperature => "temperature",
         }
     }
 
@@ -168,12 +212,13 @@ impl Item {
         match self {
             Self::Heat => Some(Self::HeatDifference),
             Self::Cooling => Some(Self::CoolingDifference),
+            Self::Water => Some(Self::WaterDifference),
             _ => None,
         }
     }
 
     pub(crate) const fn is_difference(self) -> bool {
-        matches!(self, Self::HeatDifference | Self::CoolingDifference)
+        matches!(self, Self::HeatDifference | Self::CoolingDifference | Self::WaterDifference)
     }
 }
 
@@ -188,6 +233,22 @@ impl Statement {
     /// What is left to pay after the advances.
     pub fn balance(&self) -> Option<Decimal> {
         Some(money(self.total()? - self.advances.unwrap_or_default(), &self.amount.as_ref()?.currency))
+    }
+
+    /// kWh, and the part of them that is a share of its building's hot water. Where a boiler has no main meter, they are of fuel.
+    pub fn heat_with_hot_water(&self) -> (Decimal, Option<Decimal>) {
+        let number = |text: &str| text.parse::<Decimal>().ok();
+        let of_information = |it: &api::StatementInformation| number(&it.heating_kwh).zip(number(&it.hot_water_kwh));
+        let Some(sharing) = &self.sharing else { return (self.heat_kwh, None) };
+        if let Some((heating, hot_water)) = self.information.as_deref().and_then(of_information) {
+            return (heating + hot_water, Some(hot_water));
+        }
+        let share_by = |item: Item| {
+            let own = self.charges.iter().filter(|charge| charge.item == item);
+            own.filter_map(|charge| charge.amount.checked_div(charge.pool?.0)).reduce(|sum, more| sum + more)
+        };
+        let share = share_by(Item::HotWaterUse).or_else(|| share_by(Item::HotWaterArea));
+        (self.heat_kwh, share.zip(number(&sharing.hot_water_kwh)).map(|(share, kwh)| (share * kwh).min(self.heat_kwh)))
     }
 
     /// What it has in `run`, also without a serial number.

@@ -1,6 +1,6 @@
 //! A tariff beside the one that it follows.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use protocol::api::admin as api;
 
@@ -38,6 +38,8 @@ pub fn with_rest_of(given: api::Tariff, followed: &api::Tariff) -> api::Tariff {
         rules: kept_rules.into_iter().chain(given.rules).collect(),
         is_tax_included: if given.tax_percent.is_empty() { followed.is_tax_included } else { given.is_tax_included },
         tax_percent: or(given.tax_percent, &followed.tax_percent),
+        price_list: or(given.price_list, &followed.price_list),
+        information: followed.information.clone().into_iter().chain(given.information).collect(),
         ..given
     }
 }
@@ -60,15 +62,44 @@ fn values(tariff: &api::Tariff) -> BTreeMap<String, &str> {
     ];
     let fields = fields.into_iter().map(|(name, value)| (name.to_owned(), value.as_str()));
     let rules = tariff.rules.iter().map(|(name, value)| (format!("rule {name}"), value.as_str()));
-    fields.chain(rules).filter(|(_, value)| !value.is_empty()).collect()
+    let information = tariff.information.iter().map(|(name, value)| (format!("information {name}"), value.as_str()));
+    fields.chain(rules).chain(information).filter(|(_, value)| !value.is_empty()).collect()
 }
 
 pub fn tariff_changes(followed: &api::Tariff, new: &api::Tariff) -> Vec<api::TariffChange> {
     let [before, now] = [followed, new].map(values);
-    let names: std::collections::BTreeSet<&String> = before.keys().chain(now.keys()).collect();
+    let names: BTreeSet<&String> = before.keys().chain(now.keys()).collect();
     let change = |name: &String| {
         let [before, now] = [&before, &now].map(|values| values.get(name).copied().unwrap_or_default().to_owned());
         (before != now).then(|| api::TariffChange { field: name.clone(), before, now })
     };
-    names.into_iter().filter_map(change).collect()
+    names.into_iter().filter_map(change).chain(charge_changes(followed, new)).collect()
+}
+
+/// By charge and key. A charge that only one of them has is one change.
+fn charge_changes(followed: &api::Tariff, new: &api::Tariff) -> Vec<api::TariffChange> {
+    let charges = |tariff: &api::Tariff| {
+        let mut tables: BTreeMap<String, Vec<toml::Table>> = toml::from_str(&tariff.price_list).unwrap_or_default();
+        let named = |table: toml::Table| Some((table.get("name")?.as_str()?.to_owned(), table));
+        BTreeMap::from_iter(tables.remove("charge").into_iter().flatten().filter_map(named))
+    };
+    let [before, now] = [followed, new].map(charges);
+    let mut changes = Vec::new();
+    for name in BTreeSet::from_iter(before.keys().chain(now.keys())) {
+        let tables = [before.get(name), now.get(name)];
+        let keys = match tables {
+            [Some(before), Some(now)] => BTreeSet::from_iter(before.keys().chain(now.keys()).map(String::as_str)),
+            _ => BTreeSet::from(["basis"]),
+        };
+        for key in keys {
+            let [before, now] =
+                tables.map(|table| table.and_then(|it| it.get(key)).map(ToString::to_string).unwrap_or_default());
+            changes.extend((before != now).then(|| api::TariffChange {
+                field: format!("{key} of {name}"),
+                before,
+                now,
+            }));
+        }
+    }
+    changes
 }

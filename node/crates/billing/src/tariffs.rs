@@ -1,6 +1,6 @@
 //! Dated prices, and which of them apply to a place.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 
 use jiff::ToSpan as _;
 use jiff::civil::Date;
@@ -10,27 +10,20 @@ use protocol::codes::Message;
 use protocol::labels::Selector;
 use rust_decimal::Decimal;
 
+use crate::cycle::{Cycle, Per};
 use crate::days::Days;
 use crate::households::Household;
-use crate::input;
 use crate::place::{BUILDING, Place, UNIT};
-use crate::rules::{Rules, completed};
+use crate::price_list::{Basis, ListedCharge, PRICE_DECIMALS, PRICE_MAX, named_charges};
+use crate::rules::{Preset, Rules};
+use crate::statement::Item;
 use crate::units::{Counter, Unit, rounded};
+use crate::{facts, input};
 
-const PRICE_MAX: u64 = 100_000_000;
-const PRICE_DECIMALS: u32 = 8;
 const TAX_DECIMALS: u32 = 4;
 /// The currencies of ISO 4217 whose smallest unit is not a hundredth.
 const WITHOUT_DECIMALS: &str = "BIF CLP DJF GNF ISK JPY KMF KRW PYG RWF UGX VND VUV XAF XOF XPF";
 const WITH_THREE_DECIMALS: &str = "BHD IQD JOD KWD LYD OMR TND";
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Per {
-    Month,
-    Year,
-    Term,
-}
-const PERS: [(&str, Per); 3] = [("month", Per::Month), ("year", Per::Year), ("term", Per::Term)];
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Allocation {
@@ -47,11 +40,12 @@ pub struct Tariff {
     pub message: api::Tariff,
     pub days: Days,
     pub selector: Selector,
-    pub(crate) per: Per,
-    pub(crate) fixed: Option<Decimal>,
-    pub(crate) area_price: Option<Decimal>,
-    pub(crate) heat_price: Option<Decimal>,
-    pub(crate) cooling_price: Option<Decimal>,
+    /// Of its plain prices and its cap.
+    pub(crate) cycle: Cycle,
+    /// Its plain prices, and then those of its price list.
+    pub(crate) charges: Vec<ListedCharge>,
+    /// With that of its preset.
+    pub(crate) information: BTreeMap<String, String>,
     pub(crate) cap: Option<Decimal>,
     pub(crate) unit: Unit,
     pub(crate) allocation: Allocation,
@@ -67,24 +61,6 @@ pub struct TaxRate {
     pub is_included: bool,
 }
 
-/// A number of months, years or terms. A fraction, so that a price is divided last.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Periods {
-    numerator: i64,
-    denominator: i64,
-}
-
-impl Periods {
-    pub(crate) fn times(self, price: Decimal) -> Decimal {
-        price * Decimal::from(self.numerator) / Decimal::from(self.denominator)
-    }
-
-    fn plus(self, part: i32, whole: i32) -> Self {
-        let (part, whole) = if part == whole { (1, 1) } else { (i64::from(part), i64::from(whole)) };
-        Self { numerator: self.numerator * whole + part * self.denominator, denominator: self.denominator * whole }
-    }
-}
-
 impl Tariff {
     pub fn parse(given: &api::Tariff) -> Result<Self, Message> {
         let name = input::text("name", &given.name)?;
@@ -95,7 +71,7 @@ impl Tariff {
         let days = Days::new(input::day("from", &given.from)?, to.unwrap_or(Date::MAX))?;
         let selector = Place::selector(&given.selector)?;
         let currency = input::currency(&given.currency)?;
-        let per = input::choice("per", &given.per, &PERS)?;
+        let per = input::choice("per", &given.per, &Per::NAMED)?;
         if per == Per::Term && to.is_none() {
             return Err(coded!(error::TariffTermOpen));
         }
@@ -103,12 +79,22 @@ impl Tariff {
             (!text.is_empty()).then(|| input::decimal(field, text, PRICE_MAX, PRICE_DECIMALS)).transpose()
         };
         let unit = Unit::named(&given.unit, Counter::Energy)?;
-        let rules = sharing_rules(given)?;
-        Ok(Self {
-            fixed: price("fixed", &given.fixed)?,
-            area_price: price("area price", &given.area_price)?,
-            heat_price: price("heat price", &given.heat_price)?,
-            cooling_price: price("cooling price", &given.cooling_price)?,
+        let preset = Preset::named(&given.preset)?;
+        let rules = sharing_rules(given, &preset)?;
+        let cycle = Cycle::new(per, days);
+        let plain = [
+            (Basis::Time, price("fixed", &given.fixed)?),
+            (Basis::Area, price("area price", &given.area_price)?),
+            (Basis::Heat(unit), price("heat price", &given.heat_price)?),
+            (Basis::Cooling(unit), price("cooling price", &given.cooling_price)?),
+        ];
+        let plain = plain.into_iter().filter_map(|(basis, price)| Some(ListedCharge::plain(basis, price?, cycle)));
+        let price_list = given.price_list.trim();
+        let own_information = facts::checked_information(&given.information)?;
+        let information = preset.information.into_iter().chain(own_information.clone()).collect::<BTreeMap<_, _>>();
+        let tariff = Self {
+            charges: plain.chain(named_charges(price_list, cycle)?).collect(),
+            information: information.into_iter().filter(|(_, value)| !value.is_empty()).collect(),
             cap: price("cap", &given.cap)?,
             allocation: input::choice("allocation", &given.allocation, &ALLOCATIONS)?,
             rules: rules.as_ref().map(Rules::parse).transpose()?,
@@ -119,7 +105,9 @@ impl Tariff {
                 name,
                 currency,
                 selector: selector.to_string(),
-                per: PERS.iter().filter(|(_, other)| *other == per).map(|(name, _)| *name).collect(),
+                per: per.name().to_owned(),
+                price_list: price_list.to_owned(),
+                information: own_information.into_iter().collect(),
                 unit: unit.name().to_owned(),
                 allocation: given.allocation.to_ascii_lowercase(),
                 homes: None,
@@ -128,9 +116,82 @@ impl Tariff {
             },
             days,
             selector,
-            per,
+            cycle,
             unit,
-        })
+        };
+        tariff.charges.iter().try_for_each(|charge| tariff.check_charge(charge))?;
+        Ok(tariff)
+    }
+
+    /// Whether `charge` goes with the rest of the tariff.
+    fn check_charge(&self, charge: &ListedCharge) -> Result<(), Message> {
+        let needs_own_meter = charge.is_by_term() || charge.basis == Basis::Water || charge.peak_rule().is_some();
+        let is_shared = self.shares_costs() || self.allocation != Allocation::None;
+        if is_shared && needs_own_meter || self.shares_costs() && charge.item() == Item::Cooling {
+            return Err(coded!(error::ChargeNotShared { charge: charge.name }));
+        }
+        let Some(rule) = charge.temperature_rule() else { return Ok(()) };
+        let is_percent = rule.bonus.iter().chain(&rule.surcharge).any(|side| side.is_percent);
+        let base = Vec::from_iter(self.heat_charges(&rule.percent_of));
+        let is_known = base.len() >= rule.percent_of.len().max(1) && base.iter().all(|heat| heat.price().is_some());
+        if is_percent && !is_known { Err(coded!(error::PercentOfNothing { charge: charge.name })) } else { Ok(()) }
+    }
+
+    /// Those with these `names`, or all of them without any.
+    pub(crate) fn heat_charges<'a>(&'a self, names: &'a [String]) -> impl Iterator<Item = &'a ListedCharge> {
+        let is_named = |charge: &&ListedCharge| names.is_empty() || names.contains(&charge.name);
+        self.charges.iter().filter(|charge| charge.item() == Item::Heat).filter(is_named)
+    }
+
+    /// What its charges for heat with these `names` make of `joules` on `day`, without rounding. `None` if it has none with a single price.
+    pub(crate) fn heat_charge(&self, names: &[String], day: Date, joules: Decimal) -> Option<Decimal> {
+        let amount = |charge: &ListedCharge| charge.metered_unit()?.amount(joules).checked_mul(charge.price()?);
+        self.heat_charges(names)
+            .filter(|charge| charge.applies_on(day))
+            .filter_map(amount)
+            .reduce(|sum, more| sum + more)
+    }
+
+    pub(crate) fn has(&self, item: Item) -> bool {
+        self.charges.iter().any(|charge| charge.item() == item)
+    }
+
+    /// Whether its statements have to have this information.
+    pub(crate) fn requires(&self, name: &str) -> bool {
+        self.information.get(facts::REQUIRED).is_some_and(|required| required.split_whitespace().any(|it| it == name))
+    }
+
+    /// Whether it charges by the volume of heat meters.
+    pub fn needs_water(&self) -> bool {
+        self.has(Item::Water) || self.has(Item::Temperature)
+    }
+
+    /// Whether a node of feature level 6 would misread it.
+    pub fn has_price_list(&self) -> bool {
+        let has_new_rules = self.message.rules.keys().any(|name| Rules::is_new(name));
+        !self.message.price_list.is_empty()
+            || !self.message.information.is_empty()
+            || !self.information.is_empty()
+            || has_new_rules
+    }
+
+    /// Equal on two days unless rows are cut between them.
+    pub(crate) fn season(&self, day: Date) -> Vec<Option<Days>> {
+        self.charges.iter().filter(|charge| charge.has_seasons()).map(|charge| charge.season(day)).collect()
+    }
+
+    /// The same, as if it had been in force in `period`. One with a term moves back by whole years.
+    pub fn moved_to(&self, period: Days) -> Result<Self, Message> {
+        let has_term = self.cycle.per == Per::Term || self.charges.iter().any(|charge| charge.cycle.per == Per::Term);
+        let mut days = Days { from: period.from.min(self.days.from), to: Date::MAX };
+        if has_term {
+            days = self.days;
+            while days.to > period.to && days.from > period.from {
+                days = Days { from: days.from.saturating_sub(1.year()), to: days.to.saturating_sub(1.year()) };
+            }
+        }
+        let to = if has_term { days.to.to_string() } else { String::new() };
+        Self::parse(&api::Tariff { from: days.from.to_string(), to, ..self.message.clone() })
     }
 
     pub const fn shares_costs(&self) -> bool {
@@ -143,27 +204,8 @@ impl Tariff {
 
     /// The month, year or term that `day` is in, as far as this tariff covers it.
     pub(crate) fn term_of(&self, day: Date) -> Days {
-        let (from, to) = match self.per {
-            Per::Month => (day.first_of_month(), day.first_of_month().saturating_add(1.month())),
-            Per::Year => (day.first_of_year(), day.first_of_year().saturating_add(1.year())),
-            Per::Term => return self.days,
-        };
+        let Days { from, to } = self.cycle.around(day);
         Days { from: from.max(self.days.from), to: to.min(self.days.to) }
-    }
-
-    /// Each day counts as its share of its own month or year.
-    pub(crate) fn periods(&self, days: Days) -> Periods {
-        let none = Periods { numerator: 0, denominator: 1 };
-        let (first, step) = match self.per {
-            Per::Month => (days.from.first_of_month(), 1.month()),
-            Per::Year => (days.from.first_of_year(), 1.year()),
-            Per::Term => return none.plus(days.count(), self.days.count()),
-        };
-        days.cut(first.series(step).take_while(|day| *day < days.to)).into_iter().fold(none, |periods, part| {
-            let whole =
-                if self.per == Per::Month { part.from.days_in_month().into() } else { part.from.days_in_year() };
-            periods.plus(part.count(), whole.into())
-        })
     }
 }
 
@@ -178,15 +220,15 @@ fn tax_rate(given: &api::Tariff) -> Result<Option<TaxRate>, Message> {
 }
 
 /// `None` for a tariff that does not share costs.
-fn sharing_rules(given: &api::Tariff) -> Result<Option<HashMap<String, String>>, Message> {
-    if given.preset.is_empty() && given.rules.is_empty() {
+fn sharing_rules(given: &api::Tariff, preset: &Preset) -> Result<Option<HashMap<String, String>>, Message> {
+    if preset.rules.is_empty() && given.rules.is_empty() {
         return Ok(None);
     }
     let others = [("allocation", &given.allocation), ("cap", &given.cap), ("cooling price", &given.cooling_price)];
     if let Some((field, _)) = others.into_iter().find(|(_, value)| !value.is_empty()) {
         return Err(coded!(error::SharingExcludes { field }));
     }
-    completed(&given.preset, &given.rules).map(Some)
+    preset.completed(&given.rules).map(Some)
 }
 
 /// Rounded to the smallest unit of `currency`, with all its decimals.
@@ -219,7 +261,7 @@ impl Tariffs {
             .map(|(position, _)| position)
     }
 
-    pub(crate) fn on(&self, place: &Place, day: Date) -> Option<&Tariff> {
+    pub fn on(&self, place: &Place, day: Date) -> Option<&Tariff> {
         self.0.get(self.position(place, day)?)
     }
 
@@ -237,28 +279,44 @@ impl Tariffs {
     /// What so many joules cost at a place on a day, with the currency. `None` where heat has no price.
     pub fn heat_cost(&self, place: &Place, day: Date, joules: i64) -> Option<(Decimal, &str)> {
         let tariff = self.on(place, day)?;
-        let (amount, currency) =
-            (tariff.unit.amount(joules).checked_mul(tariff.heat_price?)?, &tariff.message.currency);
-        Some((money(amount, currency), currency))
+        let currency = &tariff.message.currency;
+        Some((money(tariff.heat_charge(&[], day, joules.into())?, currency), currency))
     }
 
-    /// Whether a cap makes the charges of `period` depend on those of a run for `other`.
-    pub fn share_a_cap(&self, period: Days, other: Days) -> bool {
-        let overlaps = |one: Days, other: Days| one.from < other.to && other.from < one.to;
-        let mut capped = self.0.iter().filter(|tariff| tariff.cap.is_some() && overlaps(tariff.days, period));
-        !overlaps(period, other)
-            && capped.any(|tariff| overlaps(tariff.term_of(period.from.max(tariff.days.from)), other))
+    /// Whether a cap, or a charge for a whole term, makes the charges of `period` depend on those of a run for `other`.
+    pub fn share_a_term(&self, period: Days, other: Days) -> bool {
+        let joins = |tariff: &Tariff| {
+            let Some(own) = tariff.days.shared_with(period) else { return false };
+            let last_day = own.to.saturating_sub(1.day());
+            let terms = |charge: &ListedCharge| charge.cycle.around(own.from).spanning(charge.cycle.around(last_day));
+            let mut by_term = tariff.charges.iter().filter(|charge| charge.is_by_term());
+            tariff.cap.is_some() && tariff.term_of(own.from).meets(other)
+                || by_term.any(|charge| terms(charge).meets(other))
+        };
+        !period.meets(other) && self.0.iter().any(joins)
+    }
+
+    /// Those in force at the beginning of `period`, as if they had been in force in `earlier` too.
+    pub fn reaching_back(&self, period: Days, earlier: Days) -> Self {
+        let in_force = self.0.iter().filter(|tariff| tariff.days.contains(period.from));
+        Self(in_force.map(|tariff| Tariff { days: earlier, ..tariff.clone() }).collect())
+    }
+
+    /// The days on which the tariff of a place, or its season, may change.
+    pub(crate) fn cuts(&self, period: Days) -> impl Iterator<Item = Date> {
+        let has_seasons = self.0.iter().flat_map(|tariff| &tariff.charges).any(ListedCharge::has_seasons);
+        self.dates().chain(has_seasons.then(|| period.month_starts()).into_iter().flatten())
     }
 
     pub(crate) fn dates(&self) -> impl Iterator<Item = Date> {
         self.0.iter().flat_map(|tariff| [tariff.days.from, tariff.days.to])
     }
 
-    /// `period`, cut where something changes that the charges of a place depend on: its account, its area, its tariff, or the one by
-    /// which its building's meter is shared. Consumption is calculated for each of these parts.
+    /// `period`, cut where something changes that the charges of a place depend on: its account, its area, its tariff and season, or
+    /// the one by which its building's meter is shared. Consumption is calculated for each of these parts.
     pub fn slices(&self, period: Days, place: &Place, household: Option<&Household>) -> Vec<Days> {
         let dates = || {
-            self.dates()
+            self.cuts(period)
                 .chain(household.into_iter().flat_map(Household::dates))
                 .filter(|day| period.from < *day && *day < period.to)
         };
@@ -272,7 +330,8 @@ impl Tariffs {
             let positions @ [own, _, of_building] = places.each_ref().map(|place| self.position(place, day));
             // A building's new price changes no share, and a cut would turn a year's reading into two estimates.
             let shared = own.filter(|_| own == of_building && place.is_home()).and_then(|own| self.0.get(own));
-            (tenancy, shared.and_then(|tariff| tariff.rules.as_ref()).ok_or(positions))
+            let seasons = positions.map(|position| Some((position?, self.0.get(position?)?.season(day))));
+            (tenancy, shared.and_then(|tariff| tariff.rules.as_ref()).ok_or(seasons))
         };
         period.split(dates(), terms).into_iter().map(|(days, _)| days).collect()
     }

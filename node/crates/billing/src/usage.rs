@@ -15,7 +15,7 @@ use crate::reconciliation;
 use crate::row::Row;
 use crate::sharing;
 use crate::slice::{CHARGED, Slice, Terms};
-use crate::statement::Share;
+use crate::statement::{Item, Share};
 use crate::tariffs::{Allocation, Tariff};
 use crate::units::{Counter, Unit};
 
@@ -44,17 +44,18 @@ pub(crate) fn usage<'a>(
         scopes.entry(scope(slice.place)).or_default().push(slice);
     }
     for (scope, mut members) in scopes {
-        for (days, tariff) in terms.period.split(terms.tariffs.dates(), |day| terms.tariffs.on(&scope, day)) {
-            if let Some(tariff) = tariff.filter(|tariff| tariff.allocation != Allocation::None) {
+        let in_season = |day| terms.tariffs.on(&scope, day).map(|tariff| (tariff, tariff.season(day)));
+        for (days, in_season) in terms.period.split(terms.tariffs.cuts(terms.period), in_season) {
+            if let Some((tariff, _)) = in_season.filter(|(tariff, _)| tariff.allocation != Allocation::None) {
                 let members = members.iter_mut().filter(|slice| days.contains(slice.days.from));
                 share(terms, tariff, (&scope, days), members.map(|slice| &mut **slice).collect());
             }
         }
     }
-    sharing::share(terms, &mut slices);
+    sharing::share(terms, households, &mut slices);
     reconciliation::check_payers(terms, &mut slices);
     for slice in slices.iter_mut().filter(|slice| slice.is_charged() && !slice.is_shared && slice.meters.is_empty()) {
-        let metered = slice.tariff.filter(|tariff| tariff.heat_price.or(tariff.cooling_price).is_some());
+        let metered = slice.tariff.filter(|tariff| tariff.charges.iter().any(|it| it.metered_unit().is_some()));
         slice.problems.extend(metered.map(|tariff| coded!(remark::HomeMeterMissing { tariff: tariff.name() })));
     }
     slices
@@ -84,9 +85,11 @@ fn slices<'a>(terms: Terms<'a>, place: &'a Place, rows: &[&'a Row], households: 
             name: household.and_then(|household| household.on(days.to.yesterday().ok()?)).map_or("", |last| &last.name),
             area: household.and_then(|household| household.area_on(days.from)),
             tariff: terms.tariffs.on(place, days.from),
+            household,
             is_entered: tenancy.is_some(),
             joules,
             hot_water_kwh: None,
+            fuel_kwh: None,
             status: rows.iter().map(|row| row.status).max().unwrap_or(Status::Measured),
             meters: rows.iter().map(|row| row.meter_id).collect(),
             shares: Vec::new(),
@@ -146,7 +149,7 @@ fn share(terms: Terms<'_>, tariff: &Tariff, (scope, days): (&Place, Days), membe
     if missing.is_some() {
         return;
     }
-    for counter in CHARGED.into_iter().filter(|counter| *counter == Counter::Energy || tariff.cooling_price.is_some()) {
+    for counter in CHARGED.into_iter().filter(|counter| *counter == Counter::Energy || tariff.has(Item::Cooling)) {
         if let Some(amount) =
             mains.iter().filter_map(|main| main.joules.get(&counter).copied()).reduce(|sum, joules| sum + joules)
         {

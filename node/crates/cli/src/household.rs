@@ -21,7 +21,7 @@ Examples:
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Set a household's account, name or floor area, from a day on
+    /// Set a household's account, name, floor area or capacity, from a day on
     #[command(after_long_help = SET_HELP)]
     Set(Set),
     /// List households with their accounts and floor areas
@@ -39,7 +39,7 @@ pub enum Command {
 }
 
 #[derive(Debug, clap::Args)]
-#[command(group = clap::ArgGroup::new("changes").required(true).multiple(true).args(["account", "name", "area", "cancel"]))]
+#[command(group = clap::ArgGroup::new("changes").required(true).multiple(true).args(["account", "name", "area", "capacity", "heated_by", "facts", "cancel"]))]
 pub struct Set {
     /// Its whole place, such as community=Elm building=3 household=401
     #[arg(value_name = "LABEL=VALUE", required = true)]
@@ -56,15 +56,27 @@ pub struct Set {
     /// Floor area in square metres
     #[arg(long, value_name = "M2")]
     area: Option<String>,
+    /// Contracted capacity in kW
+    #[arg(long, value_name = "KW")]
+    capacity: Option<String>,
+    /// Of a building: district-heat, gas, gas-net, oil, pellets or heat-pump
+    #[arg(long, value_name = "SOURCE")]
+    heated_by: Option<String>,
+    /// Another fact, such as flow_capacity=0.4 or climate_factor=1.12. docs/guide/households.md lists them
+    #[arg(long = "fact", value_name = "NAME=VALUE", value_parser = args::named_value)]
+    facts: Vec<(String, String)>,
     /// Take back what was set for the day of --from
-    #[arg(long, conflicts_with_all = ["account", "name", "area"])]
+    #[arg(long, conflicts_with_all = ["account", "name", "area", "capacity", "heated_by", "facts"])]
     cancel: bool,
 }
 
 pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Failure> {
     match command {
-        Command::Set(Set { place, from, account, name, area, cancel }) => {
+        Command::Set(Set { place, from, account, name, area, capacity, heated_by, facts, cancel }) => {
+            let with_option = [("capacity", capacity), ("heated_by", heated_by)];
+            let with_option = with_option.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?)));
             let request = api::SetHouseholdRequest {
+                facts: with_option.chain(facts).collect(),
                 place: args::labels(&place)?,
                 from,
                 account,
@@ -123,5 +135,15 @@ fn households_table(households: &[api::Household]) -> String {
     let cells = |(household, tenancy): (&api::Household, api::Tenancy)| {
         [household.path.clone(), tenancy.from, tenancy.to, tenancy.account, tenancy.name, tenancy.area]
     };
-    table(["PLACE", "FROM", "TO", "ACCOUNT", "NAME", "AREA (m2)"], &["AREA (m2)"], rows(households).map(cells))
+    let tenancies =
+        table(["PLACE", "FROM", "TO", "ACCOUNT", "NAME", "AREA (m2)"], &["AREA (m2)"], rows(households).map(cells));
+    let facts =
+        households.iter().flat_map(|household| household.facts.iter().cloned().map(move |fact| (household, fact)));
+    let facts =
+        Vec::from_iter(facts.map(|(household, fact)| [household.path.clone(), fact.from, fact.name, fact.value]));
+    if facts.is_empty() {
+        tenancies
+    } else {
+        format!("{tenancies}\n\n{}", table(["PLACE", "FROM", "FACT", "VALUE"], &[], facts))
+    }
 }

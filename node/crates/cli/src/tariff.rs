@@ -1,5 +1,7 @@
 //! `hearth tariff`: the prices of billing runs, with their dates.
 
+use std::path::PathBuf;
+
 use clap::Subcommand;
 use client::confirm::confirm;
 use client::failure::Failure;
@@ -8,9 +10,10 @@ use client::output::{List, Out};
 use client::session::Session;
 use protocol::api::admin as api;
 
-use super::billing::args::UNITS;
+use super::billing::args::{self, UNITS};
 use super::billing::edits;
-use super::billing::text::{sparse_table, with_unit};
+use super::billing::explain::statement_text;
+use super::billing::text::{signed, sparse_table, with_unit};
 use super::completion;
 
 const SET_HELP: &str = "\
@@ -22,13 +25,35 @@ Examples:
   hearth tariff set standard --from 2026-11-01 --heat-price 0.13 --keep
   hearth tariff set winter --from 2026-11-15 --to 2027-03-16 --currency CNY --per term --area-price 12 --heat-price 0.16 --cap 24
   hearth tariff set shared --from 2026-01-01 --for community=Elm --currency EUR --heat-price 0.12 --allocation area
-  hearth tariff set shared --from 2026-01-01 --currency EUR --heat-price 0.15 --preset germany --rule heating_use_percent=60";
+  hearth tariff set shared --from 2026-01-01 --currency EUR --heat-price 0.15 --preset germany-2023 --rule heating_use_percent=60
+
+For capacity, water, seasons, bands and return temperatures, write a price list: `hearth tariff import`.";
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
     /// Add a tariff, or replace the one with the same name and first day
     #[command(after_long_help = SET_HELP)]
     Set(Box<Set>),
+    /// Set a tariff from a price list, after showing what it would have charged some homes
+    Import {
+        /// A TOML file; docs/reference/price-lists.md has its keys
+        file: PathBuf,
+        /// Only show what it would have charged, with every charge
+        #[arg(long)]
+        dry_run: bool,
+        /// Set it without asking
+        #[arg(long, short)]
+        yes: bool,
+    },
+    /// Print a tariff as a price list
+    Export {
+        /// Name of the tariff
+        #[arg(add = completion::tariffs())]
+        name: String,
+        /// Its first day; the one that begins last if absent
+        #[arg(long, value_name = "DATE")]
+        from: Option<String>,
+    },
     /// List tariffs
     List,
     /// Remove a tariff; issued runs keep their charges
@@ -87,12 +112,16 @@ pub struct Set {
     /// Share the building's meter among its homes, by their meters or their areas; each pays for its own meters if absent
     #[arg(long, value_parser = ["meters", "area"])]
     allocation: Option<String>,
-    /// Charge each building as a whole, and share that and its costs among its homes by these rules: germany or china
+    /// Charge each building as a whole, and share that and its costs among its homes by these rules: germany-2023, germany or china.
+    /// germany-supplier shares nothing
     #[arg(long, conflicts_with_all = ["allocation", "cap", "cooling_price"])]
     preset: Option<String>,
     /// A rule in place of the preset's; an empty value turns it off. docs/guide/cost-sharing.md lists them
-    #[arg(long = "rule", value_name = "NAME=VALUE", value_parser = rule, requires = "with-rules")]
+    #[arg(long = "rule", value_name = "NAME=VALUE", value_parser = args::named_value, requires = "with-rules")]
     rules: Vec<(String, String)>,
+    /// For its statements, such as energy_sources='Gas 60 %, wood 40 %'. docs/guide/germany.md lists the names
+    #[arg(long, value_name = "NAME=VALUE", value_parser = args::named_value)]
+    information: Vec<(String, String)>,
     /// Tax that is added to the charges; for a new rate, set the tariff again from its first day
     #[arg(long, value_name = "PERCENT")]
     tax: Option<String>,
@@ -102,11 +131,6 @@ pub struct Set {
     /// Take all that is not given from the tariff of this name that is in force on --from
     #[arg(long)]
     keep: bool,
-}
-
-fn rule(text: &str) -> Result<(String, String), &'static str> {
-    let (name, value) = text.split_once('=').ok_or("write NAME=VALUE, such as heating_use_percent=60")?;
-    Ok((name.trim().to_owned(), value.to_owned()))
 }
 
 impl From<Set> for api::Tariff {
@@ -131,6 +155,8 @@ impl From<Set> for api::Tariff {
             rules: set.rules.into_iter().collect(),
             tax_percent: set.tax.unwrap_or_default(),
             is_tax_included: set.tax_included,
+            price_list: String::new(),
+            information: set.information.into_iter().collect(),
         }
     }
 }
@@ -152,6 +178,24 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
                 );
             }
         }
+        Command::Import { file, dry_run, yes } => {
+            let file = std::fs::read(&file).map_err(|error| Failure::Usage(format!("{}: {error}", file.display())))?;
+            let trial = session.billing().try_tariff(api::TryTariffRequest { file, tariff: None }).await;
+            let trial = trial.map_err(Failure::of_read)?.into_inner();
+            out.show(|| json::message(&trial), || trial_text(&trial, dry_run))?;
+            let tariff = trial.tariff.unwrap_or_default();
+            print_changes(&tariff.changes);
+            if dry_run {
+                return Ok(());
+            }
+            confirm(&format!("tariff {} from {}", tariff.name, tariff.from), "be set", yes)?;
+            session.billing().set_tariff(tariff).await.map_err(Failure::of_change)?;
+        }
+        Command::Export { name, from } => {
+            let request = api::ExportTariffRequest { name, from: from.unwrap_or_default() };
+            let file = session.billing().export_tariff(request).await.map_err(Failure::of_read)?.into_inner();
+            return out.show(|| json::message(&file), || file.text.trim_end().to_owned());
+        }
         Command::List => {
             let reply = session.billing().list_tariffs(api::ListTariffsRequest {}).await;
             let tariffs = reply.map_err(Failure::of_read)?.into_inner().tariffs;
@@ -166,6 +210,34 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
     }
     eprintln!("{}", edits::NEXT);
     Ok(())
+}
+
+fn trial_text(trial: &api::TariffTrial, with_charges: bool) -> String {
+    if trial.homes.is_empty() {
+        return "It selects no home with a meter, so there is nothing to try it on.".to_owned();
+    }
+    let cells = |home: &api::TrialHome| {
+        let statement = home.statement.clone().unwrap_or_default();
+        let [paid, total] = [&home.paid, &statement.total].map(|amount| with_unit(amount, &statement.currency));
+        let problem = statement.problems.first().map(|problem| problem.text.clone()).unwrap_or_default();
+        [
+            statement.path,
+            statement.account,
+            statement.heat_kwh,
+            paid,
+            total,
+            signed(&home.difference),
+            statement.status,
+            problem,
+        ]
+    };
+    let header = ["PLACE", "ACCOUNT", "HEAT (kWh)", "PAID", "WOULD PAY", "DIFFERENCE", "STATUS", "PROBLEM"];
+    let numbers = ["HEAT (kWh)", "PAID", "WOULD PAY", "DIFFERENCE"];
+    let table = sparse_table(header, &numbers, &["PAID", "DIFFERENCE", "PROBLEM"], trial.homes.iter().map(cells));
+    let statements =
+        trial.homes.iter().filter(|_| with_charges).filter_map(|home| home.statement.as_ref()).map(statement_text);
+    Vec::from_iter([format!("From {} to {}:\n{table}", trial.from, trial.to)].into_iter().chain(statements))
+        .join("\n\n")
 }
 
 fn print_changes(changes: &[api::TariffChange]) {
@@ -195,13 +267,28 @@ fn tariffs_table(tariffs: &[api::Tariff]) -> String {
         });
         let allocation = [allocation, tariff.preset.clone()].into_iter().chain(percents).collect();
         let tax = with_unit(&tariff.tax_percent, if tariff.is_tax_included { "% included" } else { "%" });
-        [name, from, to, selector, homes, price(&tariff.fixed, &per), area, heat, cooling, cap, allocation, tax]
+        let list = if tariff.price_list.is_empty() { String::new() } else { "yes".to_owned() };
+        [name, from, to, selector, homes, price(&tariff.fixed, &per), area, heat, cooling, cap, allocation, tax, list]
     };
-    let header = ["NAME", "FROM", "TO", "FOR", "HOMES", "FIXED", "AREA", "HEAT", "COOLING", "CAP", "ALLOCATION", "TAX"];
+    let header = [
+        "NAME",
+        "FROM",
+        "TO",
+        "FOR",
+        "HOMES",
+        "FIXED",
+        "AREA",
+        "HEAT",
+        "COOLING",
+        "CAP",
+        "ALLOCATION",
+        "TAX",
+        "PRICE LIST",
+    ];
     sparse_table(
         header,
         &["HOMES"],
-        &["FOR", "HOMES", "FIXED", "AREA", "COOLING", "CAP", "ALLOCATION", "TAX"],
+        &["FOR", "HOMES", "FIXED", "AREA", "COOLING", "CAP", "ALLOCATION", "TAX", "PRICE LIST"],
         tariffs.iter().map(cells),
     )
 }

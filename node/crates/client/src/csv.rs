@@ -25,7 +25,7 @@ pub const FIRST_COLUMNS: &[&str] = &[
 ];
 /// Fields that a message has gained since its columns were released, each with an older field that tells that message from others.
 /// Their columns come last, in this order. Only append.
-pub const ADDED_FIELDS: [(&str, &str); 71] = [
+pub const ADDED_FIELDS: [(&str, &str); 92] = [
     ("baud", "stop_bits"),
     ("read_at", "booked_at"),
     ("begin_at", "expected_by"),
@@ -97,6 +97,27 @@ pub const ADDED_FIELDS: [(&str, &str); 71] = [
     ("day", "months"),
     ("costs", "sums"),
     ("tariffs", "presets"),
+    ("spool_records", "public_certificate"),
+    ("heat_price", "information"),
+    ("heat_price", "price_list"),
+    ("tenancies", "facts"),
+    ("part", "co2_cost"),
+    ("part", "co2_kg"),
+    ("part", "kwh_per_unit"),
+    ("part", "labour"),
+    ("part", "quantity"),
+    ("part", "taxes"),
+    ("co2_kg", "unit"),
+    ("previous_amount", "information"),
+    ("periods", "band_amount"),
+    ("periods", "fraction"),
+    ("periods", "is_by_degree_days"),
+    ("periods", "name"),
+    ("periods", "peak_days"),
+    ("periods", "term"),
+    ("begin_at", "temperatures"),
+    ("cost_amount", "customer_cost"),
+    ("read_at", "supply_temp_volume"),
 ];
 /// Objects that are written as one cell, name=value;name=value.
 const LABELS: [&str; 4] = ["labels", "requires", "parameters", "place"];
@@ -186,8 +207,11 @@ fn add_cells(fields: &Map<String, Value>, prefix: &str, cells: &mut Cells) {
 
 /// A cell for every quantity, also those that the meter did not say.
 fn add_quantities(values: &[Value], cells: &mut Cells) {
-    let with_due_date = ADDED_FIELDS.iter().position(|(_, added)| *added == "due_date");
-    let of_radio = ExtraQuantity::ALL.map(|it| (it.name(), it.unit(), with_due_date));
+    let place = |quantity: ExtraQuantity| {
+        let is_sum = matches!(quantity, ExtraQuantity::SupplyTempVolume | ExtraQuantity::ReturnTempVolume);
+        ADDED_FIELDS.iter().position(|(_, added)| *added == if is_sum { "supply_temp_volume" } else { "due_date" })
+    };
+    let of_radio = ExtraQuantity::ALL.map(|it| (it.name(), it.unit(), place(it)));
     for (name, unit, place) in Quantity::ALL.map(|it| (it.name(), it.unit(), None)).into_iter().chain(of_radio) {
         let is_it = |value: &&Value| value.get("quantity").and_then(Value::as_str) == Some(name);
         let value = values.iter().find(is_it).and_then(|value| value.get("value"));

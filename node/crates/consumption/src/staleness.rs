@@ -77,7 +77,7 @@ async fn depends_on(
     }
     let amends = |it: &Run| it.totals.carried > 0 || it.corrects != 0;
     let has_doubts = run.totals.doubts.iter().any(|doubt| doubt.confirmed_by.is_empty());
-    if amends(run) || amends(other) || has_doubts || calculator.tariffs().share_a_cap(run.period, other.period) {
+    if amends(run) || amends(other) || has_doubts || calculator.tariffs().share_a_term(run.period, other.period) {
         return Ok(true);
     }
     if store.share_fuel(run, other).await? {

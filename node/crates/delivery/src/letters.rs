@@ -7,7 +7,7 @@ use billing::{
     Statement, Unit,
 };
 use billing_store::BillingStore;
-use consumption::bills::{Calculator, Comparison, comparisons};
+use consumption::bills::{Calculator, Comparison, EarlierUse, comparisons};
 use documents::information::{self, Informed};
 use documents::statement::{self, Earlier, Printed};
 use documents::{Document, Envelope, Language};
@@ -140,8 +140,8 @@ impl Letters {
             let printed = Printed {
                 rows,
                 breaks,
-                period_before: earlier(calculator.period.before(), compared.period_before),
-                year_before: earlier(calculator.period.a_year_earlier(), compared.year_before),
+                period_before: compared.period_before.map(earlier),
+                year_before: compared.year_before.map(earlier),
                 average_kwh: compared.average_home.filter(|_| statement.place.is_home()),
                 statement: numbered(run.id, &statement),
             };
@@ -225,6 +225,6 @@ fn as_displayed(whole @ RunRow { row, .. }: &RunRow, statement: &Statement) -> (
     )
 }
 
-fn earlier(period: Days, heat_kwh: Option<Decimal>) -> Option<Earlier> {
-    Some(Earlier { from: period.from.to_string(), to: period.to.to_string(), heat_kwh: heat_kwh? })
+fn earlier(EarlierUse { days, kwh, hot_water_kwh }: EarlierUse) -> Earlier {
+    Earlier { from: days.from.to_string(), to: days.to.to_string(), heat_kwh: kwh, hot_water_kwh }
 }

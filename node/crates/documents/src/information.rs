@@ -19,9 +19,10 @@ pub fn document(informed: Informed<'_>, envelope: &Envelope) -> Document {
     let (used, language) = (informed.used, envelope.language);
     let title =
         language.fill(["Your heat in #", "#用热信息", "Ihr Wärmeverbrauch im #"], &language.month(used.days.from));
-    let mut document = Document::letter(envelope, &title, &used.name, &used.place.path());
+    let home = language.home(&used.place.labels(), &used.place.path());
+    let mut document = Document::letter(envelope, &title, &used.name, &home);
     document.fact(ACCOUNT, &used.account);
-    document.fact(HOME, &used.place.path());
+    document.fact(HOME, &home);
     document.blocks = blocks(informed, language);
     document.footer = title;
     document

@@ -1,5 +1,7 @@
 //! The languages of letters, and how each writes numbers and days.
 
+use std::collections::HashMap;
+
 use billing::Decimal;
 use jiff::civil::Date;
 
@@ -76,16 +78,46 @@ impl Language {
         shown
     }
 
-    /// Empty without a number.
-    pub(crate) fn quantity(self, number: &str, unit: &str) -> String {
-        let unit = match unit {
+    pub(crate) fn unit(self, unit: &str) -> &str {
+        match unit {
             "units" => self.pick([unit, "单位", "Einh."]),
             "m2h" => "m²·h",
             "m2" => "m²",
             "m3" => "m³",
+            "m3/h" => "m³/h",
+            "CNY" if self == Self::Chinese => "元",
             _ => unit,
+        }
+    }
+
+    /// Empty without a number.
+    pub(crate) fn quantity(self, number: &str, unit: &str) -> String {
+        if number.is_empty() { String::new() } else { format!("{} {}", self.number(number), self.unit(unit)) }
+    }
+
+    /// With at most so many decimals, and `≈` if that has changed it.
+    pub(crate) fn approximately(self, number: &str, decimals: u32) -> String {
+        match number.parse::<Decimal>().ok().filter(|exact| exact.normalize().scale() > decimals) {
+            Some(exact) => format!("≈ {}", self.number(&exact.round_dp(decimals).normalize().to_string())),
+            None => self.number(number),
+        }
+    }
+
+    /// Chinese names the building, the unit and the flat. Other languages, and labels that name them already, have the `path`.
+    pub(crate) fn home(self, labels: &HashMap<String, String>, path: &str) -> String {
+        let place = billing::Place::of(labels);
+        if self != Self::Chinese || !place.has_building() {
+            return path.to_owned();
+        }
+        let level = |(name, value): (&str, &str)| match name {
+            "region" | "station" => String::new(),
+            _ if !value.ends_with(|last: char| last.is_ascii_alphanumeric()) => value.to_owned(),
+            "building" => format!("{value}号楼"),
+            "unit" => format!("{value}单元"),
+            "household" => format!("{value}室"),
+            _ => format!("{value} "),
         };
-        if number.is_empty() { String::new() } else { format!("{} {unit}", self.number(number)) }
+        place.levels().map(level).collect()
     }
 
     /// In whole kWh.

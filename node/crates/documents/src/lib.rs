@@ -6,6 +6,9 @@
 //!
 //! Each says once what is written; the three writers know nothing of heat.
 
+pub mod charges;
+mod comparison;
+mod disclosures;
 mod document;
 pub mod html;
 pub mod information;

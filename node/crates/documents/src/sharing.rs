@@ -1,13 +1,21 @@
 //! The steps from a building's costs to its pools, so that a resident can follow them with a calculator.
 
-use protocol::api::admin::{CostSharing, SharedPart};
+use billing::Decimal;
+use protocol::api::admin::{CostSharing, SharedPart, UserGroup};
 
 use crate::language::Language;
-use crate::words::{ITEMS, PARTS};
+use crate::words::{GROUPS, ITEMS, PARTS};
 
 /// What each step gives, its calculation and its result. Further lines of a text are remarks.
 pub fn steps(sharing: &CostSharing, language: Language) -> Vec<[String; 3]> {
     let mut steps = Vec::new();
+    if let Some(co2) = sharing.co2.as_ref().filter(|co2| !co2.is_only_shown) {
+        let step =
+            ["Landlord's part of the CO2 costs", "出租方承担的 CO2 费用", "Anteil des Vermieters an den CO2-Kosten"];
+        let calculation = format!("{} × {} %", language.number(&co2.cost), language.number(&co2.landlord_percent));
+        let sign = if is_zero(&co2.landlord) { "" } else { "-" };
+        steps.push([language.pick(step).to_owned(), calculation, language.number(&format!("{sign}{}", co2.landlord))]);
+    }
     if !sharing.hot_water_formula.is_empty() {
         let step = [
             "Heat of hot water\nit has no heat meter",
@@ -17,16 +25,53 @@ pub fn steps(sharing: &CostSharing, language: Language) -> Vec<[String; 3]> {
         let formula = Vec::from_iter(sharing.hot_water_formula.split(' ').map(|word| language.number(word))).join(" ");
         steps.push([language.pick(step).to_owned(), formula, language.quantity(&sharing.hot_water_kwh, "kWh")]);
     }
-    for part in &sharing.parts {
-        if sharing.parts.len() > 1 {
-            let [own, all] = [&part.kwh, &sharing.heat_kwh].map(|kwh| language.quantity(kwh, "kWh"));
+    let whole = if sharing.fuel_kwh.is_empty() { &sharing.heat_kwh } else { &sharing.fuel_kwh };
+    let has_hot_water = sharing.parts.iter().any(|part| part.part == "hot-water");
+    for (nth, part) in sharing.parts.iter().enumerate() {
+        let is_further_group = !part.group.is_empty() && nth > 0;
+        if has_hot_water && !is_further_group {
+            let [own, all] = [&part.kwh, whole].map(|kwh| language.quantity(kwh, "kWh"));
             let more = if is_zero(&part.own) { String::new() } else { format!(" + {}", language.number(&part.own)) };
             let calculation = format!("{} × {own} ÷ {all}{more}", language.number(&part.joint));
-            steps.push([language.word(PARTS, &part.part).to_owned(), calculation, language.number(&part.amount)]);
+            steps.push([
+                language.word(PARTS, &part.part).to_owned(),
+                calculation,
+                language.number(&whole_amount(part)),
+            ]);
         }
+        let group = sharing.groups.iter().find(|group| group.devices == part.group);
+        steps.extend(group.map(|group| group_step(sharing, group, &whole_amount(part), language)));
         steps.extend(pools(part, language));
     }
     steps
+}
+
+/// Before it is divided among groups.
+fn whole_amount(part: &SharedPart) -> String {
+    sum([&part.of_joint, &part.own].into_iter())
+}
+
+fn sum<'a>(numbers: impl Iterator<Item = &'a String>) -> String {
+    numbers.filter_map(|number| number.parse::<Decimal>().ok()).sum::<Decimal>().to_string()
+}
+
+fn group_step(sharing: &CostSharing, group: &UserGroup, heating: &str, language: Language) -> [String; 3] {
+    let share = |own: &str, all: String, unit: &str| {
+        format!("{} ÷ {}", language.quantity(own, unit), language.quantity(&all, unit))
+    };
+    let by_use = share(&group.kwh, sum(sharing.groups.iter().map(|it| &it.kwh)), "kWh");
+    let by_area = share(&group.area, sum(sharing.groups.iter().map(|it| &it.area)), "m2");
+    let percent: Decimal = group.use_percent.parse().unwrap_or_default();
+    let [of_use, of_area] =
+        [percent, Decimal::ONE_HUNDRED - percent].map(|percent| language.number(&percent.to_string()));
+    let factor = if percent == Decimal::ONE_HUNDRED {
+        by_use
+    } else {
+        format!("({of_use} % × {by_use} + {of_area} % × {by_area})")
+    };
+    let name =
+        language.fill(["Heating of the #", "#的供暖费", "Heizkosten der #"], &language.word(GROUPS, &group.devices));
+    [name, format!("{} × {factor}", language.number(heating)), language.number(&group.amount)]
 }
 
 fn is_zero(number: &str) -> bool {

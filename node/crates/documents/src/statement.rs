@@ -8,10 +8,11 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use protocol::api::admin::{BillRow, Charge, Run, Statement, Tax};
 
-use crate::document::{Block, Chart, Document, Envelope, Table};
+use crate::document::{Block, Document, Envelope, Table};
 use crate::language::Language;
 use crate::sharing::steps;
-use crate::words::{ACCOUNT, COUNTERS, HOME, ITEMS, ONE_PERIOD, PARTS, PERIOD, PERIODS, REMARKS, STATUSES};
+use crate::words::{ACCOUNT, COUNTERS, HEATING_WATER, HOME, PARTS, PERIOD, REMARKS, STATUSES};
+use crate::{charges, comparison, disclosures};
 
 /// What is printed of one statement.
 #[derive(Debug, Clone, Default)]
@@ -34,6 +35,8 @@ pub struct Earlier {
     /// The day after the last.
     pub to: String,
     pub heat_kwh: Decimal,
+    /// A part of that; `None` where it has no figure of its own.
+    pub hot_water_kwh: Option<Decimal>,
 }
 
 pub const fn title(run: &Run, language: Language) -> &'static str {
@@ -46,13 +49,14 @@ pub const fn title(run: &Run, language: Language) -> &'static str {
 pub fn document(run: &Run, zone: &TimeZone, printed: &Printed, envelope: &Envelope) -> Document {
     let (statement, language) = (&printed.statement, envelope.language);
     let writer = Writer { run, statement, language };
-    let mut document = Document::letter(envelope, title(run, language), &statement.name, &statement.path);
+    let mut document = Document::letter(envelope, title(run, language), &statement.name, &writer.home());
     writer.head(zone, &mut document);
     let tables = [writer.meters(printed), writer.shares(), writer.building_costs(), writer.charges()];
     let note = envelope.issuer.iter().flat_map(|issuer| issuer.note.lines()).map(|line| Block::Text(line.to_owned()));
     let blocks = writer.result().into_iter().chain(writer.notices()).chain(note);
     let blocks = blocks.chain(tables.into_iter().flatten().map(Block::Table)).chain(writer.heat_difference());
-    document.blocks = blocks.chain(writer.comparison(printed).map(Block::Chart)).collect();
+    let blocks = blocks.chain(disclosures::tables(statement, language).into_iter().map(Block::Table));
+    document.blocks = blocks.chain(comparison::blocks(run, printed, language)).collect();
     document
 }
 
@@ -86,6 +90,10 @@ struct Writer<'a> {
 }
 
 impl Writer<'_> {
+    fn home(self) -> String {
+        self.language.home(&self.statement.place, &self.statement.path)
+    }
+
     fn head(self, zone: &TimeZone, document: &mut Document) {
         let Self { run, statement, language } = self;
         let is_issued = run.state == billing::RunState::Issued.name();
@@ -105,9 +113,14 @@ impl Writer<'_> {
         }
         document.fact(["Date", "日期", "Datum"], &language.day(zone.to_datetime(at.unwrap_or_default()).date()));
         document.fact(ACCOUNT, &statement.account);
-        document.fact(HOME, &statement.path);
+        document.fact(HOME, &self.home());
         document.fact(["Floor area", "采暖面积", "Fläche"], &language.quantity(&statement.area, "m2"));
-        document.fact(PERIOD, &period);
+        if statement.from == run.from && statement.to == run.to {
+            document.fact(PERIOD, &period);
+        } else {
+            document.fact(["Billing period", "计费周期", "Abrechnungszeitraum"], &language.days(&run.from, &run.to));
+            document.fact(["Your period", "本户用热期", "Nutzungszeitraum"], &period);
+        }
     }
 
     fn result(self) -> Option<Block> {
@@ -163,6 +176,9 @@ impl Writer<'_> {
             ];
             notices.push(Block::Warning(language.pick(texts).to_owned()));
         }
+        if language == Language::Chinese && statement.currency == "CNY" {
+            notices.push(Block::Text("本账单不是发票。".to_owned()));
+        }
         notices
     }
 
@@ -181,36 +197,59 @@ impl Writer<'_> {
             row.part > 1 && row.used_in_unit == "0" && row.end_at.checked_sub(row.begin_at).is_some_and(|ms| ms < 1_000)
         };
         for (number, row) in rows.iter().enumerate().filter(|(_, row)| !is_empty(row)) {
-            let whose = match billing::Device::of(&row.labels.clone().into_iter().collect()) {
+            let device = billing::Device::of(&row.labels.clone().into_iter().collect());
+            let whose = match device {
                 _ if row.path == self.statement.path => "",
                 Some(billing::Device::HotWater) => {
                     language.pick(["hot water of the building", "楼栋热水", "Warmwasser des Gebäudes"])
                 }
+                Some(billing::Device::Group(_)) => language.pick(["a group of homes", "住户分组", "Nutzergruppe"]),
                 _ => language.pick(["whole building", "楼栋总表", "ganzes Gebäude"]),
             };
             let room = row.labels.get("room").map_or("", String::as_str);
-            let about = [language.word(COUNTERS, &row.counter), whose, room, &row.identity];
-            let about: Vec<_> = about.into_iter().filter(|text| !text.is_empty()).collect();
+            let is_heating_water = row.counter == "volume" && device.is_none();
+            let counter =
+                if is_heating_water { language.pick(HEATING_WATER) } else { language.word(COUNTERS, &row.counter) };
+            let about: Vec<_> =
+                [counter, whose, room, &row.identity].into_iter().filter(|text| !text.is_empty()).collect();
             let is_settled = row.status == "manual" && row.remarks.iter().any(|remark| remark.code == "settled");
+            // It is charged by the building's mean, whatever its readings would have given.
+            let has_failed = row.remarks.iter().any(|remark| remark.code == "device-failed");
+            let codes = row.remarks.iter().map(|remark| remark.code.as_str());
+            let codes = if has_failed { vec!["device-failed", "by-building-mean"] } else { codes.collect() };
             let mut basis = vec![language.word(STATUSES, if is_settled { "checked" } else { &row.status })];
-            for remark in row.remarks.iter().filter_map(|remark| language.find(REMARKS, &remark.code)) {
+            for remark in codes.into_iter().filter_map(|code| language.find(REMARKS, code)) {
                 basis.extend((!basis.contains(&remark)).then_some(remark));
             }
+            let is_estimated = row.status == "estimated" && !row.remarks.is_empty();
+            let value = |number: &str| match row.unit.as_str() {
+                _ if has_failed => String::new(),
+                "kWh" | "units" | "h" if is_estimated => language.approximately(number, 0),
+                _ if is_estimated => language.approximately(number, 3),
+                _ => language.number(number),
+            };
             let meter = format!("{}\n{}\n{}", row.meter, about.join(" · "), self.part(&row.from, &row.to));
-            let [begin, end, factor, rated] =
-                [&row.begin_in_unit, &row.end_in_unit, &row.rating_factor, &row.rated_units]
-                    .map(|it| language.number(it));
+            let [begin, end, used, rated] =
+                [&row.begin_in_unit, &row.end_in_unit, &row.used_in_unit, &row.rated_units].map(|it| value(it));
+            let factor = language.number(&row.rating_factor);
             let (begin, end) = match breaks.get(number) {
                 Some(Some([before, after])) => {
                     (format!("{begin}\n{}", language.number(after)), format!("{}\n{end}", language.number(before)))
                 }
                 _ => (begin, end),
             };
-            let mut used = language.quantity(&row.used_in_unit, &row.unit);
+            let mut used = if used.is_empty() { used } else { format!("{used} {}", language.unit(&row.unit)) };
             if !rated.is_empty() {
                 let _ = write!(used, "\n× {factor} = {rated}");
             }
             table.add([&meter, &begin, &end, &used, &basis.join("\n")]);
+        }
+        let rated = Vec::from_iter(rows.iter().filter_map(|row| row.rated_units.parse::<Decimal>().ok()));
+        if rated.len() > 1 {
+            let sum = language.approximately(&rated.iter().sum::<Decimal>().normalize().to_string(), 1);
+            let name =
+                language.pick(["Rated units that were counted", "折算读数合计", "Summe der bewerteten Einheiten"]);
+            table.add_total([name, "", "", &format!("{sum} {}", language.unit("units")), ""]);
         }
         (!rows.is_empty()).then_some(table)
     }
@@ -240,8 +279,11 @@ impl Writer<'_> {
     }
 
     fn money_table(self, title: [&str; 3]) -> Table {
-        let headings =
-            [["Item", "项目", "Posten"], ["Calculation", "计算", "Berechnung"], [self.statement.currency.as_str(); 3]];
+        let headings = [
+            ["Item", "项目", "Posten"],
+            ["Calculation", "计算", "Berechnung"],
+            [self.language.unit(&self.statement.currency); 3],
+        ];
         Table::new(self.language, title, headings, &[1, 2])
     }
 
@@ -253,17 +295,27 @@ impl Writer<'_> {
         let (sharing, language) = (self.statement.sharing.as_ref()?, self.language);
         let mut table = self.money_table(["Costs of the building", "楼栋费用", "Kosten des Gebäudes"]);
         for charge in &sharing.charges {
-            let (item, days) = (language.word(ITEMS, &charge.item), language.days(&charge.from, &charge.to));
-            table.add([
-                &format!("{item} · {}\n{days}", charge.tariff),
-                &self.calculation(charge),
-                &language.number(&charge.amount),
-            ]);
+            let item = format!("{}\n{}", charges::name(charge, language), language.days(&charge.from, &charge.to));
+            table.add([&item, &self.calculation(charge), &language.number(&charge.amount)]);
         }
         for cost in &sharing.costs {
             let part = language.find(PARTS, &cost.part).map(|part| format!(" · {part}")).unwrap_or_default();
-            let item = format!("{}{part}\n{}", cost.name, language.days(&cost.from, &cost.to));
-            table.add([&item, "", &language.number(&cost.amount)]);
+            let first_day = || cost.from.parse().map(|day| language.day(day)).unwrap_or_default();
+            let days = match billing::Days::parse(&cost.from, &cost.to) {
+                _ if cost.kind == "stock" => language.fill(["in stock on #", "#的库存", "Bestand am #"], &first_day()),
+                Ok(days) if days.count() == 1 => first_day(),
+                _ => language.days(&cost.from, &cost.to),
+            };
+            let mut quantity = language.quantity(&cost.quantity, &cost.unit);
+            if !cost.kwh_per_unit.is_empty() {
+                let _ = write!(
+                    quantity,
+                    "\n{} kWh/{}",
+                    language.approximately(&cost.kwh_per_unit, 3),
+                    language.unit(&cost.unit)
+                );
+            }
+            table.add([&format!("{}{part}\n{days}", cost.name), &quantity, &language.number(&cost.amount)]);
         }
         table.add_total([language.pick(["All homes", "全楼合计", "Alle Wohnungen"]), "", &self.money(&sharing.total)]);
         for [step, calculation, result] in steps(sharing, language) {
@@ -278,22 +330,9 @@ impl Writer<'_> {
         let mut table = self.money_table(["Charges", "费用", "Ihre Kosten"]);
         for charge in &statement.charges {
             let days = self.part(&charge.from, &charge.to);
-            let mut item = format!("{} · {}\n{days}", language.word(ITEMS, &charge.item), charge.tariff);
-            for remark in &charge.remarks {
-                let _ = write!(item, "\n{}", language.word(REMARKS, &remark.code));
-                if let Some((quantity, factor)) = remark.parameters.get("quantity").zip(remark.parameters.get("factor"))
-                {
-                    let _ = write!(item, ": {} × {}", language.number(quantity), language.number(factor));
-                }
-            }
-            if !charge.pool.is_empty() && !charge.periods.is_empty() {
-                let part = [
-                    "\n# is your part of the period, by days or degree days",
-                    "\n# 为本户在计费周期中所占比例（按天数或度日数）",
-                    "\n# ist Ihr Anteil am Zeitraum, nach Tagen oder Gradtagen",
-                ];
-                item += &language.fill(part, &language.number(&charge.periods));
-            }
+            let lines =
+                [charges::name(charge, language), days].into_iter().chain(charges::explanation(charge, language));
+            let item = Vec::from_iter(lines.chain(charges::remarks(charge, language))).join("\n");
             table.add([&item, &self.calculation(charge), &language.number(&charge.amount)]);
         }
         let (included, added): (Vec<_>, Vec<_>) = statement.taxes.iter().partition(|tax| tax.is_included);
@@ -337,7 +376,11 @@ impl Writer<'_> {
         let days = self.part(&tax.from, &tax.to);
         let divided = if self.statement.sharing.is_some() && !days.is_empty() { language.pick(divided) } else { "" };
         let [net, percent, amount] = [&tax.net, &tax.percent, &tax.tax].map(|number| language.number(number));
-        table.add([&format!("{}\n{days}{divided}", language.pick(name)), &format!("{net} × {percent} %"), &amount]);
+        table.add([
+            &format!("{}\n{days}{divided}", language.pick(name)),
+            &format!("{net} {} × {percent} %", language.unit(&self.statement.currency)),
+            &amount,
+        ]);
     }
 
     fn heat_difference(self) -> Option<Block> {
@@ -358,54 +401,7 @@ impl Writer<'_> {
         })
     }
 
-    /// `90 m² × 12 × 0.5 terms`; of a pool, `2,160.00 × 70 m² × 0.45 ÷ 200 m²`
     fn calculation(self, charge: &Charge) -> String {
-        let language = self.language;
-        if !charge.pool.is_empty() {
-            let [own, all] =
-                [&charge.quantity, &charge.all_quantity].map(|number| language.quantity(number, &charge.unit));
-            let part = if charge.periods.is_empty() {
-                String::new()
-            } else {
-                format!(" × {}", language.number(&charge.periods))
-            };
-            return format!("{} × {own}{part} ÷ {all}", language.number(&charge.pool));
-        }
-        let per = language.word(if charge.periods == "1" { ONE_PERIOD } else { PERIODS }, &charge.per);
-        let amount =
-            if charge.unit.is_empty() { String::new() } else { language.quantity(&charge.quantity, &charge.unit) };
-        let factors = [amount, language.number(&charge.price), language.quantity(&charge.periods, per)];
-        let product = factors.into_iter().filter(|factor| !factor.is_empty()).collect::<Vec<_>>().join(" × ");
-        if charge.item == "cap" { language.fill(["at most #", "上限 #", "höchstens #"], &product) } else { product }
-    }
-
-    fn comparison(self, printed: &Printed) -> Option<Chart> {
-        let Self { run, statement, language } = self;
-        // Allocators and valves tell no kWh without a main meter.
-        let is_unmetered =
-            statement.heat_kwh == "0" && statement.sharing.as_ref().is_some_and(|it| it.heat_kwh.is_empty());
-        if statement.days == 0 || is_unmetered {
-            return None;
-        }
-        let earlier = |name: [&str; 3], earlier: &Option<Earlier>| {
-            let days = earlier.as_ref().map(|it| language.days(&it.from, &it.to)).unwrap_or_default();
-            (format!("{}\n{days}", language.pick(name)), earlier.as_ref().map(|it| it.heat_kwh), false)
-        };
-        let own = language.pick(["This period", "本期", "Dieser Zeitraum"]);
-        let own = format!("{own}\n{}", language.days(&statement.from, &statement.to));
-        let average = [
-            "Average home\nin as many days",
-            "户均用热量\n相同天数",
-            "Durchschnittliche Wohnung\nin ebenso vielen Tagen",
-        ];
-        let is_year = billing::Days::parse(&run.from, &run.to).is_ok_and(|days| days.before() == days.a_year_earlier());
-        let bars = [
-            Some((own, statement.heat_kwh.parse().ok(), false)),
-            (!is_year).then(|| earlier(["Period before", "上期", "Zeitraum davor"], &printed.period_before)),
-            Some(earlier(["Same period last year", "去年同期", "Vorjahreszeitraum"], &printed.year_before)),
-            Some((language.pick(average).to_owned(), printed.average_kwh, false)),
-        ];
-        let title = language.pick(["Heat in comparison", "用热量对比", "Ihr Verbrauch im Vergleich"]);
-        Some(Chart::of_heat(language, title, bars.into_iter().flatten().collect()))
+        charges::calculation(charge, &self.statement.currency, self.language)
     }
 }

@@ -82,11 +82,11 @@ fn a_statement_shows_how_its_amount_comes_about() {
     let parts = [
         "Number|8-000001|Date|3 Dec 2026|Account|=A1|Home|Elm / 3 / 0401|Floor area|90 m²|Period|1 Nov 2026 to 30 Nov 2026|30 days",
         "Difference, in your favour|16.00 CNY|This statement corrects billing run 7.",
-        "1,000|6,500.5|5,500.5 kWh|estimated|estimated from the use of neighbours|the amount was set after a review|B3|Heat · whole building",
+        "1,000|≈ 6,500|≈ 5,500 kWh|estimated|estimated from the use of neighbours|the amount was set after a review|B3|Heat · whole building",
         "120,000 kWh|5,500.5|110,010|6,000 kWh",
-        "90 m² × 12 × 0.25 terms|270.00",
-        "6,000 kWh × 0.16|960.00",
-        "at most 90 m² × 48 × 0.25 terms|-150.00|Total|1,080.00 CNY|Billed before|-1,096.00|Difference, in your favour|16.00 CNY",
+        "90 m² × 12 CNY/m² × 0.25 terms|270.00",
+        "6,000 kWh × 0.16 CNY/kWh|960.00",
+        "at most 90 m² × 48 CNY/m² × 0.25 terms|-150.00|Total|1,080.00 CNY|Billed before|-1,096.00|Difference, in your favour|16.00 CNY",
         "Period before|1 Oct 2026 to 31 Oct 2026|3,000 kWh|Same period last year|not known|Average home|in as many days|4,500 kWh",
     ];
     for part in parts {
@@ -119,8 +119,14 @@ fn a_correction_says_who_owes_the_difference() {
 fn a_draft_is_marked_and_a_chinese_statement_has_no_english() {
     assert!(visible(&html("draft", Language::English, &printed())).contains("DRAFT"));
     let text = visible(&html("draft", Language::Chinese, &printed()));
-    assert!(text.contains("草稿") && text.contains("差额（应退）|16.00 CNY") && !text.contains("8-000001"), "{text}");
-    let given = ["Sohn", "quot", "amp", "Elm", "City", "CNY", "kWh"];
+    assert!(
+        text.contains("草稿")
+            && text.contains("差额（应退）|16.00 元")
+            && text.contains("Elm 3号楼0401室")
+            && !text.contains("8-000001"),
+        "{text}"
+    );
+    let given = ["Sohn", "quot", "amp", "Elm", "kWh"];
     let mut words = text.split(|c: char| !c.is_ascii_alphabetic()).filter(|word| word.len() > 2);
     assert_eq!(words.find(|word| !given.contains(word)), None);
 }
@@ -151,7 +157,7 @@ fn a_german_statement_has_its_tax_its_advances_and_its_own_numbers() {
     let document =
         document(&Run { corrects: 0, ..run("issued") }, Language::German, &Printed { statement, ..printed() });
     let (text, mail) = (visible(&html::file(&document)), text::body(&document, true, Some("https://link#")));
-    let sums = "Nettobetrag|1.080,00|Umsatzsteuer|1.080,00 × 7,5 %|81,00|Gesamtbetrag|1.161,00 CNY|Vorauszahlungen|-1.200,00|Guthaben|39,00 CNY";
+    let sums = "Nettobetrag|1.080,00|Umsatzsteuer|1.080,00 CNY × 7,5 %|81,00|Gesamtbetrag|1.161,00 CNY|Vorauszahlungen|-1.200,00|Guthaben|39,00 CNY";
     assert!(text.contains(sums) && text.contains("01.11.2026 bis 30.11.2026"), "{text}");
     assert!(mail.contains("\n\nGuthaben: 39,00 CNY\n\n") && mail.contains(":\nhttps://link#\n"), "{mail}");
 }

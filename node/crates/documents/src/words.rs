@@ -25,6 +25,9 @@ pub const ITEMS: &Words = &[
     ("area", ["Charge by floor area", "基本热费（按面积）", "Flächenpreis"]),
     ("heat", ["Heat", "计量热费", "Wärme"]),
     ("cooling", ["Cooling", "计量冷费", "Kälte"]),
+    ("water", ["Water", "水量费", "Heizwasser"]),
+    ("capacity", ["Capacity", "容量费", "Leistungspreis"]),
+    ("temperature", ["Bonus or surcharge", "回水温度奖惩", "Bonus oder Zuschlag"]),
     ("cap", ["Reduction to the cap", "封顶减免", "Kürzung auf den Höchstbetrag"]),
     ("heating-use", ["Heating by use", "供暖费（按用量）", "Verbrauchskosten Heizung"]),
     ("heating-area", ["Heating by floor area", "供暖费（按面积）", "Grundkosten Heizung"]),
@@ -46,6 +49,20 @@ pub const ITEMS: &Words = &[
             "Kälte, Differenz zu einer früheren Abrechnung",
         ],
     ),
+    (
+        "water-difference",
+        [
+            "Water, difference to an earlier statement",
+            "以往账单的水量差额",
+            "Heizwasser, Differenz zu einer früheren Abrechnung",
+        ],
+    ),
+];
+pub const HEATING_WATER: [&str; 3] = ["Heating water", "供暖水量", "Heizwasser"];
+pub const GROUPS: &Words = &[
+    ("meters", ["homes with heat meters", "装热表的住户", "Nutzer mit Wärmezählern"]),
+    ("allocators", ["homes with allocators", "装热分配计的住户", "Nutzer mit Heizkostenverteilern"]),
+    ("open-time", ["homes with valves", "装通断阀的住户", "Nutzer mit Ventilen"]),
 ];
 pub const PARTS: &Words =
     &[("heating", ["Heating", "供暖", "Heizung"]), ("hot-water", ["Hot water", "热水", "Warmwasser"])];
@@ -94,5 +111,6 @@ pub const REMARKS: &Words = &[
     ("estimate-replaced", ["readings have replaced an estimate", "估算值已由读数取代", "Ablesungen haben eine Schätzung ersetzt"]),
     ("reading-changed", ["a reading was corrected", "读数有更正", "eine Ablesung wurde berichtigt"]),
     ("billed-in-other-run", ["a later statement has this already", "此项已计入之后的账单", "schon in einer späteren Abrechnung enthalten"]),
+    ("peak-from-few-days", ["only some days were measured", "只有部分日期为实测", "nur ein Teil der Tage wurde gemessen"]),
     ("settled", ["the amount was set after a review", "用量经复核确定", "der Verbrauch wurde nach Prüfung festgesetzt"]),
 ];

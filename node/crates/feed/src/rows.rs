@@ -102,8 +102,20 @@ fn row_message(state: &State, meters: &HashMap<u64, ShownMeter>, row: ExportedRo
     // In the order of `Quantity::ALL`.
     let [energy, cooling, volume, power, flow, supply, back, difference, operating, on, flags] = row.values;
     // In the order of `ExtraQuantity::ALL`.
-    let [units, room, radiator, humidity, due_energy, due_cooling, due_volume, due_units, target, valve_percent] =
-        row.extra_values;
+    let [
+        units,
+        room,
+        radiator,
+        humidity,
+        due_energy,
+        due_cooling,
+        due_volume,
+        due_units,
+        target,
+        valve_percent,
+        supply_sum,
+        return_sum,
+    ] = row.extra_values;
     api::ExportRow {
         meter_id: row.meter_id,
         meter: name,
@@ -143,6 +155,8 @@ fn row_message(state: &State, meters: &HashMap<u64, ShownMeter>, row: ExportedRo
         due_allocator_milli_units: due_units,
         target_milli_celsius: target,
         valve_percent,
+        supply_litre_celsius: supply_sum,
+        return_litre_celsius: return_sum,
         due_date: row.due_date,
         identity: row.identity,
         flags: Quality(row.quality.unwrap_or(0)).words(),

@@ -64,6 +64,7 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (30, "label additions", include_str!("../../../../migrations/0030_label_additions.sql")),
     (31, "fewer counts", include_str!("../../../../migrations/0031_fewer_counts.sql")),
     (32, "feed", include_str!("../../../../migrations/0032_feed.sql")),
+    (33, "price lists", include_str!("../../../../migrations/0033_price_lists.sql")),
 ];
 
 /// The feature level that each migration waits for: the lowest at which every node can work with its result.
@@ -104,6 +105,7 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     FeatureLevel::CARRIED_CHARGES,
     // A node below this level would write readings that the feed lacks.
     FeatureLevel::FEED,
+    FeatureLevel::PRICE_LISTS,
 ];
 
 /// Of migration 1 of release 0.1.0, which numbered its migrations differently.

@@ -8,7 +8,7 @@ use proptest::prelude::RngExt as _;
 use proptest::test_runner::TestRng;
 use serde_json::Value;
 
-use super::truth::{END, FIRST_READ, Truth, random};
+use super::truth::{CAPACITY_KW, END, FIRST_READ, NAMED_CHARGES, Truth, random};
 use crate::billing::office::{Clerk, items, pick};
 
 fn date(day: i64) -> Date {
@@ -59,6 +59,18 @@ impl<'a> Work<'a> {
     fn plan_prices(&mut self, truth: &Truth) {
         for price in &truth.prices {
             let known = self.perhaps_late(price.from, if price.from == 0 { 0.0 } else { 0.3 });
+            if truth.has_price_list {
+                let head = format!(
+                    "name = 'standard'\nfrom = {}\ncurrency = 'EUR'\ntax = {}",
+                    date(price.from),
+                    price.tax_percent
+                );
+                let plain = format!("per = 'year'\nfixed = 365\nheat_price = 0.{}", price.cents_per_kwh);
+                let file = format!("list-{}.toml", price.from);
+                self.clerk.write(&file, &format!("{head}\n{plain}{NAMED_CHARGES}"));
+                self.enter(known, Entry::Command(format!("tariff import {file} --yes")));
+                continue;
+            }
             let values = format!(
                 "--currency EUR --per year --fixed 365 --heat-price 0.{} --tax {}",
                 price.cents_per_kwh, price.tax_percent
@@ -69,7 +81,10 @@ impl<'a> Work<'a> {
 
     fn plan_accounts(&mut self, truth: &Truth, home: usize) {
         let place = format!("household set community=Elm building=1 household={home}");
-        self.enter(0, Entry::Command(format!("{place} --account {} --area 80", truth.account(home, 0))));
+        self.enter(
+            0,
+            Entry::Command(format!("{place} --account {} --area 80 --capacity {CAPACITY_KW}", truth.account(home, 0))),
+        );
         let mut known_moves = vec![(0, 0)];
         for day in &truth.homes[home].moves {
             let known = self.perhaps_late(*day, 0.3).max(known_moves.last().map_or(0, |(_, known)| *known));
@@ -124,13 +139,22 @@ impl<'a> Work<'a> {
         }
         for (day, known) in arrivals {
             let value = home.register(day) + errors.get(&day).unwrap_or(&0);
+            let litres = home.volume(day);
+            if home.exchange == Some(day) && truth.has_price_list {
+                let values = format!("--of volume --unit L --final {litres} --first 0");
+                self.enter(
+                    known,
+                    Entry::Command(format!("meter exchange m{number} --time {} {values} --reason due", date(day))),
+                );
+            }
+            let volume = if truth.has_price_list { litres.to_string() } else { String::new() };
             let entry = if home.exchange == Some(day) {
                 Entry::Command(format!(
                     "meter exchange m{number} --time {} --final {value} --first 0 --reason due",
                     date(day)
                 ))
             } else {
-                Entry::Reading(format!("m{number},{},{value}\n", date(day)))
+                Entry::Reading(format!("m{number},{},{value},{volume}\n", date(day)))
             };
             self.enter(known, entry);
         }
@@ -161,7 +185,7 @@ impl<'a> Work<'a> {
                 Entry::Command(command) => commands.push(command),
             }
         }
-        self.clerk.write("readings.csv", &format!("meter,time,energy [kWh]\n{readings}"));
+        self.clerk.write("readings.csv", &format!("meter,time,energy [kWh],volume [L]\n{readings}"));
         self.clerk.run("billing import readings readings.csv --reason 'from the meters'");
         commands.iter().for_each(|command| drop(self.clerk.run(command)));
     }
@@ -191,7 +215,7 @@ impl<'a> Work<'a> {
             clerk.run(&format!("billing discard {id} --yes"));
             return None;
         }
-        for _ in 0..self.ends.len() {
+        for _ in 0..2 * self.ends.len() {
             let Some(needed) = doubt(&run, "correction-needed") else { break };
             self.finish(&format!("billing correct {}", pick(&needed, "parameters/run")));
             run = clerk.json(&format!("billing draft {id}"));
@@ -201,8 +225,9 @@ impl<'a> Work<'a> {
         if pick(&run, "totals/held") != "0" {
             for row in items(&clerk.json(&format!("billing rows {id} --status held"))["rows"]) {
                 clerk.run(&format!(
-                    "billing settle {id} {} --part {} --accept --reason seen",
+                    "billing settle {id} {} --of {} --part {} --accept --reason seen",
                     pick(row, "row/meter"),
+                    pick(row, "row/counter"),
                     pick(row, "row/part")
                 ));
             }

@@ -83,6 +83,12 @@ async fn all_runs_of_a_year_charge_what_one_would() {
     assert_eq!(wrong, [""; 0]);
 }
 
+#[tokio::test]
+async fn all_runs_of_a_year_charge_what_one_would_under_a_price_list() {
+    let Some(wrong) = play(100, "").await else { return };
+    assert_eq!(wrong, [""; 0]);
+}
+
 /// A late move ends an account for which a later run has carried a difference. Both runs are corrected.
 #[tokio::test]
 async fn the_corrections_after_a_late_move_come_to_an_end() {

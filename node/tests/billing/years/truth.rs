@@ -12,6 +12,37 @@ pub const END: i64 = 300;
 /// The fixed charge is 365 a year.
 const FIXED_CENTS_A_DAY: i64 = 100;
 
+/// Years from this seed on have a price list: a capacity, water, a further price in winter, and a bonus or surcharge for cooling.
+const PRICE_LIST_SEED: u64 = 100;
+pub const NAMED_CHARGES: &str = "
+[[charge]]
+name = 'capacity'
+basis = 'capacity'
+per = 'year'
+price = 36.5
+[[charge]]
+name = 'water'
+basis = 'water'
+price = 1
+[[charge]]
+name = 'winter'
+basis = 'heat'
+unit = 'kWh'
+price = 0.02
+months = [1, 2]
+[[charge]]
+name = 'cooling'
+basis = 'temperature-difference'
+per = 'year'
+unit = 'kWh'
+constant = 0.86
+reference = 30
+bonus = { price = 0.001 }
+surcharge = { price = 0.002 }
+";
+pub const CAPACITY_KW: i64 = 6;
+const WINTER_DAYS: i64 = 59;
+
 pub fn random(seed: u64) -> TestRng {
     TestRng::from_seed(RngAlgorithm::ChaCha, &[seed.to_le_bytes(); 4].concat())
 }
@@ -45,6 +76,7 @@ pub struct Truth {
     pub homes: Vec<Home>,
     pub prices: Vec<Price>,
     pub advances: Vec<Advance>,
+    pub has_price_list: bool,
 }
 
 #[derive(Debug, Default)]
@@ -58,6 +90,25 @@ pub struct Due {
 impl Home {
     fn used(&self, from: i64, to: i64) -> i64 {
         self.daily.iter().take((to - FIRST_READ) as usize).skip((from - FIRST_READ) as usize).sum()
+    }
+
+    /// The water is cooled well in the first half of the year, and poorly in the second.
+    fn litres(&self, from: i64, to: i64) -> i64 {
+        (from..to).map(|day| self.used(day, day + 1) * if day < 150 { 20 } else { 40 }).sum()
+    }
+
+    pub fn volume(&self, day: i64) -> i64 {
+        match self.exchange.filter(|exchange| *exchange < day) {
+            Some(exchange) => self.litres(exchange, day),
+            None => 200_000 + self.litres(FIRST_READ, day),
+        }
+    }
+
+    /// In hundredths of a cent.
+    fn cooling_charge(&self, from: i64, to: i64) -> i64 {
+        let kwh = self.used(from, to) as f64;
+        let lacking = 30.0 - kwh * 860.0 / self.litres(from, to).max(1) as f64;
+        (kwh * lacking * if lacking > 0.0 { 20.0 } else { 10.0 }).round() as i64
     }
 
     /// What the device showed that was there on the day before `day`.
@@ -97,7 +148,7 @@ impl Truth {
             day: day + random.random_range(0..60),
             euros: random.random_range(50..200),
         };
-        Self { homes, prices, advances: days.map(&mut advance).collect() }
+        Self { homes, prices, advances: days.map(&mut advance).collect(), has_price_list: seed >= PRICE_LIST_SEED }
     }
 
     pub fn account(&self, home: usize, day: i64) -> String {
@@ -110,7 +161,23 @@ impl Truth {
             for day in 0..END {
                 let price = self.prices.iter().rfind(|price| price.from <= day).expect("a price");
                 let net = FIXED_CENTS_A_DAY + home.used(day, day + 1) * price.cents_per_kwh;
-                accounts.entry(self.account(number, day)).or_default().total += net * (100 + price.tax_percent);
+                let due = accounts.entry(self.account(number, day)).or_default();
+                due.total += net * (100 + price.tax_percent);
+                if self.has_price_list {
+                    let winter = if day < WINTER_DAYS { 2 * home.used(day, day + 1) } else { 0 };
+                    let listed = 10 * CAPACITY_KW + home.litres(day, day + 1) / 10 + winter;
+                    due.total += listed * (100 + price.tax_percent);
+                    // Each price's days are taxed on what they add to the account's year.
+                    let moved_in = home.moves.iter().copied().rfind(|moved| *moved <= day).unwrap_or(0);
+                    if day + 1 == END
+                        || home.moves.contains(&(day + 1))
+                        || self.prices.iter().any(|it| it.from == day + 1)
+                    {
+                        let added = home.cooling_charge(moved_in, day + 1)
+                            - home.cooling_charge(moved_in, price.from.max(moved_in));
+                        due.total += added * (100 + price.tax_percent) / 100;
+                    }
+                }
             }
         }
         for advance in &self.advances {

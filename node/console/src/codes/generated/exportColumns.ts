@@ -43,6 +43,8 @@ export const COLUMNS = [
   ["due_date", "text", "dueDate"],
   ["identity", "text", "identity"],
   ["meter_id", "id", "meterId"],
+  ["supply_temp_volume [m3*degC]", "thousandths", "supplyLitreCelsius"],
+  ["return_temp_volume [m3*degC]", "thousandths", "returnLitreCelsius"],
 ] as const;
 
 /** By their bits. */

@@ -15,6 +15,7 @@ export const ACTIONS: Words = {
 export const CHARGE_ITEMS: Words = {
   "area": ["By area", "基本热费", "Flächenpreis"],
   "cap": ["Cap", "封顶减免", "Kürzung auf den Höchstbetrag"],
+  "capacity": ["Capacity", "容量费", "Leistungspreis"],
   "cooling": ["Cooling", "计量冷费", "Kälte"],
   "cooling-difference": ["Cooling, difference to an earlier statement", "以往账单的冷量差额", "Kälte, Differenz zu einer früheren Abrechnung"],
   "fixed": ["Fixed part", "固定费用", "Grundpreis"],
@@ -24,6 +25,9 @@ export const CHARGE_ITEMS: Words = {
   "heating-use": ["Heating by use", "供暖费（按用量）", "Verbrauchskosten Heizung"],
   "hot-water-area": ["Hot water by area", "热水费（按面积）", "Grundkosten Warmwasser"],
   "hot-water-use": ["Hot water by use", "热水费（按用量）", "Verbrauchskosten Warmwasser"],
+  "temperature": ["Bonus or surcharge", "回水温度奖惩", "Bonus oder Zuschlag"],
+  "water": ["Water", "水量费", "Heizwasser"],
+  "water-difference": ["Water, difference to an earlier statement", "以往账单的水量差额", "Heizwasser, Differenz zu einer früheren Abrechnung"],
 };
 
 export const CHARGE_PERIODS: Words = {
@@ -52,6 +56,7 @@ export const COST_KINDS: Words = {
   "maintenance": ["Maintenance", "维护", "Wartung"],
   "metering": ["Metering", "计量", "Messdienst"],
   "other": ["Other", "其他", "Sonstiges"],
+  "stock": ["Stock", "库存", "Bestand"],
 };
 
 export const COUNTER_NAMES: Words = {

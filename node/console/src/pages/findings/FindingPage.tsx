@@ -70,10 +70,11 @@ function Known({ finding, onChange }: { finding: Finding; onChange: () => void }
   );
 }
 
-function Costs({ finding: { cost, unit, costAmount, currency, waterM3, since } }: { finding: Finding }) {
+function Costs({ finding: { cost, unit, costAmount, customerCost, currency, waterM3, since } }: { finding: Finding }) {
   const cells = [
     cost > 0 && [w.heatAtStake, shown(cost, decimalsFor(unit, [cost])), unit],
     cost > 0 && costAmount && [w.money, price(costAmount), currency],
+    customerCost && [w.customerCost, price(customerCost), currency],
     waterM3 > 0 && [w.water, shown(waterM3, decimalsFor("m³", [waterM3])), "m³"],
     [w.since, dayText(since)],
   ];

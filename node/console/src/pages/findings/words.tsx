@@ -57,6 +57,7 @@ export const w = words({
 
   // one finding
   heatAtStake: ["Heat at stake per day", "每天影响的热量", "Betroffene Wärme pro Tag"],
+  customerCost: ["Costs the customer a day", "用户每日多付", "Kostet den Kunden je Tag"],
   money: ["At the tariff's heat price", "按热价折算", "Zum Wärmepreis des Tarifs"],
   water: ["Water per day", "每天多耗水量", "Wasser pro Tag"],
   since: ["Since", "开始日期", "Seit"],

@@ -114,7 +114,7 @@ impl Analysis<'_> {
         let calculator = Calculator::new(self.store, Arc::clone(&self.state), self.sanity, period, everything).await?;
         let mut meters = calculator.meters(self.store, ids).await?;
         let sensors = Vec::from_iter(meters.extract_if(.., |meter| rooms::may_be_sensor(meter)));
-        meters.retain(|meter| meter.has(Counter::Energy) && !Device::is_water_heater(&meter.place.labels));
+        meters.retain(|meter| meter.has(Counter::Energy) && Device::branch(&meter.place.labels).is_none());
         Ok(Devices { calculator, meters, sensors })
     }
 

@@ -18,7 +18,9 @@ impl Admin {
     /// Until all nodes know kinds, the table has no column for one, and only the name can tell it.
     pub(super) fn kind_fault(&self, cost: &Cost) -> Option<Message> {
         let required = self.cluster.state().state.level.require(FeatureLevel::CARRIED_CHARGES, "the kind of a cost");
-        required.err().filter(|_| cost.kind != CostKind::told_by(&cost.name)).map(|refused| refused.message())
+        let of_kind =
+            required.err().filter(|_| cost.kind != CostKind::told_by(&cost.name)).map(|refused| refused.message());
+        of_kind.or_else(|| self.price_list_fault("the quantity of a cost").filter(|_| !cost.details.is_empty()))
     }
 
     pub(super) async fn add_cost(&self, request: api::Cost) -> Result<api::Cost, Status> {

@@ -155,7 +155,11 @@ impl Admin {
     }
 
     pub(super) fn household_fault(&self, entry: &HouseholdEntry, metered: &BTreeSet<PlaceKey>) -> Option<Message> {
-        self.place_fault(&entry.place, (!entry.cancels).then_some(metered))
+        self.facts_fault(entry).or_else(|| self.place_fault(&entry.place, (!entry.cancels).then_some(metered)))
+    }
+
+    fn facts_fault(&self, entry: &HouseholdEntry) -> Option<Message> {
+        if entry.facts.is_empty() { None } else { self.price_list_fault("a capacity or another fact") }
     }
 
     /// For a caller with an area it depends on what it reads: who has the accounts.
@@ -180,11 +184,15 @@ impl Admin {
     pub(super) async fn change_household(&self, request: api::SetHouseholdRequest) -> Result<api::Household, Status> {
         let entry = HouseholdEntry::parse(&request).map_err(Message::invalid_argument)?;
         let (place, path, from) = (entry.place.clone(), entry.place.path(), day_or_beginning(entry.from));
-        let values = listed([
-            ("account", entry.account.as_deref()),
-            ("name", entry.name.as_deref()),
-            ("area", request.area.as_deref()),
-        ]);
+        if let Some(fault) = self.facts_fault(&entry) {
+            return Err(fault.failed_precondition());
+        }
+        let facts = entry.facts.iter().map(|(name, value)| (name.as_str(), Some(value.as_str())));
+        let values = listed(
+            [("account", entry.account.as_deref()), ("name", entry.name.as_deref()), ("area", request.area.as_deref())]
+                .into_iter()
+                .chain(facts),
+        );
         let act = if request.remove {
             coded!(act::HouseholdRemoved { path })
         } else if entry.cancels {

@@ -151,6 +151,10 @@ impl Admin {
         {
             self.require_cost_sharing()?;
         }
+        let has_temperatures = items.iter().any(|history| !history.temperatures.is_empty());
+        if let Some(fault) = self.price_list_fault("importing temperatures").filter(|_| has_temperatures) {
+            return Err(fault.failed_precondition());
+        }
         let (mut store, act) = (self.billing_store().await?, act(request, reply.rows));
         store.begin().await.map_err(failed)?;
         reply.edit = store.add_edit(0, None, &Change::Import, &act, &author).await.map_err(failed)?.id;
@@ -333,12 +337,19 @@ impl Admin {
     }
 }
 
-fn stored_readings(History { meter_id, values, .. }: History) -> impl Iterator<Item = ImportedReading> {
-    values.into_iter().map(move |readings::Value { counter, at, value, serial }| ImportedReading {
+fn stored_readings(History { meter_id, values, temperatures }: History) -> impl Iterator<Item = ImportedReading> {
+    let registers = values.into_iter().map(move |readings::Value { counter, at, value, serial }| ImportedReading {
         meter: meter_id,
-        counter,
+        counter: counter.name(),
         at: at.unsigned_abs(),
         value,
         identity: serial.as_deref().cloned().unwrap_or_default(),
-    })
+    });
+    registers.chain(temperatures.into_iter().map(move |readings::Temperature { series, at, value }| ImportedReading {
+        meter: meter_id,
+        counter: series.name,
+        at: at.unsigned_abs(),
+        value,
+        identity: String::new(),
+    }))
 }

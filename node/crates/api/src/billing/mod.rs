@@ -45,6 +45,8 @@ impl Billing for Admin {
         list_households(api::ListHouseholdsRequest) -> api::ListHouseholdsReply = households;
         set_tariff(api::Tariff) -> api::Tariff = add_tariff;
         change_tariff(api::Tariff) -> api::Tariff = add_tariff_with_rest;
+        try_tariff(api::TryTariffRequest) -> api::TariffTrial = trial_of_tariff;
+        export_tariff(api::ExportTariffRequest) -> api::PriceListFile = price_list;
         remove_tariff(api::RemoveTariffRequest) -> api::Tariff = drop_tariff;
         list_tariffs(api::ListTariffsRequest) -> api::ListTariffsReply = tariffs;
         set_cost(api::Cost) -> api::Cost = add_cost;

@@ -118,6 +118,11 @@ impl Admin {
         self.billing_store().await
     }
 
+    /// Nodes of an earlier release would bill without `what`.
+    pub(super) fn price_list_fault(&self, what: &'static str) -> Option<Message> {
+        self.cluster.state().state.level.require(FeatureLevel::PRICE_LISTS, what).err().map(|refused| refused.message())
+    }
+
     pub(super) fn require_delivery(&self) -> Result<(), Status> {
         let required = self.cluster.state().state.level.require(FeatureLevel::INVENTORY, "sending statements");
         required.map_err(|refused| refused.message().failed_precondition())

@@ -1,8 +1,8 @@
 //! Setting and listing tariffs. A user with an area sees those that may apply to it, and changes only those within it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use billing::{Tariff, Tariffs};
+use billing::{Days, Tariff, Tariffs};
 use billing_store::BillingStore;
 use mysql::MeterCondition;
 use protocol::api::admin as api;
@@ -13,6 +13,7 @@ use tonic::Status;
 use super::households::listed;
 use super::shared::failed;
 use crate::Admin;
+use crate::errors::not_found;
 
 async fn stored(store: &mut BillingStore, name: &str, from: &str) -> Result<Option<Tariff>, Status> {
     let tariffs = store.tariffs().await.map_err(failed)?;
@@ -55,7 +56,18 @@ impl Admin {
             rules,
             tax_percent,
             is_tax_included,
+            price_list,
+            information,
         } = &tariff.message;
+        if let Some(fault) = self.price_list_fault("a price list").filter(|_| tariff.has_price_list()) {
+            return Err(fault.failed_precondition());
+        }
+        // The audit log has room for a line. The tariff's entry in the database has all.
+        let charges = Some(price_list.matches("[[").count())
+            .filter(|count| *count > 0)
+            .map(|count| count.to_string())
+            .unwrap_or_default();
+        let information = Vec::from_iter(BTreeSet::from_iter(information.keys().map(String::as_str))).join(" ");
         if tariff.shares_costs() {
             self.require_cost_sharing()?;
         }
@@ -75,6 +87,8 @@ impl Admin {
             ("cap", cap),
             ("allocation", allocation),
             ("preset", preset),
+            ("named charges", &charges),
+            ("information", &information),
             (if *is_tax_included { "included tax" } else { "tax" }, tax_percent),
         ];
         let rules: BTreeMap<_, _> = rules.iter().map(|(name, value)| (name.as_str(), value)).collect();
@@ -85,9 +99,49 @@ impl Admin {
         if stored(&mut store, name, from).await?.is_some_and(|replaced| !self.covers(&replaced.selector)) {
             return Err(self.outside_area(&act, &format!("tariff {name}")));
         }
-        let followed = self.visible_tariffs(&mut store).await?.followed_by(&tariff.message).cloned();
-        let changes = followed.map(|followed| billing::tariff_changes(&followed, &tariff.message)).unwrap_or_default();
+        let changes = self.changes_by(&mut store, &tariff).await?;
         Ok(api::Tariff { changes, ..self.enter_tariff(&mut store, tariff, false, act).await? })
+    }
+
+    async fn changes_by(&self, store: &mut BillingStore, tariff: &Tariff) -> Result<Vec<api::TariffChange>, Status> {
+        let tariffs = self.visible_tariffs(store).await?;
+        Ok(tariffs
+            .followed_by(&tariff.message)
+            .map(|followed| billing::tariff_changes(followed, &tariff.message))
+            .unwrap_or_default())
+    }
+
+    pub(super) async fn trial_of_tariff(&self, request: api::TryTariffRequest) -> Result<api::TariffTrial, Status> {
+        let of_file = || billing::read_price_list(&base::encoding::decode(&request.file, None)?.text);
+        let tariff = request.tariff.as_ref().map_or_else(of_file, Tariff::parse).map_err(Message::invalid_argument)?;
+        if !self.covers(&tariff.selector) {
+            let outside =
+                coded!(error::OutsideArea { what: format!("tariff {}", tariff.message.name), area: self.area_text() });
+            return Err(outside.permission_denied());
+        }
+        let mut store = self.billing_store().await?;
+        let changes = self.changes_by(&mut store, &tariff).await?;
+        let this_month = Days::month(self.today());
+        let last_year = Days { from: this_month.a_year_earlier().from, to: this_month.from };
+        let calculator = self.calculator(&mut store, last_year, tariff.selector.clone()).await?;
+        let trial = calculator.try_tariff(&mut store, &tariff).await.map_err(failed)?;
+        let counted = self.with_homes(&mut store, vec![tariff]).await?.pop().unwrap_or_default();
+        Ok(api::TariffTrial { tariff: Some(api::Tariff { changes, ..counted }), ..trial })
+    }
+
+    pub(super) async fn price_list(&self, request: api::ExportTariffRequest) -> Result<api::PriceListFile, Status> {
+        let api::ExportTariffRequest { name, from } = request;
+        let tariffs = self.visible_tariffs(&mut *self.billing_store().await?).await?;
+        let named =
+            tariffs.0.iter().filter(|it| it.message.name == name && (from.is_empty() || it.message.from == from));
+        let tariff = named.max_by_key(|tariff| tariff.days.from).ok_or_else(|| {
+            if from.is_empty() {
+                not_found("tariff", &name)
+            } else {
+                coded!(error::TariffMissing { name, from }).not_found()
+            }
+        })?;
+        Ok(api::PriceListFile { text: billing::write_price_list(&tariff.message) })
     }
 
     pub(super) async fn add_tariff_with_rest(&self, request: api::Tariff) -> Result<api::Tariff, Status> {
@@ -135,8 +189,12 @@ impl Admin {
         let tariffs = self.visible_tariffs(&mut store).await?.0;
         let mut tariffs = self.with_homes(&mut store, tariffs).await?;
         tariffs.sort_by(|one, other| (&one.name, &one.from).cmp(&(&other.name, &other.from)));
-        let presets =
-            billing::presets().into_iter().map(|(preset, rules)| api::Tariff { preset, rules, ..Default::default() });
+        let presets = billing::presets().iter().map(|(name, preset)| api::Tariff {
+            preset: name.clone(),
+            rules: preset.rules.clone(),
+            information: preset.information.clone().into_iter().collect(),
+            ..Default::default()
+        });
         Ok(api::ListTariffsReply { tariffs, presets: presets.collect() })
     }
 }

@@ -23,7 +23,10 @@ pub(super) fn check(terms: Terms<'_>, statements: &[Statement], before: &[Issued
         return Vec::new();
     };
     let building = statement.place.top(BUILDING).path();
-    let mut doubts = fuel(terms, &building);
+    let has_stock = sharing.costs.iter().any(|cost| cost.kind == CostKind::Stock.name());
+    let mut doubts = if has_stock { Vec::new() } else { fuel(terms, &building) };
+    let remainders = sharing.groups.iter().filter(|group| group.is_remainder);
+    doubts.extend(remainders.map(|_| coded!(remark::GroupByRemainder { building })));
     let earlier = before.iter().find_map(|it| Some((it.period, it.statement.sharing.as_ref()?)));
     if let Some(((period, earlier), total)) = earlier.zip(statement.amount.as_ref()) {
         let currency = &total.currency;
@@ -49,7 +52,8 @@ fn number(text: &str) -> Decimal {
 }
 
 fn sum(sharing: &api::CostSharing, kind: CostKind) -> Decimal {
-    let costs = sharing.costs.iter().filter(|cost| CostKind::of(&cost.kind, &cost.name) == Ok(kind));
+    let with_stock = |own: CostKind| if own == CostKind::Stock { CostKind::Fuel } else { own };
+    let costs = sharing.costs.iter().filter(|cost| CostKind::of(&cost.kind, &cost.name).map(with_stock) == Ok(kind));
     costs.map(|cost| number(&cost.amount)).sum()
 }
 

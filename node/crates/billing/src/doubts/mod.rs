@@ -4,6 +4,7 @@
 
 mod costs;
 mod devices;
+mod price_lists;
 mod prices;
 mod shares;
 
@@ -48,6 +49,11 @@ pub fn doubt(terms: Terms<'_>, rows: &[Row], baseline: Baseline<'_>, statements:
         let like =
             before.or(baseline.before.iter().find(|it| it.statement.place.is_home() == statement.place.is_home()));
         doubts.extend(prices::check(terms.tariffs, statement, like.map(|it| &it.statement)));
+        doubts.extend(price_lists::check(terms.tariffs, statement, like.map(|it| &it.statement)));
+        if statement.charges.iter().flat_map(|charge| &charge.remarks).any(|remark| remark.code == "peak-from-few-days")
+        {
+            doubts.push(coded!(remark::PeakDoubted { home: statement.place.path() }));
+        }
         doubts.extend(area(statement, before.map(|it| &it.statement), usual_area));
         statement.first_billed_meters = first_billed(rows, statement, before.map(|it| &it.statement));
         statement.doubts.extend(doubts);

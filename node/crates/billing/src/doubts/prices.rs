@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use jiff::civil::Date;
 use protocol::coded;
 use protocol::codes::Message;
 use rust_decimal::Decimal;
@@ -12,9 +13,9 @@ use crate::tariffs::{Tariff, Tariffs, TaxRate};
 use crate::units::{Counter, Unit, rounded};
 
 /// Against the statement before. Slips of the decimal mark, the unit or the period are factors of 3.6 and more.
-const CHANGE: Decimal = Decimal::from_parts(175, 0, 0, false, 2);
+pub(super) const CHANGE: Decimal = Decimal::from_parts(175, 0, 0, false, 2);
 /// Against other homes, and against earlier days of the same statement.
-const SPREAD: Decimal = Decimal::from_parts(35, 0, 0, false, 1);
+pub(super) const SPREAD: Decimal = Decimal::from_parts(35, 0, 0, false, 1);
 const PRICED: [Item; 4] = [Item::Fixed, Item::Area, Item::Heat, Item::Cooling];
 const DECIMALS: u32 = 4;
 
@@ -43,17 +44,21 @@ fn prices_of(charges: &[Charge]) -> Option<Prices> {
 /// In the order of time. Where costs are shared, those of the building.
 fn prices(statement: &Statement) -> Vec<Prices> {
     let of_building = statement.sharing.iter().flat_map(|sharing| &sharing.charges).cloned().filter_map(Charge::read);
-    let charges: Vec<Charge> =
-        of_building.chain(statement.charges.iter().cloned()).filter(|it| PRICED.contains(&it.item)).collect();
+    let charges: Vec<Charge> = of_building
+        .chain(statement.charges.iter().cloned())
+        .filter(|it| PRICED.contains(&it.item) && it.name.is_empty())
+        .collect();
     charges.chunk_by(|one, next| one.days == next.days).filter_map(prices_of).collect()
 }
 
 /// Per kWh.
-fn heat_price(tariff: &Tariff) -> Option<Decimal> {
-    Some(rounded(per_kwh(tariff.heat_price?, tariff.unit), DECIMALS).normalize())
+fn heat_price(tariff: &Tariff, day: Date) -> Option<Decimal> {
+    const KWH: i64 = 1_000_000;
+    let charge = tariff.heat_charge(&[], day, Unit::KWH.exact(KWH.into()))?;
+    Some(rounded(charge / Decimal::from(KWH), DECIMALS).normalize())
 }
 
-fn per_kwh(price: Decimal, unit: Unit) -> Decimal {
+pub(super) fn per_kwh(price: Decimal, unit: Unit) -> Decimal {
     price * Unit::KWH.exact(Decimal::ONE) / unit.exact(Decimal::ONE)
 }
 
@@ -140,12 +145,13 @@ fn taxes(statement: &Statement, before: Option<&Statement>) -> Vec<Message> {
 
 /// A price for heat that is unlike that of every other tariff on the same day. Fixed charges differ with the size of the customer.
 fn unusual(tariffs: &Tariffs, statement: &Statement, charge: &Charge, currency: &str) -> Option<Message> {
-    let now = comparable(charge).filter(|_| charge.item == Item::Heat)?;
-    let own = tariffs.on(&statement.place, charge.days.from)?;
+    let own = tariffs.on(&statement.place, charge.days.from).filter(|_| charge.item == Item::Heat)?;
+    let now = heat_price(own, charge.days.from)?;
     let is_other = |it: &&Tariff| {
         it.selector != own.selector && it.message.currency == currency && it.days.contains(charge.days.from)
     };
-    let others: Vec<Decimal> = tariffs.0.iter().filter(is_other).filter_map(heat_price).collect();
+    let others: Vec<Decimal> =
+        tariffs.0.iter().filter(is_other).filter_map(|it| heat_price(it, charge.days.from)).collect();
     let usual = others.iter().min_by_key(|other| (**other - now).abs())?;
     let is_unusual = others.iter().all(|other| !other.is_zero() && differ(now, *other, SPREAD));
     is_unusual.then(|| coded!(remark::PriceUnusual { tariff: charge.tariff, now, usual, currency }))

@@ -95,7 +95,7 @@ fn changes<'a>(rows: &'a [Row], earlier: &[Row], counter: Counter) -> BTreeMap<P
 /// Those of the outermost heat meters, of the `rows` of one building.
 pub fn main_rows(rows: &[Row]) -> impl Iterator<Item = &Row> {
     let outer =
-        || rows.iter().filter(|row| row.counter == Counter::Energy && !row.place().is_home() && !row.is_water_heater());
+        || rows.iter().filter(|row| row.counter == Counter::Energy && !row.place().is_home() && row.branch().is_none());
     let depth = outer().map(|row| row.place().depth()).min();
     outer().filter(move |row| Some(row.place().depth()) == depth)
 }

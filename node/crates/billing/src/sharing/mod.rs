@@ -1,29 +1,40 @@
 //! Shares the costs of a building among those who had its homes.
 //!
 //! ```text
-//!   parts   main meter under the tariff, cost items --> heating, hot water --> by use, by area --+
-//!   stays   who had which home when --> uses: what its devices counted, or an estimate ----------+--> pools --> charges
+//!   items, stock: its costs --+
+//!   parts   with the tariff's charges, less the landlord's CO2 --> heating, hot water --> groups --+
+//!   stays   who had which home when --> uses: what its devices counted, or an estimate ------------+--> pools --> charges
 //! ```
 //!
 //! A building is shared whole or not at all: with any problem, none of its statements has a charge.
 
+mod co2;
+mod groups;
+mod items;
 mod parts;
 mod pools;
 mod stays;
+mod stock;
 mod uses;
 
+use std::collections::BTreeMap;
+
+use jiff::ToSpan as _;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
 use vee::Status;
 
-use self::parts::Costs;
+use self::parts::{Building, Costs};
 use self::pools::{Pools, Shared};
 use self::stays::{Stay, stays};
 use self::uses::{Meters, Uses};
 use crate::costs::CostPart;
 use crate::days::Days;
+use crate::devices::Device;
+use crate::households::Households;
 use crate::place::{BUILDING, Place};
+use crate::profile::Profile;
 use crate::reconciliation::{names, nested};
 use crate::row::Row;
 use crate::rules::Rules;
@@ -32,7 +43,7 @@ use crate::tariffs::Tariff;
 use crate::units::{Counter, Unit};
 
 /// `slices` are of one building, in the order of places and time.
-pub(crate) fn share(terms: Terms<'_>, slices: &mut [Slice<'_>]) {
+pub(crate) fn share(terms: Terms<'_>, households: &Households, slices: &mut [Slice<'_>]) {
     if !slices.iter().any(|slice| slice.tariff.is_some_and(|tariff| tariff.rules.is_some())) {
         let unshared = terms.costs.iter().find(|cost| cost.days.meets(terms.period));
         let problem = unshared.map(|cost| coded!(remark::CostUnshared { name: cost.name }));
@@ -44,8 +55,8 @@ pub(crate) fn share(terms: Terms<'_>, slices: &mut [Slice<'_>]) {
     let held = slices.iter().map(|slice| slice.status).filter(|status| *status == Status::Held);
     let status = outer().map(|slice| slice.status).chain(held).max().unwrap_or(Status::Measured);
     let stays = stays(slices);
-    match calculate(terms, slices, &stays) {
-        Ok((sharing, shares)) => {
+    match calculate(terms, households, slices, &stays) {
+        Ok((sharing, mut shares)) => {
             // Without a main meter, a home's heat is what its own meters counted.
             let has_main = !sharing.heat_kwh.is_empty();
             for home in slices.iter_mut().filter(|slice| slice.place.is_home()) {
@@ -53,8 +64,11 @@ pub(crate) fn share(terms: Terms<'_>, slices: &mut [Slice<'_>]) {
                 home.meters.extend(&meters);
                 home.status = home.status.max(status);
             }
-            for (stay, Shared { charges, kwh, hot_water_kwh, is_estimated }) in stays.iter().zip(shares) {
+            for stay in &stays {
+                let Shared { charges, kwh, hot_water_kwh, is_estimated } =
+                    shares.remove(&stay.first_slice).unwrap_or_default();
                 let Some(slice) = slices.get_mut(stay.first_slice) else { continue };
+                slice.fuel_kwh = (!has_main && !sharing.fuel_kwh.is_empty()).then_some(kwh);
                 slice.joules.extend(has_main.then(|| (Counter::Energy, Unit::KWH.exact(kwh))));
                 slice.hot_water_kwh = hot_water_kwh;
                 slice.status = slice.status.max(if is_estimated { Status::Estimated } else { Status::Measured });
@@ -68,12 +82,13 @@ pub(crate) fn share(terms: Terms<'_>, slices: &mut [Slice<'_>]) {
     }
 }
 
-/// With a share for each of `stays`.
+/// With the share of each of `stays`, by its first slice.
 fn calculate(
     terms: Terms<'_>,
+    households: &Households,
     slices: &[Slice<'_>],
     stays: &[Stay<'_>],
-) -> Result<(api::CostSharing, Vec<Shared>), Message> {
+) -> Result<(api::CostSharing, BTreeMap<usize, Shared>), Message> {
     let (tariffs, tariff, rules) = tariffs(terms, slices)?;
     if let Some(stay) = stays.iter().find(|stay| stay.area.is_zero()) {
         return Err(coded!(remark::HomeAreaUnknown { home: stay.place.path() }));
@@ -85,23 +100,30 @@ fn calculate(
         return Err(coded!(remark::MeterUnpaid { meters: strays }));
     }
     let mains = main_meters(terms, slices, stays)?;
-    let heating = Uses::of(terms, stays, Meters::of_heating(stays, rules)?, rules)?;
+    let place = slices.first().map(|slice| slice.place.top(BUILDING)).unwrap_or_default();
+    let profile = Profile::new(households, &place, tariff, terms.period.to.saturating_sub(1.day()));
+    let building = Building { terms, profile, rules, stays, mains: mains.as_deref() };
+    let groups = groups::of_building(building)?;
     let hot_water = match rules.hot_water {
         Some(_) => Some(Uses::of(terms, stays, Meters::HOT_WATER, rules)?),
         None => uses::refuse_hot_water(slices, tariff).map(|()| None)?,
     };
-    let water_heat: Vec<&Row> = outside_homes().filter(|row| row.is_water_heater()).collect();
-    let mut costs = Costs::new(terms, &tariffs, stays, mains.as_deref())?;
+    let outer = Vec::from_iter(outside_homes());
+    let water_heat = Vec::from_iter(outside_homes().filter(|row| row.branch() == Some(Device::HotWater)));
+    let mut costs = Costs::new(building, &tariffs)?;
     if let Some((rule, uses)) = rules.hot_water.zip(hot_water.as_ref()) {
-        costs.divide(rule, &water_heat, uses.measured_sum(), stays)?;
+        costs.divide(rule, &water_heat, uses.measured_sum())?;
     }
-    let mut pools = Pools::new(terms, tariff, rules, stays);
-    pools.share(CostPart::Heating, &costs, &heating)?;
+    let mut pools = Pools::new(terms, tariff, rules);
+    let (of_groups, division) = groups::divide(building, costs.pool(CostPart::Heating), &groups, &outer)?;
+    for (pool, group) in of_groups.into_iter().zip(&groups) {
+        pools.share(pool, &group.stays, &group.uses)?;
+    }
     if let Some(uses) = &hot_water {
-        pools.share(CostPart::HotWater, &costs, uses)?;
+        pools.share(costs.pool(CostPart::HotWater), stays, uses)?;
     }
     let (parts, shares) = pools.finish();
-    Ok((api::CostSharing { parts, ..costs.message }, shares))
+    Ok((api::CostSharing { parts, groups: division, ..costs.message }, shares))
 }
 
 /// The tariffs of the building with their days, and the last one with the rules that all of them have.

@@ -1,163 +1,272 @@
 //! The costs of a building in a period, and how they are divided between heating and hot water.
 
+use std::collections::BTreeMap;
+
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
 use rust_decimal::Decimal;
 
+use super::co2::{self, Emissions};
+use super::items;
+use super::pools::Pool;
 use super::stays::Stay;
+use crate::allocation::allocate_in;
 use crate::costs::{Cost, CostPart};
 use crate::days::Days;
-use crate::prices::{by_time, charge};
+use crate::facts::{HEAT_PUMP, HEATED_BY};
+use crate::prices::{Portion, Pricing};
+use crate::profile::Profile;
 use crate::row::Row;
-use crate::rules::HotWater;
+use crate::rules::{Conversion, HotWater, Rules};
 use crate::slice::Terms;
 use crate::statement::{Charge, Item};
 use crate::tariffs::{Tariff, money};
-use crate::units::{Unit, rounded};
+use crate::units::{Counter, Unit, rounded};
 
 const YEAR_DAYS: i64 = 365;
 const AREA_DECIMALS: u32 = 2;
 const KWH_DECIMALS: u32 = 3;
 
-#[derive(Debug)]
-pub(super) struct Costs {
-    /// Without its parts.
-    pub message: api::CostSharing,
-    items: Vec<Cost>,
-    currency: String,
-    tariff: String,
-    /// What the tariffs charge, and what of that for heat.
-    charged: Decimal,
-    heat_charge: Decimal,
+/// What the costs of a building are calculated from.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Building<'a> {
+    pub terms: Terms<'a>,
+    /// With its last tariff.
+    pub profile: Profile<'a>,
+    /// Of all its tariffs.
+    pub rules: &'a Rules,
+    pub stays: &'a [Stay<'a>],
     /// `None` without a main meter.
-    kwh: Option<Decimal>,
-    hot_water_kwh: Decimal,
-    is_information: bool,
+    pub mains: Option<&'a [&'a Row]>,
 }
 
-fn joules<'a>(rows: impl IntoIterator<Item = &'a &'a Row>) -> Decimal {
+#[derive(Debug)]
+pub(super) struct Costs<'a> {
+    building: Building<'a>,
+    /// Without its parts.
+    pub message: api::CostSharing,
+    /// By part, without the landlord's share of the CO2 costs.
+    amounts: BTreeMap<CostPart, Decimal>,
+    /// What the tariffs charge for heat.
+    heat_charge: Decimal,
+    /// Of the main meters.
+    main_kwh: Option<Decimal>,
+    /// Of a boiler's fuel, or why that is not known.
+    fuel_kwh: Option<Result<Decimal, Message>>,
+    /// That which divides joint costs, and its part for hot water.
+    whole_kwh: Decimal,
+    hot_water_kwh: Decimal,
+}
+
+pub(super) fn joules<'a>(rows: impl IntoIterator<Item = &'a &'a Row>) -> Decimal {
     rows.into_iter().map(|row| Decimal::from(row.used.unwrap_or(0))).sum()
 }
 
-/// The building is charged as one customer with the area of all its homes.
-fn charges(days: Days, tariff: &Tariff, stays: &[Stay<'_>], mains: Option<&[&Row]>) -> Result<Vec<Charge>, Message> {
-    let within = |stay: &Stay<'_>| Days::new(stay.days.from.max(days.from), stay.days.to.min(days.to)).ok();
-    let area_days: Decimal =
-        stays.iter().filter_map(|stay| Some(stay.area * Decimal::from(within(stay)?.count()))).sum();
-    let area = rounded(area_days / Decimal::from(days.count()), AREA_DECIMALS).normalize();
-    let mut charges = Vec::new();
-    charges.extend(tariff.fixed.map(|price| by_time(tariff, Item::Fixed, days, (Decimal::ONE, ""), price)));
-    charges.extend(tariff.area_price.map(|price| by_time(tariff, Item::Area, days, (area, "m2"), price)));
-    if let Some(price) = tariff.heat_price {
-        let mains = mains.ok_or_else(|| coded!(remark::BuildingMeterMissing { tariff: tariff.name() }))?;
-        let quantity = tariff.unit.amount(joules(mains.iter().filter(|row| days.contains(row.days.from))));
-        charges.push(charge(tariff, Item::Heat, days, (quantity, tariff.unit.name()), price, quantity * price));
-    }
-    Ok(charges)
+fn shown(kwh: Decimal) -> Decimal {
+    rounded(kwh, KWH_DECIMALS).normalize()
 }
 
-impl Costs {
-    /// All of them are heating until they are [divided](Self::divide). `tariffs` are at least one, and have the same rules.
-    pub fn new(
-        terms: Terms<'_>,
-        tariffs: &[(Days, &Tariff)],
-        stays: &[Stay<'_>],
-        mains: Option<&[&Row]>,
-    ) -> Result<Self, Message> {
-        let (_, last) = tariffs.last().filter(|_| !stays.is_empty()).ok_or_else(|| coded!(remark::HomesMissing))?;
-        let (currency, tariff) = (last.message.currency.clone(), last.name().to_owned());
-        let items: Vec<_> = terms.costs.iter().filter_map(|cost| cost.within(terms.period)).collect();
-        if let Some(cost) = items.iter().find(|cost| cost.currency != currency) {
+impl Building<'_> {
+    fn currency(&self) -> &str {
+        &self.profile.tariff.message.currency
+    }
+
+    fn meter_missing(&self) -> Message {
+        coded!(remark::BuildingMeterMissing { tariff: self.profile.tariff.name() })
+    }
+
+    /// The mean of all its homes together.
+    fn area(&self, days: Days) -> Decimal {
+        let area_days = |stay: &Stay<'_>| Some(stay.area * Decimal::from(stay.days.shared_with(days)?.count()));
+        let area_days: Decimal = self.stays.iter().filter_map(area_days).sum();
+        rounded(area_days / Decimal::from(days.count()), AREA_DECIMALS).normalize()
+    }
+
+    fn main_joules(&self, days: Days) -> Option<Decimal> {
+        Some(joules(self.mains?.iter().filter(|row| days.contains(row.days.from))))
+    }
+
+    /// It is charged as one customer with the area of all its homes.
+    fn charges(&self, days: Days, tariff: &Tariff) -> Result<Vec<Charge>, Message> {
+        if tariff.has(Item::Heat) && self.mains.is_none() {
+            return Err(coded!(remark::BuildingMeterMissing { tariff: tariff.name() }));
+        }
+        let seasons = days.split(days.month_starts(), |day| tariff.season(day));
+        let counted = |days: Days| BTreeMap::from_iter(self.main_joules(days).map(|joules| (Counter::Energy, joules)));
+        let seasons = Vec::from_iter(seasons.into_iter().map(|(days, _)| (days, counted(days))));
+        let portions =
+            seasons.iter().map(|(days, counted)| Portion { days: *days, area: Some(self.area(*days)), counted });
+        let mut problems = Vec::new();
+        let pricing = Pricing { tariff, household: self.profile.building, power: None };
+        let charges = pricing.lines(&Vec::from_iter(portions), &mut problems);
+        problems.pop().map_or(Ok(charges), Err)
+    }
+}
+
+impl<'a> Costs<'a> {
+    /// All of them are heating until they are [divided](Self::divide). `tariffs` have the same rules.
+    pub fn new(building: Building<'a>, tariffs: &[(Days, &Tariff)]) -> Result<Self, Message> {
+        let Building { terms, profile, rules, stays, .. } = building;
+        if stays.is_empty() {
+            return Err(coded!(remark::HomesMissing));
+        }
+        let tariff = profile.tariff.name();
+        let items = items::of_period(terms, rules, profile)?;
+        if let Some(cost) = items.iter().find(|cost| cost.currency != building.currency()) {
             return Err(coded!(remark::CostCurrencyDiffers { name: cost.name, currency: cost.currency, tariff }));
         }
-        let has_hot_water = last.rules.as_ref().is_some_and(|rules| rules.hot_water.is_some());
-        if let Some(cost) = items.iter().find(|cost| cost.part == CostPart::HotWater && !has_hot_water) {
+        if let Some(cost) = items.iter().find(|cost| cost.part == CostPart::HotWater && rules.hot_water.is_none()) {
             return Err(coded!(remark::HotWaterUnshared { meters: cost.name, tariff }));
         }
-        let all =
-            tariffs.iter().filter(|_| !terms.is_information).map(|(days, tariff)| charges(*days, tariff, stays, mains));
-        let all = all.collect::<Result<Vec<_>, _>>()?.concat();
-        if all.is_empty() && items.is_empty() && !terms.is_information {
+        let charges =
+            tariffs.iter().filter(|_| !terms.is_information).map(|(days, tariff)| building.charges(*days, tariff));
+        let charges = charges.collect::<Result<Vec<_>, _>>()?.concat();
+        if charges.is_empty() && items.is_empty() && !terms.is_information {
             return Err(coded!(remark::CostsMissing { tariff }));
         }
-        let charged: Decimal = all.iter().map(|charge| charge.amount).sum();
-        let heat_charge = all.iter().filter(|charge| charge.item == Item::Heat).map(|charge| charge.amount).sum();
-        let kwh = mains.map(|rows| Unit::KWH.amount(joules(rows)));
+        let mut amounts =
+            BTreeMap::from([(CostPart::Joint, charges.iter().map(|charge| charge.amount).sum::<Decimal>())]);
+        items.iter().for_each(|cost| *amounts.entry(cost.part).or_default() += cost.amount);
+        let main_kwh = building.main_joules(terms.period).map(|joules| Unit::KWH.amount(joules));
         let message = api::CostSharing {
-            charges: all.iter().map(Charge::message).collect(),
+            charges: charges.iter().map(Charge::message).collect(),
             costs: items.iter().map(Cost::message).collect(),
-            total: money(charged + items.iter().map(|cost| cost.amount).sum::<Decimal>(), &currency).to_string(),
-            heat_kwh: kwh.map(|kwh| kwh.to_string()).unwrap_or_default(),
+            total: money(amounts.values().sum(), building.currency()).to_string(),
+            heat_kwh: main_kwh.map(|kwh| kwh.to_string()).unwrap_or_default(),
             ..Default::default()
         };
-        let (hot_water_kwh, is_information) = (Decimal::ZERO, terms.is_information);
-        Ok(Self { message, items, currency, tariff, charged, heat_charge, kwh, hot_water_kwh, is_information })
+        let mut costs = Self {
+            building,
+            message,
+            amounts,
+            heat_charge: charges.iter().filter(|charge| charge.item == Item::Heat).map(|charge| charge.amount).sum(),
+            main_kwh,
+            fuel_kwh: profile.boiler().filter(|_| !terms.is_information).map(|_| items::fuel_kwh(&items, profile)),
+            whole_kwh: main_kwh.unwrap_or_default(),
+            hot_water_kwh: Decimal::ZERO,
+        };
+        if let (None, Some(Ok(fuel_kwh))) = (main_kwh, &costs.fuel_kwh) {
+            costs.divide_by_fuel(*fuel_kwh);
+        }
+        costs.take_off_co2(&items, tariffs);
+        Ok(costs)
+    }
+
+    fn divide_by_fuel(&mut self, kwh: Decimal) {
+        self.whole_kwh = kwh;
+        self.message.fuel_kwh = kwh.to_string();
+    }
+
+    /// The landlord's share leaves each part as the CO2 costs came into it.
+    fn take_off_co2(&mut self, items: &[Cost], tariffs: &[(Days, &Tariff)]) {
+        let Building { terms, profile, rules, .. } = self.building;
+        let Some(rule) = rules.co2.as_ref().filter(|rule| rule.from <= terms.period.from) else { return };
+        let of_heat = |(days, tariff): &(Days, &Tariff)| {
+            let kwh = Unit::KWH.amount(self.building.main_joules(*days).filter(|_| tariff.has(Item::Heat))?);
+            Some((CostPart::Joint, items::co2_of(Profile { tariff, day: days.from, ..profile }, kwh)?))
+        };
+        let of_items =
+            items.iter().filter_map(|item| Some((item.part, [item.details.co2_kg?, item.details.co2_cost?])));
+        let sources = Vec::from_iter(tariffs.iter().filter_map(of_heat).chain(of_items));
+        if sources.is_empty() {
+            return;
+        }
+        let of_part =
+            |part: CostPart| sources.iter().filter(|(own, _)| *own == part).map(|(_, [_, cost])| cost).sum::<Decimal>();
+        let emissions = Emissions {
+            kg: sources.iter().map(|(_, [kg, _])| kg).sum(),
+            cost: CostPart::ALL.map(of_part).iter().sum(),
+            currency: self.building.currency(),
+            area: self.building.area(terms.period),
+            period: terms.period,
+        };
+        let (division, taken_off) = co2::divide(rule, profile, emissions);
+        let shares = allocate_in(taken_off.scale(), taken_off, &CostPart::ALL.map(of_part)).unwrap_or_default();
+        for (part, share) in CostPart::ALL.into_iter().zip(shares) {
+            *self.amounts.entry(part).or_default() -= share;
+        }
+        self.message.co2 = Some(division);
+    }
+
+    /// `None`: the heat of hot water counts as the formula gives it.
+    fn conversion(&self, rule: HotWater) -> Result<Option<Conversion>, Message> {
+        let Building { terms, profile, rules, .. } = self.building;
+        let is_required = profile.tariff.requires(HEATED_BY) && !terms.is_information;
+        match profile.text(HEATED_BY) {
+            None if is_required => Err(coded!(remark::HeatSourceMissing { tariff: profile.tariff.name() })),
+            None => Ok(Some(Conversion::Over(rule.divisor))),
+            // A month has no fuel, and the main meter has the heat behind the boiler.
+            Some(_) if terms.is_information && profile.boiler().is_some() => Ok(None),
+            Some(source) => Ok(rules.conversion(source)),
+        }
     }
 
     /// The heat of hot water is that of its `meters`; or it follows from its `volume` in m3, or else from the floor area.
-    pub fn divide(
-        &mut self,
-        rule: HotWater,
-        meters: &[&Row],
-        volume: Option<Decimal>,
-        stays: &[Stay<'_>],
-    ) -> Result<(), Message> {
-        let main = self.kwh.ok_or_else(|| coded!(remark::BuildingMeterMissing { tariff: self.tariff }))?;
-        let HotWater { kelvin, kwh_per_m3_kelvin, kwh_per_m2, divisor, .. } = rule;
-        let shown = |number: Decimal| rounded(number, KWH_DECIMALS).normalize();
+    pub fn divide(&mut self, rule: HotWater, meters: &[&Row], volume: Option<Decimal>) -> Result<(), Message> {
+        let is_metered = meters.iter().any(|row| row.used.is_some());
+        // Heat cannot be set against the electricity of a heat pump.
+        let needs_main = is_metered && (self.main_kwh.is_some() || self.building.profile.boiler() == Some(HEAT_PUMP));
+        let HotWater { kelvin, kwh_per_m3_kelvin, kwh_per_m2, .. } = rule;
         let (by, formula, kwh) = match volume.map(shown) {
-            _ if meters.iter().any(|row| row.used.is_some()) => {
-                ("meter", String::new(), Unit::KWH.amount(joules(meters)))
-            }
+            _ if is_metered => ("meter", String::new(), Unit::KWH.amount(joules(meters))),
             Some(volume) => (
                 "volume",
-                format!("{kwh_per_m3_kelvin} × {volume} m³ × {kelvin} K ÷ {divisor}"),
-                kwh_per_m3_kelvin * volume * kelvin / divisor,
+                format!("{kwh_per_m3_kelvin} × {volume} m³ × {kelvin} K"),
+                kwh_per_m3_kelvin * volume * kelvin,
             ),
             None => {
-                let area = shown(stays.iter().map(Stay::area_days).sum::<Decimal>() / Decimal::from(YEAR_DAYS));
-                ("area", format!("{kwh_per_m2} × {area} m² ÷ {divisor}"), kwh_per_m2 * area / divisor)
+                let area =
+                    shown(self.building.stays.iter().map(Stay::area_days).sum::<Decimal>() / Decimal::from(YEAR_DAYS));
+                ("area", format!("{kwh_per_m2} × {area} m²"), kwh_per_m2 * area)
             }
         };
-        // In summer all heat is for hot water, and the formula may give more.
-        self.hot_water_kwh = if self.is_information { shown(kwh).min(main) } else { shown(kwh) };
-        if self.hot_water_kwh > main {
-            return Err(coded!(remark::HotWaterAboveMain { amount: kwh.round(), main: main.round() }));
+        let (formula, kwh) = match if is_metered { None } else { self.conversion(rule)? } {
+            Some(Conversion::Times(factor)) => (format!("{formula} × {factor}"), kwh * factor),
+            Some(Conversion::Over(divisor)) => (format!("{formula} ÷ {divisor}"), kwh / divisor),
+            None => (formula, kwh),
+        };
+        match self.fuel_kwh.clone().filter(|_| !needs_main) {
+            Some(fuel_kwh) => self.divide_by_fuel(fuel_kwh?),
+            None => self.whole_kwh = self.main_kwh.ok_or_else(|| self.building.meter_missing())?,
         }
-        let message = &mut self.message;
-        (message.hot_water_kwh, message.hot_water_by) = (self.hot_water_kwh.to_string(), by.to_owned());
-        message.hot_water_formula = formula;
+        // In summer all heat is for hot water, and the formula may give more.
+        self.hot_water_kwh =
+            if self.building.terms.is_information { shown(kwh).min(self.whole_kwh) } else { shown(kwh) };
+        if self.hot_water_kwh > self.whole_kwh {
+            return Err(coded!(remark::HotWaterAboveMain { amount: kwh.round(), main: self.whole_kwh.round() }));
+        }
+        self.message.hot_water_kwh = self.hot_water_kwh.to_string();
+        by.clone_into(&mut self.message.hot_water_by);
+        self.message.hot_water_formula = formula;
         Ok(())
     }
 
-    /// The heat of `part`.
-    pub fn kwh(&self, part: CostPart) -> Decimal {
-        if part == CostPart::HotWater { self.hot_water_kwh } else { self.kwh.unwrap_or_default() - self.hot_water_kwh }
+    /// Its part of a `whole`, of which hot water has `round` of its share.
+    fn part_of(&self, part: CostPart, whole: Decimal, round: impl Fn(Decimal) -> Decimal) -> Decimal {
+        let hot_water = round((whole * self.hot_water_kwh).checked_div(self.whole_kwh).unwrap_or_default());
+        round(if part == CostPart::HotWater { hot_water } else { whole - hot_water })
     }
 
-    /// What `part` has of a joint `amount`.
-    fn of_joint(&self, part: CostPart, amount: Decimal) -> Decimal {
-        let hot_water = (amount * self.hot_water_kwh).checked_div(self.kwh.unwrap_or_default()).unwrap_or_default();
-        let hot_water = money(hot_water, &self.currency);
-        money(if part == CostPart::HotWater { hot_water } else { amount - hot_water }, &self.currency)
-    }
-
-    fn items(&self, part: CostPart) -> Decimal {
-        self.items.iter().filter(|cost| cost.part == part).map(|cost| cost.amount).sum()
-    }
-
-    pub fn joint(&self) -> Decimal {
-        money(self.charged + self.items(CostPart::Joint), &self.currency)
-    }
-
-    /// What `part` has of the joint costs, and its own items.
-    pub fn amounts(&self, part: CostPart) -> [Decimal; 2] {
-        [self.of_joint(part, self.joint()), money(self.items(part), &self.currency)]
-    }
-
-    /// What `part` has of the charge for heat.
-    pub fn heat_charge(&self, part: CostPart) -> Decimal {
-        self.of_joint(part, self.heat_charge)
+    /// Of heating, or of hot water.
+    pub fn pool(&self, part: CostPart) -> Pool {
+        let in_money = |amount: Decimal| money(amount, self.building.currency());
+        let amount_of = |part: CostPart| in_money(self.amounts.get(&part).copied().unwrap_or_default());
+        let joint = amount_of(CostPart::Joint);
+        let of_joint = self.part_of(part, joint, in_money);
+        Pool {
+            part,
+            amount: of_joint + amount_of(part),
+            heat_charge: self.part_of(part, self.heat_charge, in_money),
+            kwh: self.part_of(part, self.main_kwh.unwrap_or(self.whole_kwh), shown),
+            message: api::SharedPart {
+                part: part.name().to_owned(),
+                joint: joint.to_string(),
+                kwh: self.part_of(part, self.whole_kwh, shown).to_string(),
+                of_joint: of_joint.to_string(),
+                own: amount_of(part).to_string(),
+                ..Default::default()
+            },
+        }
     }
 }

@@ -27,7 +27,7 @@ const REMARK_DECIMALS: u32 = 6;
 
 /// The devices that measure one part of the costs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Meters(Counter);
+pub(super) struct Meters(pub Counter);
 
 impl Meters {
     pub const HOT_WATER: Self = Self(Counter::Volume);

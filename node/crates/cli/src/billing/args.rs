@@ -71,6 +71,11 @@ pub fn labels(words: &[String]) -> Result<HashMap<String, String>, Failure> {
     Ok(labels)
 }
 
+pub fn named_value(text: &str) -> Result<(String, String), &'static str> {
+    let (name, value) = text.split_once('=').ok_or("write NAME=VALUE")?;
+    Ok((name.trim().to_owned(), value.to_owned()))
+}
+
 #[cfg(test)]
 mod tests {
     use jiff::civil::date;

@@ -9,6 +9,7 @@ use client::output::{Out, table};
 use client::session::Session;
 use client::time::{Zone, parse_moment};
 use documents::Language;
+use documents::charges::explanation;
 use documents::sharing::steps;
 use protocol::api::admin as api;
 
@@ -133,7 +134,7 @@ fn named(name: &str, value: &str) -> String {
     if value.is_empty() { String::new() } else { format!("{name} {value}") }
 }
 
-fn statement_text(statement: &api::Statement) -> String {
+pub(crate) fn statement_text(statement: &api::Statement) -> String {
     let api::Statement { key, path, account, name, from, to, days, status, currency, .. } = statement;
     let who = listed(&[path, &named("account", account), name, &with_unit(&statement.area, "m2")]);
     let cooling = if statement.cooling_kwh == "0" { "" } else { &statement.cooling_kwh };
@@ -147,6 +148,15 @@ fn statement_text(statement: &api::Statement) -> String {
     let remarks =
         statement.charges.iter().flat_map(|charge| charge.remarks.iter().map(|remark| (&charge.item, remark)));
     lines.extend(remarks.map(|(item, remark)| format!("{item}: {}", remark.text)));
+    let explained = statement
+        .charges
+        .iter()
+        .flat_map(|charge| explanation(charge, Language::English).into_iter().map(move |line| (charge, line)));
+    lines.extend(explained.map(|(charge, line)| format!("{}: {line}", charge.name)));
+    if let Some(information) = &statement.information {
+        lines.push(named("of that, CO2", &with_unit(&information.co2_cost, currency)));
+        lines.push(named("of that, labour", &with_unit(&information.labour, currency)));
+    }
     lines.push(named("amount", &with_unit(&statement.amount, currency)));
     for api::Tax { percent, net, tax, is_included, .. } in &statement.taxes {
         lines.push(format!("{}tax {net} x {percent} % = {tax}", if *is_included { "included " } else { "" }));
@@ -195,6 +205,8 @@ fn charges_table(charges: &[api::Charge]) -> String {
     let cells = |charge: &api::Charge| {
         let api::Charge { item, tariff, from, to, quantity, unit, price, periods, per, amount, .. } = charge.clone();
         let [quantity, all] = [&quantity, &charge.all_quantity].map(|number| with_unit(number, &unit));
+        let item = if charge.name.is_empty() { item } else { format!("{item}: {}", charge.name) };
+        let price = if charge.band_amount.is_empty() { price } else { format!("{price}, plus {}", charge.band_amount) };
         [item, tariff, from, to, quantity, all, price, with_unit(&periods, &per), amount]
     };
     let numbers @ [quantity, all, price, periods, amount] = ["QUANTITY", "OF", "PRICE", "PERIODS", "AMOUNT"];

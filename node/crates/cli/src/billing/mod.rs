@@ -9,7 +9,7 @@
 
 pub mod args;
 pub mod edits;
-mod explain;
+pub(crate) mod explain;
 mod export;
 mod import;
 mod review;

@@ -49,6 +49,7 @@ pub(super) fn finding_text(finding: &api::Finding, zone: &Zone) -> String {
         ("what", finding.what.clone()),
         ("to check", finding.check.clone()),
         ("cost a day", cost),
+        ("by the tariff", with_unit(&finding.customer_cost, &format!("{} a day", finding.currency))),
         ("meter", format!("{} on line {}", finding.meter, finding.line)),
         ("place", finding.path.clone()),
         ("since", finding.since.clone()),

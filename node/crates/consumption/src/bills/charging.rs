@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use billing::{
-    BUILDING, Balance, Cost, CostKind, Counter, Days, Decimal, Households, PlaceKey, Row, Run, Statement, Terms,
+    BUILDING, Balance, Cost, CostKind, Counter, DailyPower, Days, Decimal, Households, Place, PlaceKey, Row, Run,
+    Statement, Terms,
 };
 use billing_store::BillingStore;
 use mysql::DatabaseError;
@@ -19,15 +20,23 @@ pub(super) struct Building {
     pub households: Households,
     /// Fuel is cut to the period already.
     pub costs: Vec<Cost>,
-    /// Of the runs that share a cap.
+    /// Of the runs that share a term.
     pub capped: Vec<Statement>,
+    pub power: Vec<(Place, DailyPower)>,
 }
 
 impl Building {
     pub fn terms<'a>(&'a self, calculator: &'a Calculator, below: &'a [Balance]) -> Terms<'a> {
         let has_whole_buildings = calculator.selected_levels().is_some_and(|levels| levels <= BUILDING);
         let terms = Terms::new(calculator.period, &calculator.tariffs, has_whole_buildings);
-        Terms { below, issued: &self.capped, costs: &self.costs, ..terms }
+        Terms {
+            below,
+            issued: &self.capped,
+            costs: &self.costs,
+            power: &self.power,
+            outdoor: &calculator.outdoor,
+            ..terms
+        }
     }
 }
 
@@ -54,11 +63,12 @@ impl Calculator {
             metered.insert(place);
         }
         for (place, household) in store.households_in(buildings).await? {
-            if metered.contains(&place) || place.is_selected_by(&self.selector) {
+            let is_of_building = !household.has_tenancies() && all.contains_key(&place.building_key());
+            if metered.contains(&place) || place.is_selected_by(&self.selector) || is_of_building {
                 all.entry(place.building_key()).or_default().households.insert(place, household);
             }
         }
-        for run in others.iter().filter(|other| self.tariffs.share_a_cap(self.period, other.period)) {
+        for run in others.iter().filter(|other| self.tariffs.share_a_term(self.period, other.period)) {
             for statement in store.statements_of_buildings(run.id, buildings).await? {
                 all.get_mut(&statement.place.building_key())
                     .into_iter()
@@ -67,15 +77,20 @@ impl Calculator {
         }
         for (key, costs) in by_key(store.costs_of(buildings).await?, |cost| cost.building.building_key()) {
             let Some(building) = all.get_mut(&key) else { continue };
-            for cost in costs.into_iter().filter(|cost| cost.days.meets(self.period)) {
-                let is_divided =
-                    cost.kind == CostKind::Fuel && cost.days.cut([self.period.from, self.period.to]).len() > 1;
+            let has_stock = costs.iter().any(|cost| cost.kind == CostKind::Stock);
+            let is_stored = |cost: &Cost| has_stock && cost.is_stored();
+            for cost in costs.into_iter().filter(|cost| cost.days.meets(self.period) || is_stored(cost)) {
+                let has_other_days = cost.days.cut([self.period.from, self.period.to]).len() > 1;
+                let is_divided = cost.kind == CostKind::Fuel && has_other_days && !is_stored(&cost);
                 building.costs.push(if is_divided {
                     self.part_of_fuel(store, &cost, &building.rows, others).await?
                 } else {
                     cost
                 });
             }
+        }
+        for building in all.values_mut() {
+            building.power = self.daily_power(store, &building.rows).await?;
         }
         Ok(all)
     }

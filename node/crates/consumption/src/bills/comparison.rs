@@ -9,12 +9,21 @@ use vee::{Remark, Status};
 
 use super::Calculator;
 
-/// kWh of heat; `None` where it is not known.
+/// What the account used in some of the days of an earlier period.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct EarlierUse {
+    pub days: Days,
+    pub kwh: Decimal,
+    /// A part of `kwh`; `None` where it has no figure of its own.
+    pub hot_water_kwh: Option<Decimal>,
+}
+
+/// `None` where it is not known.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Comparison {
-    pub period_before: Option<Decimal>,
-    pub year_before: Option<Decimal>,
-    /// In as many days as the statement has.
+    pub period_before: Option<EarlierUse>,
+    pub year_before: Option<EarlierUse>,
+    /// kWh in as many days as the statement has.
     pub average_home: Option<Decimal>,
 }
 
@@ -26,7 +35,12 @@ pub async fn comparisons(
     daily_average: Option<Decimal>,
 ) -> Result<Vec<Comparison>, DatabaseError> {
     let period_before = heat_in(store, calculator, calculator.period.before(), statements).await?;
-    let year_before = heat_in(store, calculator, calculator.period.a_year_earlier(), statements).await?;
+    let mut year_before = heat_in(store, calculator, calculator.period.a_year_earlier(), statements).await?;
+    let lacks_year =
+        |it: &&Statement| it.sharing.is_some() && it.information.is_some() && !year_before.contains_key(&it.key);
+    let shares =
+        shares_a_year_earlier(store, calculator, &Vec::from_iter(statements.iter().filter(lacks_year))).await?;
+    year_before = shares.into_iter().chain(year_before).collect();
     let comparison = |statement: &Statement| Comparison {
         period_before: period_before.get(&statement.key).copied(),
         year_before: year_before.get(&statement.key).copied(),
@@ -35,20 +49,46 @@ pub async fn comparisons(
     Ok(statements.iter().map(comparison).collect())
 }
 
+/// For a year that hearth has not billed: the share of the main meter that its readings give, by today's rules.
+async fn shares_a_year_earlier(
+    store: &mut BillingStore,
+    calculator: &Calculator,
+    statements: &[&Statement],
+) -> Result<BTreeMap<String, EarlierUse>, DatabaseError> {
+    let period = calculator.period.a_year_earlier();
+    let tariffs = calculator.tariffs.reaching_back(calculator.period, period);
+    let mut shares = BTreeMap::new();
+    for (key, place) in BTreeMap::from_iter(statements.iter().map(|it| (it.place.building_key(), &it.place))) {
+        let calculator =
+            Calculator { period, tariffs: tariffs.clone(), selector: place.building_selector(), ..calculator.clone() };
+        let meters = calculator.meter_ids(store).await?;
+        for used in calculator.monthly_uses(store, &[key], &meters).await? {
+            let kwh = used.heating_kwh.map(|heating| heating + used.hot_water_kwh.unwrap_or_default());
+            shares.extend(
+                kwh.map(|kwh| (used.key(), EarlierUse { days: used.days, kwh, hot_water_kwh: used.hot_water_kwh })),
+            );
+        }
+    }
+    Ok(shares)
+}
+
 /// By the key of a statement, so that nobody is shown a former tenant's heat: what was billed, or else what its meters counted.
 async fn heat_in(
     store: &mut BillingStore,
     calculator: &Calculator,
     period: Days,
     statements: &[Statement],
-) -> Result<BTreeMap<String, Decimal>, DatabaseError> {
+) -> Result<BTreeMap<String, EarlierUse>, DatabaseError> {
     let keys: Vec<&str> = statements.iter().map(|statement| statement.key.as_str()).collect();
     let mut heat = BTreeMap::new();
     for run in store.runs().await? {
         if run.is_in_force() && run.period == period {
             let billed =
                 store.statements_with_keys(run.id, &keys).await?.into_iter().filter(|statement| statement.days > 0);
-            heat.extend(billed.map(|statement| (statement.key, statement.heat_kwh)));
+            heat.extend(billed.map(|statement| {
+                let (kwh, hot_water_kwh) = statement.heat_with_hot_water();
+                (statement.key, EarlierUse { days: statement.period, kwh, hot_water_kwh })
+            }));
         }
     }
     let unbilled = statements.iter().filter(|statement| {
@@ -58,14 +98,19 @@ async fn heat_in(
     let calculator = Calculator { period, ..calculator.clone() };
     let meters = calculator.meters(store, &Vec::from_iter(ids)).await?;
     let meters: Vec<_> = meters.iter().filter(|meter| meter.has(Counter::Energy)).collect();
-    let mut counted = BTreeMap::<String, Option<Decimal>>::new();
+    let mut counted = BTreeMap::<String, (Days, Option<Decimal>)>::new();
     for (row, calculated) in
         calculator.bills(store, &meters, Counter::Energy, &[]).await?.into_iter().flat_map(|bill| bill.rows)
     {
         let is_whole = row.status != Status::Held
             && !calculated.part.remarks.iter().any(|remark| matches!(remark, Remark::FirstRead { .. }));
-        let sum = counted.entry(row.place().statement_key(&row.account)).or_insert(Some(Decimal::ZERO));
+        let (days, sum) =
+            counted.entry(row.place().statement_key(&row.account)).or_insert((row.days, Some(Decimal::ZERO)));
+        *days = days.spanning(row.days);
         *sum = sum.zip(row.used.filter(|_| is_whole)).map(|(sum, used)| sum + Unit::KWH.amount(used));
     }
-    Ok(counted.into_iter().filter_map(|(key, sum)| Some((key, sum?.normalize()))).chain(heat).collect())
+    let known = |(key, (days, kwh)): (String, (Days, Option<Decimal>))| {
+        Some((key, EarlierUse { days, kwh: kwh?.normalize(), hot_water_kwh: None }))
+    };
+    Ok(counted.into_iter().filter_map(known).chain(heat).collect())
 }

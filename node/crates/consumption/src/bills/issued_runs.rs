@@ -139,7 +139,11 @@ impl IssuedRuns {
         let keys: BTreeSet<String> =
             issued.iter().chain(&now).map(|row| row.place().statement_key(&row.account)).collect();
         let carriers = self.statements(store, &Vec::from_iter(keys), true).await?;
-        let places = billing::changed_places(run.period, &issued, &now, &carriers);
+        let mut places = billing::changed_places(run.period, &issued, &now, &carriers);
+        // Neither the highest days before the run nor a mean temperature shows in the amounts of its rows.
+        let has_other_means = |row: &Row| row.temperatures.is_some() && !issued.contains(row);
+        let may_differ = |row: &&Row| has_other_means(row) || calculator.peak_window(&row.place()).is_some();
+        places.extend(now.iter().filter(may_differ).map(Row::place));
         let mut recalculation =
             Recalculation { other_begins: other_begins(run, &issued, &now), ..Recalculation::default() };
         let is_whole =

@@ -53,7 +53,7 @@ impl Meter {
             }
             _ if !is_unknown => self.facts.counters.contains(&counter),
             (Some(Device::Allocator), _) => counter == Counter::AllocatorUnits,
-            (Some(Device::HotWater), _) if !Device::is_water_heater(self.labels()) => counter == Counter::Volume,
+            (Some(Device::HotWater), _) if Device::branch(self.labels()).is_none() => counter == Counter::Volume,
             _ => counter == Counter::Energy,
         }
     }
@@ -110,6 +110,13 @@ impl Calculator {
         };
         let is_shared_by = || self.tariffs.0.iter().any(Tariff::shares_costs) && meter.places().any(counts);
         meter.has(counter) && (counter.is_energy() || is_shared_by())
+    }
+
+    /// Whether it is a heat meter whose volume a tariff charges by.
+    pub(super) fn charges_water(&self, meter: &Meter) -> bool {
+        let is_charged =
+            |(days, place): (Days, Place)| self.tariffs.on(&place, days.from).is_some_and(Tariff::needs_water);
+        self.tariffs.0.iter().any(Tariff::needs_water) && meter.has(Counter::Energy) && meter.places().any(is_charged)
     }
 
     /// The terms about labels, which have dates, or those about the other fields of a meter.

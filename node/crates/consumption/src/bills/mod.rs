@@ -5,6 +5,7 @@
 //!   histories   its readings and edits, validated by `vee` --------------------------+--> rows --> draft, monthly: by `billing`
 //!   neighbours  the histories of meters near it, where it has a gap -----------------+
 //!   references  what `corroboration` compares each row with -------------------------+
+//!   temperatures, peaks   the mean temperatures of its water, and its highest days, where a tariff charges by them
 //!   charging    from rows to statements      issued_runs, continuation, outdated   what issued runs mean for a draft, and for themselves
 //! ```
 
@@ -22,16 +23,19 @@ mod meters;
 mod monthly;
 mod neighbours;
 mod outdated;
+mod peaks;
 mod references;
 mod remarks;
 mod rows;
+mod temperatures;
+mod trial;
 
 use std::sync::Arc;
 
 use base::config::Sanity;
 use billing::{Counter, Days, Row, Tariffs};
 use billing_store::BillingStore;
-pub use comparison::{Comparison, comparisons};
+pub use comparison::{Comparison, EarlierUse, comparisons};
 use corroboration::Season;
 pub use days::DailyUse;
 pub use draft::Draft;
@@ -62,6 +66,8 @@ pub struct Calculator {
     state: Arc<State>,
     sanity: Sanity,
     tariffs: Tariffs,
+    /// The mean temperature of each day that has one, m°C.
+    outdoor: Arc<[(Date, i32)]>,
     weather: DegreeDays,
     /// The same temperatures, for the range of a row.
     season: Season,
@@ -95,12 +101,24 @@ impl Calculator {
     ) -> Result<Self, DatabaseError> {
         let zone = PlantZone::new(&state.plant.calendar.zone);
         let day = |(day, mean): (Date, i32)| (zone.bounds(day).0, zone.bounds(day).1, f64::from(mean) / 1_000.0);
-        let days: Vec<_> = store.outdoor_days().await?.into_iter().map(day).collect();
+        let outdoor: Arc<[_]> = store.outdoor_days().await?.into();
+        let days: Vec<_> = outdoor.iter().copied().map(day).collect();
         let season = Season::of_weather(&days.iter().map(|(begin, _, mean)| (*begin, *mean)).collect::<Vec<_>>());
         let weather = DegreeDays::new(days);
         let tariffs = store.tariffs().await?;
         let peer_groups = PeerGroups::default();
-        Ok(Self { period, selector, state, sanity: sanity.clone(), tariffs, weather, season, peer_groups, zone })
+        Ok(Self {
+            period,
+            selector,
+            state,
+            sanity: sanity.clone(),
+            tariffs,
+            outdoor,
+            weather,
+            season,
+            peer_groups,
+            zone,
+        })
     }
 
     pub(crate) const fn tariffs(&self) -> &Tariffs {
@@ -130,10 +148,26 @@ impl Calculator {
         store: &mut BillingStore,
         ids: &[u64],
     ) -> Result<Vec<(Counter, Vec<MeterBill>)>, DatabaseError> {
+        let is_billed = |meter: &Meter, counter| {
+            self.is_billed(meter, counter) || counter == Counter::Volume && self.charges_water(meter)
+        };
+        let mut all = self.bills_where(store, ids, is_billed).await?;
+        for (_, bills) in all.iter_mut().filter(|(counter, _)| *counter == Counter::Volume) {
+            self.add_temperatures(store, bills).await?;
+        }
+        Ok(all)
+    }
+
+    async fn bills_where(
+        &self,
+        store: &mut BillingStore,
+        ids: &[u64],
+        is_wanted: impl Fn(&Meter, Counter) -> bool,
+    ) -> Result<Vec<(Counter, Vec<MeterBill>)>, DatabaseError> {
         let meters = self.meters(store, ids).await?;
         let mut all = Vec::new();
         for counter in Counter::ALL {
-            let having: Vec<_> = meters.iter().filter(|meter| self.is_billed(meter, counter)).collect();
+            let having: Vec<_> = meters.iter().filter(|meter| is_wanted(meter, counter)).collect();
             if having.is_empty() {
                 continue;
             }

@@ -61,7 +61,7 @@ impl Calculator {
         Ok(buildings)
     }
 
-    async fn monthly_uses(
+    pub(super) async fn monthly_uses(
         &self,
         store: &mut BillingStore,
         buildings: &[PlaceKey],
@@ -70,7 +70,8 @@ impl Calculator {
         let mut by_building: BTreeMap<PlaceKey, (Vec<Row>, Households)> =
             buildings.iter().map(|key| (*key, Default::default())).collect();
         for page in meters.chunks(PAGE_METERS) {
-            let bills = self.billed(store, page).await?.into_iter().flat_map(|(_, bills)| bills);
+            let bills = self.bills_where(store, page, |meter, counter| self.is_billed(meter, counter)).await?;
+            let bills = bills.into_iter().flat_map(|(_, bills)| bills);
             for (row, _) in bills.flat_map(|bill| bill.rows) {
                 if let Some((rows, _)) = by_building.get_mut(&row.place().building_key()) {
                     rows.push(row);

@@ -133,6 +133,7 @@ impl Calculator {
             part: 0,
             register_unit: None,
             takes_share,
+            temperatures: None,
         }
     }
 }

@@ -123,6 +123,8 @@ fn statement_record(run: &Run, it: &Statement, language: Language) -> Record {
         ("problems", Cell::Text(language.remarks(&it.problems))),
     ];
     let tax = it.taxes.iter().filter_map(|tax| tax.tax.parse::<billing::Decimal>().ok()).reduce(|sum, tax| sum + tax);
+    let information = it.information.as_ref();
+    let co2 = it.sharing.as_ref().and_then(|sharing| sharing.co2.as_ref());
     let owed = vec![
         ("number", text(&it.number)),
         ("tax", tax.map_or_else(|| text(""), |tax| number(&tax))),
@@ -130,6 +132,9 @@ fn statement_record(run: &Run, it: &Statement, language: Language) -> Record {
         ("advances", number(&it.advances)),
         ("balance", number(&it.balance)),
         ("balance_difference", number(&it.balance_difference)),
+        ("co2_cost", number(&information.map_or("", |information| &information.co2_cost))),
+        ("labour", number(&information.map_or("", |information| &information.labour))),
+        ("building_co2_landlord", number(&co2.map_or("", |co2| &co2.landlord))),
     ];
     [of_run(run, language), of_owner(it), of_days(&it.from, &it.to), values, of_place(&it.place), owed].concat()
 }
@@ -147,6 +152,8 @@ fn charge_record(run: &Run, statement: &Statement, it: &Charge, language: Langua
         ("amount", number(&it.amount)),
         ("pool", number(&it.pool)),
         ("all_quantity", number(&it.all_quantity)),
+        ("charge", text(&it.name)),
+        ("band_amount", number(&it.band_amount)),
     ];
     [of_run(run, language), of_owner(statement), of_days(&it.from, &it.to), values].concat()
 }

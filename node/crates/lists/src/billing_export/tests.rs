@@ -62,16 +62,16 @@ fn the_columns_of_the_tables_stay_as_billing_systems_and_the_manual_know_them() 
     let expected = [
         "run,state,corrects,statement,account,name,place,first_day,last_day,days,area_m2,heat_kwh,cooling_kwh,status,currency,amount,\
          changed,previous_heat_kwh,heat_difference_kwh,previous_amount,difference,problems,region,station,community,building,unit,household,\
-         number,tax,total,advances,balance,balance_difference",
+         number,tax,total,advances,balance,balance_difference,co2_cost,labour,building_co2_landlord",
         &format!(
-            "{owner},30,90,6000,0,estimated,CNY,1080.00,true,6100,-100,1096.00,-16.00,,,,Elm,3,,0401,8-000001,,1080.00,80.00,1000.00,-16.00"
+            "{owner},30,90,6000,0,estimated,CNY,1080.00,true,6100,-100,1096.00,-16.00,,,,Elm,3,,0401,8-000001,,1080.00,80.00,1000.00,-16.00,,,"
         ),
     ];
     assert_eq!(csv(RunTable::Statements, [tables::statement(&run, &statement, English)]), expected);
     let expected = [
         "run,state,corrects,statement,account,name,place,first_day,last_day,item,tariff,quantity,quantity_unit,price,periods,per,currency,amount,\
-         pool,all_quantity",
-        &format!("{owner},area,City,90,m2,12,0.25,term,CNY,270.00,,"),
+         pool,all_quantity,charge,band_amount",
+        &format!("{owner},area,City,90,m2,12,0.25,term,CNY,270.00,,,,"),
     ];
     assert_eq!(csv(RunTable::Charges, tables::charges(&run, &statement, English).take(1)), expected);
     let row = with!(RunRow { row: Some(row), changed: true, ..RunRow::default() }, previous_used_in_unit: "5600");

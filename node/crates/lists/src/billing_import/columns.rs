@@ -4,7 +4,7 @@
 use super::{clock, units};
 use crate::billing_import::scale::Scale;
 use crate::columns::{BUILDING, COMMUNITY, HOUSEHOLD, REGION, STATION, UNIT};
-use crate::table::{Column, Fit};
+use crate::table::{Column, Fit, key};
 
 const ANY_UNIT: &[&str] = &["unit", "units", "unit of measurement", "UoM", "单位", "Einheit", "Maßeinheit"];
 #[rustfmt::skip]
@@ -27,8 +27,20 @@ const ACCOUNT: Column = Column::new(
 );
 const CURRENCY: Column = Column::new("currency", &["货币", "币种", "Währung"], &[]).sparse();
 
+fn celsius(unit: &str) -> Option<Fit> {
+    (Scale::named(unit) == Some(Scale::Celsius)).then_some(Fit::Good)
+}
+
+fn cubic_metre_degrees(unit: &str) -> Option<Fit> {
+    ["m3c", "m3degc", "m3xc"].contains(&key(&unit.replace('³', "3")).as_str()).then_some(Fit::Good)
+}
+
+fn is_unit(text: &str, unit: &str) -> Option<Fit> {
+    (key(&text.replace('³', "3")) == key(unit)).then_some(Fit::Good)
+}
+
 #[rustfmt::skip]
-pub const READINGS: [Column; 13] = [
+pub const READINGS: [Column; 17] = [
     TIME,
     DAY,
     Column::new(
@@ -66,10 +78,14 @@ pub const READINGS: [Column; 13] = [
         &["serial number", "serial no.", "identity", "序列号", "出厂编号", "应答表号", "Seriennummer", "Fabriknummer", "Gerätenummer"],
         &[],
     ).sparse(),
+    Column::new("mean_supply", &["mean supply temperature", "平均供水温度", "mittlere Vorlauftemperatur"], &[]).sparse().qualified(celsius),
+    Column::new("mean_return", &["mean return temperature", "平均回水温度", "mittlere Rücklauftemperatur"], &[]).sparse().qualified(celsius),
+    Column::new("supply_volume", &["supply temp volume", "supply m3C", "E8"], &[]).sparse().qualified(cubic_metre_degrees),
+    Column::new("return_volume", &["return temp volume", "return m3C", "E9"], &[]).sparse().qualified(cubic_metre_degrees),
 ];
 
 #[rustfmt::skip]
-pub const HOUSEHOLDS: [Column; 11] = [
+pub const HOUSEHOLDS: [Column; 15] = [
     REGION.key(), STATION.key(), COMMUNITY.key(), BUILDING.key(), UNIT.key(), HOUSEHOLD.key(),
     Column::new(
         "from",
@@ -92,10 +108,14 @@ pub const HOUSEHOLDS: [Column; 11] = [
         &["floor area", "heated area", "面积", "采暖面积", "供热面积", "计费面积", "Fläche", "Heizfläche", "beheizte Fläche"],
         &["建筑面积", "Wohnfläche"],
     ).qualified(|unit| units::is_square_metres(unit).then_some(Fit::Good)),
+    Column::new("capacity", &["contracted capacity", "合同容量", "Anschlussleistung", "Anschlusswert"], &[]).sparse().qualified(|unit| is_unit(unit, "kW")),
+    Column::new("flow_capacity", &["contracted flow", "合同流量", "Vertragsdurchfluss"], &[]).sparse().qualified(|unit| is_unit(unit, "m3/h")),
+    Column::new("heated_by", &[], &[]).sparse(),
+    Column::new("climate_factor", &["Klimafaktor"], &[]).sparse(),
 ];
 
 #[rustfmt::skip]
-pub const COSTS: [Column; 11] = [
+pub const COSTS: [Column; 18] = [
     BUILDING.key(), REGION.key(), STATION.key(), COMMUNITY.key(),
     Column::new("name", &["item", "cost item", "费用名称", "费用项目", "Kostenart", "Position"], &["description", "名称", "项目", "Bezeichnung"]),
     Column::new("from", &["first day", "start date", "起始日期", "开始日期", "von", "ab"], &["start"]),
@@ -104,6 +124,13 @@ pub const COSTS: [Column; 11] = [
     CURRENCY,
     Column::new("part", &["用途", "Zuordnung"], &[]).sparse(),
     Column::new("kind", &["费用类别", "Kostengruppe"], &[]).sparse(),
+    Column::new("fuel_quantity", &["燃料数量", "Brennstoffmenge"], &[]).sparse(),
+    Column::new("fuel_unit", &["燃料单位", "Brennstoffeinheit"], &[]).sparse(),
+    Column::new("kwh_per_unit", &["calorific value", "热值", "Heizwert"], &[]).sparse(),
+    Column::new("co2_kg", &[], &[]).sparse(),
+    Column::new("co2_cost", &["CO2-Kosten"], &[]).sparse(),
+    Column::new("labour", &["人工费", "Lohnanteil"], &[]).sparse(),
+    Column::new("included_taxes", &["enthaltene Steuern"], &[]).sparse(),
 ];
 
 #[rustfmt::skip]

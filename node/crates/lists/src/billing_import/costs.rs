@@ -12,6 +12,7 @@ use raft_store::state::registry::BUILDING_LABELS;
 use super::columns::COSTS;
 use super::harmless::Subject;
 use super::money::{Amounts, day, describe_sums};
+use super::plain_numbers::PlainNumbers;
 use super::{Format, Import, Options, Origin, Report};
 use crate::table::{Row, Table, Times, key};
 
@@ -27,13 +28,15 @@ const PARTS: [(CostPart, &[&str]); 3] = [
     (CostPart::Heating, &["heizung", "供暖", "采暖"]),
     (CostPart::HotWater, &["hotwater", "warmwasser", "热水"]),
 ];
-const KINDS: [(CostKind, &[&str]); 5] = [
+const KINDS: [(CostKind, &[&str]); 6] = [
     (CostKind::Fuel, &["brennstoff", "燃料"]),
     (CostKind::Electricity, &["betriebsstrom", "strom", "电费"]),
     (CostKind::Maintenance, &["wartung", "维护"]),
     (CostKind::Metering, &["messdienst", "计量"]),
     (CostKind::Other, &["sonstiges", "其他"]),
+    (CostKind::Stock, &["bestand", "库存"]),
 ];
+const DETAILS: [&str; 6] = ["fuel_quantity", "kwh_per_unit", "co2_kg", "co2_cost", "labour", "included_taxes"];
 
 /// `fault` tells why a cost cannot be set. No two have the same building, name and first day.
 pub fn read(bytes: &[u8], options: &Options, fault: &dyn Fn(&Cost) -> Option<Message>) -> Import<Cost> {
@@ -72,13 +75,15 @@ struct Reader<'a> {
     first_days: Times<'a>,
     last_days: Times<'a>,
     amounts: Amounts<'a>,
+    details: [Option<PlainNumbers<'a>>; DETAILS.len()],
 }
 
 impl<'a> Reader<'a> {
     fn new(table: &'a Table, options: &Options) -> Self {
         let first_days = Times::new(table, "from");
         let last_days = Times::new(table, "to");
-        Self { first_days, last_days, amounts: Amounts::new(table, options) }
+        let details = DETAILS.map(|column| PlainNumbers::new(table, column, "", options, &["amount"]));
+        Self { first_days, last_days, details, amounts: Amounts::new(table, options) }
     }
 
     /// `None` after an error.
@@ -88,7 +93,18 @@ impl<'a> Reader<'a> {
         let place: Vec<_> = BUILDING_LABELS.iter().map(|label| Some(((*label).to_owned(), text(*label)?))).collect();
         let name = text("name");
         let part = text("part");
+        let unit = text("fuel_unit");
         let kind = text("kind").map(|text| known_kind(&text, row, report));
+        let detail = |numbers: &Option<PlainNumbers<'_>>| {
+            let Some(numbers) = numbers else { return Some(String::new()) };
+            Some(
+                report
+                    .check(row, numbers.column, numbers.read(row))?
+                    .map(|number| number.to_string())
+                    .unwrap_or_default(),
+            )
+        };
+        let [quantity, kwh_per_unit, co2_kg, co2_cost, labour, taxes] = self.details.each_ref().map(detail);
         let from = report.check(row, "from", day(&self.first_days, row, "from"));
         let last = report.check(row, "to", day(&self.last_days, row, "to"));
         let (amount, currency) = self.amounts.read(row, report)?;
@@ -106,6 +122,13 @@ impl<'a> Reader<'a> {
             kind: kind?,
             currency,
             amount: amount.normalize().to_string(),
+            quantity: quantity?,
+            unit: unit?,
+            kwh_per_unit: kwh_per_unit?,
+            co2_kg: co2_kg?,
+            co2_cost: co2_cost?,
+            labour: labour?,
+            taxes: taxes?,
         })
     }
 }

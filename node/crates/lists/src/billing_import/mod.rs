@@ -9,6 +9,7 @@ pub mod costs;
 mod harmless;
 pub mod households;
 mod money;
+mod plain_numbers;
 pub mod readings;
 mod scale;
 #[cfg(test)]

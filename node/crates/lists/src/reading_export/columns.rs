@@ -115,6 +115,8 @@ columns! {
     "due_date": text(due_date),
     "identity": text(identity),
     "meter_id": id(meter_id),
+    "supply_temp_volume [m3*degC]": thousandths(supply_litre_celsius),
+    "return_temp_volume [m3*degC]": thousandths(return_litre_celsius),
 }
 
 /// The columns with their names. Those for local times are left out where the zone is UTC.

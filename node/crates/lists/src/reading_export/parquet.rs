@@ -64,6 +64,8 @@ const SCHEMA: &str = "message reading {
   OPTIONAL BYTE_ARRAY due_date (UTF8);
   OPTIONAL BYTE_ARRAY identity (UTF8);
   REQUIRED INT64 meter_id;
+  OPTIONAL INT64 supply_litre_celsius;
+  OPTIONAL INT64 return_litre_celsius;
 }";
 
 pub struct ParquetWriter<W: Write> {
@@ -151,7 +153,7 @@ impl<W: Write + Send> ParquetWriter<W> {
 }
 
 /// In the order of [`SCHEMA`].
-fn fields<'r>(row: &'r ExportRow, zone: &TimeZone) -> Result<[Field<'r>; 43]> {
+fn fields<'r>(row: &'r ExportRow, zone: &TimeZone) -> Result<[Field<'r>; 45]> {
     let text = |text: &'r str| Field::Text(Cow::Borrowed(text));
     let optional = |words: &'r str| if words.is_empty() { Field::Nothing } else { text(words) };
     Ok([
@@ -198,6 +200,8 @@ fn fields<'r>(row: &'r ExportRow, zone: &TimeZone) -> Result<[Field<'r>; 43]> {
         optional(&row.due_date),
         optional(&row.identity),
         Field::Long(Some(i64::try_from(row.meter_id)?)),
+        Field::Long(row.supply_litre_celsius),
+        Field::Long(row.return_litre_celsius),
     ])
 }
 

@@ -59,7 +59,9 @@ async fn migrating_twice_or_from_two_nodes_at_once_makes_the_tables_once() {
             "flag summaries|0",
             "cost kinds|0",
             "label additions|0",
-            "fewer counts|0", "feed|0",
+            "fewer counts|0",
+            "feed|0",
+            "price lists|0",
         ]
     );
     let tables = db.sql("SELECT table_name FROM information_schema.tables WHERE table_schema = DATABASE()").await;
@@ -177,7 +179,9 @@ async fn a_later_migration_adds_to_tables_that_are_in_use_and_the_release_before
             "flag summaries|0",
             "cost kinds|0",
             "label additions|0",
-            "fewer counts|0", "feed|0",
+            "fewer counts|0",
+            "feed|0",
+            "price lists|0",
             "later|0"
         ]
     );

@@ -1,5 +1,5 @@
 // The costs of a building, and each step by which the cluster divided them into pools.
-import type { CostSharing, SharedPart } from "../../../api/generated/billing_pb";
+import type { CostSharing, SharedPart, UserGroup } from "../../../api/generated/billing_pb";
 import { partName } from "../../../codes/bills";
 import { period } from "../../../format/days";
 import { decimal } from "../../../format/number";
@@ -31,7 +31,8 @@ function Step({ name, under, how, result, look }: StepProps) {
 const kwh = (amount: string): string => `${decimal(amount)}\u00a0kWh`;
 
 export function BuildingCosts({ sharing, currency }: { sharing: CostSharing; currency: string }) {
-  const { charges, costs, total, heatKwh, hotWaterKwh, hotWaterFormula, parts } = sharing;
+  const { charges, costs, total, heatKwh, hotWaterKwh, hotWaterFormula, parts, fuelKwh, co2, groups } = sharing;
+  const whole = parts.some(({ part }) => part === "hot-water") ? fuelKwh || heatKwh : undefined;
   return (
     <table class="tbl">
       <thead>
@@ -46,20 +47,28 @@ export function BuildingCosts({ sharing, currency }: { sharing: CostSharing; cur
       <tbody>
         {charges.map((it) => (
           <Step
-            key={`${it.item} ${it.from}`}
-            name={itemName(it.item)}
+            key={`${it.item} ${it.name} ${it.from}`}
+            name={it.name || itemName(it.item)}
             under={`${it.tariff} · ${period(it)}`}
             how={calculation(it)}
             result={decimal(it.amount)}
           />
         ))}
         {costs.map((it) => (
-          <Step key={`${it.name} ${it.from}`} name={it.name} under={`${partName(it.part)} · ${period(it)}`} result={decimal(it.amount)} />
+          <Step key={`${it.name} ${it.from}`} name={it.name} under={`${partName(it.part)} · ${period(it)}`} how={it.quantity && `${decimal(it.quantity)}\u00a0${it.unit}`} result={decimal(it.amount)} />
         ))}
         <Step name={w.allHomes} result={decimal(total)} look="b" />
+        {co2 && !co2.isOnlyShown && (
+          <Step
+            name={w.landlordCo2}
+            under={`${decimal(co2.kgPerM2)}\u00a0kg/m²`}
+            how={`${decimal(co2.cost)} × ${decimal(co2.landlordPercent)}\u00a0%`}
+            result={`−${decimal(co2.landlord)}`}
+          />
+        )}
         {hotWaterFormula && <Step name={w.hotWaterHeat} how={hotWaterFormula} result={kwh(hotWaterKwh)} />}
         {parts.map((part) => (
-          <Part key={part.part} part={part} of={parts.length > 1 ? heatKwh : undefined} />
+          <Part key={`${part.part} ${part.group}`} part={part} of={whole} group={groups.find(({ devices }) => devices === part.group)} />
         ))}
       </tbody>
     </table>
@@ -67,13 +76,14 @@ export function BuildingCosts({ sharing, currency }: { sharing: CostSharing; cur
 }
 
 /** `of` is the building's heat, if it has another part. */
-function Part({ part, of }: { part: SharedPart; of?: string }) {
+function Part({ part, of, group }: { part: SharedPart; of?: string; group?: UserGroup }) {
   const [amount, byUse, byArea] = [decimal(part.amount), decimal(part.byUse), decimal(part.byArea)];
   const own = Number(part.own) === 0 ? "" : ` + ${decimal(part.own)}`;
   const ofArea = itemName(`${part.part}-area`);
   return (
     <>
-      {of && <Step name={partName(part.part)} how={`${decimal(part.joint)} × ${kwh(part.kwh)} ÷ ${kwh(of)}${own}`} result={amount} look="b" />}
+      {group && <Step name={partName(part.part)} under={w.group(kwh(group.kwh))} result={amount} look="b" />}
+      {of && !group && <Step name={partName(part.part)} how={`${decimal(part.joint)} × ${kwh(part.kwh)} ÷ ${kwh(of)}${own}`} result={amount} look="b" />}
       {part.isByAreaAlone ? (
         <Step name={ofArea} under={w.byAreaAlone(decimal(part.estimatedAreaPercent))} result={byArea} />
       ) : (

@@ -10,7 +10,7 @@ import { Status } from "../../../parts/BillRows";
 import { useDownloads } from "../Downloads";
 import { w as billing } from "../words";
 import { BuildingCosts } from "./BuildingCosts";
-import { calculation } from "./calculation";
+import { basis, calculation } from "./calculation";
 import { itemName, w } from "./words";
 
 export function StatementPanel({ run, statement }: { run: number; statement: Statement }) {
@@ -49,9 +49,9 @@ export function StatementPanel({ run, statement }: { run: number; statement: Sta
         </thead>
         <tbody>
           {charges.map((charge) => (
-            <tr key={`${charge.item} ${charge.tariff} ${charge.from} ${charge.amount}`}>
+            <tr key={`${charge.item} ${charge.name} ${charge.tariff} ${charge.from} ${charge.amount}`}>
               <td>
-                {itemName(charge.item)}
+                {charge.name && !charge.item.endsWith("difference") ? charge.name : itemName(charge.item)}
                 <span class="under">
                   {charge.tariff} · {period(charge)}
                 </span>
@@ -59,6 +59,7 @@ export function StatementPanel({ run, statement }: { run: number; statement: Sta
               </td>
               <td>
                 {calculation(charge)}
+                {basis(charge) && <span class="under">{basis(charge)}</span>}
                 {charge.per === "period" && (
                   <span class="under">{(charge.item.startsWith("heating") ? w.partOfSeason : w.partOfDays)(decimal(charge.periods))}</span>
                 )}

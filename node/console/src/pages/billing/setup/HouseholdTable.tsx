@@ -14,6 +14,7 @@ import { tenancyText } from "../../../parts/household";
 import { placesAround } from "../../../parts/placeNames";
 import { Buttons, type Column, List } from "../List";
 import { w as billing } from "../words";
+import { FactLines } from "./Facts";
 import { SetHousehold } from "./SetHousehold";
 import { w } from "./words";
 
@@ -53,6 +54,7 @@ export function HouseholdTable({ households, isSortable, more, onChange }: Props
             <a class="med billing-path" href={at.plant(placesAround(household.place).at(-1)?.selector)}>
               {household.path}
             </a>
+            <FactLines facts={household.facts} />
             {more?.(household)}
           </td>
         )}

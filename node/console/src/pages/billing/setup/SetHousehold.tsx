@@ -10,6 +10,7 @@ import { tenancyText } from "../../../parts/household";
 import { PathPicker, trimmed } from "../../../parts/PlacePicker";
 import { ValueInput } from "../../../parts/ValueInput";
 import { w as billing } from "../words";
+import { FactFields } from "./Facts";
 import { w } from "./words";
 
 type Value = "account" | "name" | "area";
@@ -28,18 +29,21 @@ export function SetHousehold({ household, from, onClose }: Props) {
   const isMove = household !== undefined && from === undefined;
   const isKnown = Boolean(household?.tenancies.length);
   // Only what was typed is sent: the rest stays as it is on that day. A new tenant keeps nothing of the old one but the area.
-  const [typed, setTyped] = useState<Partial<Record<Value, string>>>(isMove ? { account: "", name: "" } : household && !isKnown ? { account: "" } : {});
+  const [typed, setTyped] = useState<Partial<Record<Value, string>>>(isMove ? { account: "", name: "" } : household && !isKnown && household.facts.length === 0 ? { account: "" } : {});
   const present = household?.tenancies.findLast((tenancy) => tenancy.from <= day || (isMove && !day));
   const value = (name: Value) => ({
     name,
     value: typed[name] ?? present?.[name] ?? "",
     onValue: (text: string) => setTyped((typed) => ({ ...typed, [name]: text })),
   });
+  const [facts, setFacts] = useState<Record<string, string>>({});
+  const storedFacts = Object.fromEntries((household?.facts ?? []).filter((fact) => fact.from <= day).map((fact) => [fact.name, fact.value]));
+  const isBuilding = !("household" in (household?.place ?? trimmed(picked)));
   const save = async (reason: string) => {
     const place = household?.place ?? trimmed(picked);
     if (Object.keys(place).length === 0) throw new Error(w.pickPlace);
-    if (Object.keys(typed).length === 0) throw new Error(w.nothingChanged);
-    await api.billing.setHousehold({ place, from: day, ...typed, area: typed.area?.trim() }, because(reason));
+    if (Object.keys({ ...typed, ...facts }).length === 0) throw new Error(w.nothingChanged);
+    await api.billing.setHousehold({ place, from: day, facts, ...typed, area: typed.area?.trim() }, because(reason));
   };
   // On the first day of an entry, that entry is replaced.
   const isReplaced = Boolean(day) && present?.from === day;
@@ -71,6 +75,7 @@ export function SetHousehold({ household, from, onClose }: Props) {
         <Input label={w.holder} {...value("name")} />
         <ValueInput label={w.area} kind="decimal" {...value("area")} />
       </div>
+      <FactFields values={{ ...storedFacts, ...facts }} isBuilding={isBuilding} onValue={(name, value) => setFacts((facts) => ({ ...facts, [name]: value }))} />
     </Ask>
   );
 }

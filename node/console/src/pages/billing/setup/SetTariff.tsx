@@ -12,7 +12,7 @@ import { ValueInput } from "../../../parts/ValueInput";
 import { w as billing } from "../words";
 import { allocationName, HEAT_SOURCES, perName, ruleName, w } from "./words";
 
-const PRESETS = ["germany", "china"];
+const PRESETS = ["germany-2023", "germany", "china"];
 const RULES = ["heating_by", "heating_use_percent", "hot_water_use_percent", "hot_water_celsius", "hot_water_divisor"] as const;
 
 function ruleOf(line: string): [string, string] {
@@ -33,8 +33,8 @@ interface Props {
 
 export function SetTariff({ known, isFollowed, all, presets, onClose }: Props) {
   const isNew = !known || isFollowed;
-  const { $typeName, $unknown, homes, changes, to, preset, rules, isTaxIncluded, ...first } = known ?? message(TariffSchema, { currency: all[0]?.currency });
-  const allocation = first.allocation || preset;
+  const { $typeName, $unknown, homes, changes, to, preset, rules, information, isTaxIncluded, ...first } = known ?? message(TariffSchema, { currency: all[0]?.currency });
+  const allocation = first.allocation || (PRESETS.includes(preset) ? preset : "");
   const [{ last, ...form }, field] = useForm({
     ...first,
     allocation,
@@ -45,7 +45,7 @@ export function SetTariff({ known, isFollowed, all, presets, onClose }: Props) {
   });
   const [{ hotWater, ...typed }, rule] = useForm({
     ...(Object.fromEntries(RULES.map((name) => [name, rules[name] ?? ""])) as Record<(typeof RULES)[number], string>),
-    hotWater: preset === "germany" && !rules.hot_water_use_percent ? "none" : "",
+    hotWater: preset.startsWith("germany") && !rules.hot_water_use_percent ? "none" : "",
   });
   const [{ included }, tax] = useForm({ included: isTaxIncluded ? "yes" : "" });
   const isShared = PRESETS.includes(form.allocation);
@@ -70,7 +70,8 @@ export function SetTariff({ known, isFollowed, all, presets, onClose }: Props) {
     const tariff = Object.fromEntries(Object.entries(form).map(([name, text]) => [name, text.trim()])) as typeof form;
     // The cluster would replace the other one.
     if (isNew && all.some(({ name, from }) => name === tariff.name && from === tariff.from)) throw new Error(w.taken);
-    const taxed = { ...tariff, isTaxIncluded: Boolean(included && tariff.taxPercent) };
+    // A preset that shares no costs has no field here.
+    const taxed = { ...tariff, information, preset: PRESETS.includes(preset) ? "" : preset, isTaxIncluded: Boolean(included && tariff.taxPercent) };
     await api.billing.setTariff({ ...taxed, ...(isShared && sharing()), currency: tariff.currency.toUpperCase(), to: dayAfter(last) }, because(reason));
   };
   const options = (values: string[], name: (value: string) => string) => values.map((value) => [value, name(value)] as const);
@@ -92,7 +93,7 @@ export function SetTariff({ known, isFollowed, all, presets, onClose }: Props) {
         <div class="fields ask">
           <Select label={ruleName("heating_by")} among={options(["", "meters", "allocators", "open-time"], ruleName)} {...rule("heating_by")} />
           <ValueInput label={ruleName("heating_use_percent")} hint={hint("heating_use_percent")} kind="decimal" {...rule("heating_use_percent")} />
-          {form.allocation === "germany" && (
+          {form.allocation.startsWith("germany") && (
             <Select
               label={w.hotWater}
               among={[
@@ -102,7 +103,7 @@ export function SetTariff({ known, isFollowed, all, presets, onClose }: Props) {
               {...rule("hotWater")}
             />
           )}
-          {form.allocation === "germany" &&
+          {form.allocation.startsWith("germany") &&
             !hotWater &&
             (["hot_water_use_percent", "hot_water_celsius"] as const).map((name) => (
               <ValueInput key={name} label={ruleName(name)} hint={hint(name)} kind="decimal" {...rule(name)} />

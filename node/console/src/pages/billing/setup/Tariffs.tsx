@@ -13,6 +13,7 @@ import { byAmount, type SortKeys, sortedBy } from "../../../parts/SortHeading";
 import { TARIFFS } from "../example";
 import { Buttons, List } from "../List";
 import { w as billing } from "../words";
+import { PriceList, w as priceList } from "./PriceList";
 import { SetTariff } from "./SetTariff";
 import { allocationName, perName, w } from "./words";
 
@@ -21,6 +22,7 @@ interface Open {
   tariff?: Tariff;
   isRemoval?: boolean;
   isFollowed?: boolean;
+  isPriceList?: boolean;
 }
 
 export function Tariffs() {
@@ -34,6 +36,9 @@ export function Tariffs() {
   return (
     <>
       <Head title={billing.tariffs} answer={w.tariffsText} acts={[Billing.method.setTariff]}>
+        <Act call={Billing.method.setTariff} onClick={() => setOpen({ isPriceList: true })}>
+          {priceList.add}
+        </Act>
         <Act call={Billing.method.setTariff} look="main" onClick={() => setOpen({})}>
           {w.addTariff}
         </Act>
@@ -41,7 +46,8 @@ export function Tariffs() {
       <Answered of={tariffs} example={TARIFFS}>
         {({ tariffs }) => (tariffs.length > 0 ? <TariffTable tariffs={tariffs} onOpen={setOpen} /> : <p class="dim billing-top">{w.noTariffs}</p>)}
       </Answered>
-      {open && !removed && (
+      {open?.isPriceList && <PriceList known={open.tariff} onClose={close} />}
+      {open && !removed && !open.isPriceList && (
         <SetTariff known={open.tariff} isFollowed={open.isFollowed} all={tariffs.value?.tariffs ?? []} presets={tariffs.value?.presets ?? []} onClose={close} />
       )}
       {removed && (
@@ -81,6 +87,7 @@ function Prices({ tariff }: { tariff: Tariff }) {
             </span>
           </li>
         ))}
+      {tariff.priceList && <li class="dim">{priceList.hasList}</li>}
       {tariff.taxPercent && <li class="dim">{w.taxed(decimal(tariff.taxPercent), tariff.isTaxIncluded ? w.taxIncluded : w.taxAdded)}</li>}
       {(tariff.allocation || tariff.preset) && <li class="dim">{allocationName(tariff.allocation || tariff.preset)}</li>}
     </ul>
@@ -114,6 +121,9 @@ function TariffTable({ tariffs, onOpen }: { tariffs: readonly Tariff[]; onOpen: 
         </Act>
         <Act call={Billing.method.setTariff} look="bare" onClick={() => onOpen({ tariff, isFollowed: true })}>
           {w.newPrices}
+        </Act>
+        <Act call={Billing.method.setTariff} look="bare" onClick={() => onOpen({ tariff, isPriceList: true })}>
+          {priceList.open}
         </Act>
       </Buttons>
     </tr>

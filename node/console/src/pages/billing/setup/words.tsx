@@ -9,6 +9,8 @@ export const allocationName = named({
   "": ["Each home pays for its own meters", "各户按户用热表计费", "Jede Nutzeinheit zahlt nach eigenen Zählern"],
   meters: ["Building's meter, shared by the homes' meters", "楼栋表按户用热表分摊", "Gebäudezähler, verteilt nach den Zählern der Nutzeinheiten"],
   area: ["Building's meter, shared by floor area", "楼栋表按面积分摊", "Gebäudezähler, verteilt nach Wohnfläche"],
+  "germany-2023": ["Building's costs, by Germany's rules with CO2", "楼栋费用按德国规则分摊（含 CO2）", "Gebäudekosten nach HeizkostenV und CO2KostAufG"],
+  "germany-supplier": ["With the information of a German supplier", "含德国供热企业须提供的信息", "Mit den Angaben nach FFVAV"],
   germany: ["Building's costs, shared by Germany's rules", "楼栋费用按德国规则分摊", "Gebäudekosten, verteilt nach HeizkostenV"],
   china: ["Building's costs, shared as a two-part charge", "楼栋费用按两部制分摊", "Gebäudekosten, verteilt als Grund- und Arbeitspreis"],
 });

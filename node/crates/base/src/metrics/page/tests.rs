@@ -4,7 +4,9 @@ const DOCUMENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/refer
 
 /// The page of a node that leads, with everything that it can have.
 fn page() -> String {
-    Metrics::default().exposition(&NodeFacts { cluster: Some(ClusterFacts::default()), ..NodeFacts::default() })
+    let outlets = [("erp".to_owned(), OutletProgress::default())].into();
+    let cluster = Some(ClusterFacts { outlets, ..ClusterFacts::default() });
+    Metrics::default().exposition(&NodeFacts { cluster, ..NodeFacts::default() })
 }
 
 /// The label names of all values of a metric; `le` is what histograms have.

@@ -14,17 +14,20 @@ use raft_store::state::registry::PLACES;
 
 use super::columns::HOUSEHOLDS;
 use super::harmless::Subject;
+use super::plain_numbers::PlainNumbers;
 use super::{Format, Import, Options, Origin, Report, Tally, extremes, units};
 use crate::table::{Cell, Fit, Numbers, Row, Table, Times, is_absent, key, qualifier};
 
 const FORMAT: Format = Format {
     columns: &HOUSEHOLDS,
-    values: &["account", "name", "area", "to"],
+    values: &["account", "name", "area", "to", "capacity", "flow_capacity", "heated_by", "climate_factor"],
     preview: &["place", "from", "account", "name", "area_m2"],
     subject: |_| Some(Subject::Named),
 };
 /// In place of an account, as [`key`] writes them. An empty cell leaves the account as it is.
 const VACANT: [&str; 4] = ["vacant", "空置", "leer", "leerstand"];
+/// Each with its unit.
+const NUMBER_FACTS: [(&str, &str); 3] = [("capacity", "kW"), ("flow_capacity", "m3/h"), ("climate_factor", "")];
 /// Other systems write a day as late as this for a tenancy without an end.
 const OPEN_FROM_YEAR: i16 = 2099;
 
@@ -69,8 +72,8 @@ pub fn read(bytes: &[u8], options: &Options, plant: &Plant<'_>) -> Import<Househ
     })
 }
 
-const fn has_values(entry: &HouseholdEntry) -> bool {
-    entry.account.is_some() || entry.name.is_some() || entry.area.is_some()
+fn has_values(entry: &HouseholdEntry) -> bool {
+    entry.is_of_tenancy() || !entry.facts.is_empty()
 }
 
 /// A row with its entry and its last day.
@@ -89,11 +92,14 @@ fn rows<'a>(
     }
     let (days, last_days) = (Times::new(table, "from"), Times::new(table, "to"));
     let (areas, mut rows, mut empty) = (Numbers::new(table, "area", options.marks(&[])), Vec::new(), Tally::NONE);
+    let number_facts = NUMBER_FACTS.map(|(column, unit)| PlainNumbers::new(table, column, unit, options, &["area"]));
     for row in table.rows() {
-        let Some(request) = request(row, &days, &areas, report) else { continue };
+        let Some(mut request) = request(row, &days, &areas, report) else { continue };
+        let Some(facts) = facts(row, &number_facts, report) else { continue };
+        request.facts = facts;
         let Some(to) = report.check(row, "to", day(&last_days, row.cell("to"))) else { continue };
         let to = to.filter(|to| to.year() < OPEN_FROM_YEAR);
-        let is_empty = [&request.account, &request.name, &request.area] == [&None; 3];
+        let is_empty = [&request.account, &request.name, &request.area] == [&None; 3] && request.facts.is_empty();
         // A move-out alone sets nothing, like an entry that cancels.
         let entry = HouseholdEntry::parse(&SetHouseholdRequest { cancel: is_empty, ..request.clone() });
         let entry = entry.map(|entry| HouseholdEntry { cancels: false, ..entry });
@@ -145,6 +151,18 @@ fn request(row: Row<'_>, days: &Times<'_>, areas: &Numbers<'_>, report: &mut Rep
         cancel: false,
         ..Default::default()
     })
+}
+
+/// `None` after an error.
+fn facts(row: Row<'_>, numbers: &[Option<PlainNumbers<'_>>], report: &mut Report) -> Option<HashMap<String, String>> {
+    let mut facts = HashMap::new();
+    for numbers in numbers.iter().flatten() {
+        let number = report.check(row, numbers.column, numbers.read(row))?;
+        facts.extend(number.map(|number| (numbers.column.to_owned(), number.to_string())));
+    }
+    let heated_by = report.check(row, "heated_by", row.cell("heated_by").text())?;
+    facts.extend((!heated_by.is_empty()).then(|| ("heated_by".to_owned(), heated_by)));
+    Some(facts)
 }
 
 fn day(days: &Times<'_>, cell: Cell<'_>) -> Result<Option<Date>, Message> {

@@ -10,7 +10,7 @@ use std::borrow::Cow;
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use billing::{Counter, Unit};
+use billing::{Counter, Decimal, TemperatureBasis, TemperatureSeries, Unit};
 use protocol::coded;
 use protocol::codes::Message;
 use register::{Register, Shown};
@@ -20,6 +20,7 @@ use titles::Titles;
 use super::clock::{Clock, zone_name};
 use super::columns::READINGS;
 use super::harmless::{Subject, is_measured};
+use super::plain_numbers::PlainNumbers;
 use super::units::FileUnit;
 use super::{Format, Import, Options, Origin, Report, Tally};
 use crate::language::Language;
@@ -68,6 +69,16 @@ pub struct History {
 
     /// By counter and time; no two have both in common.
     pub values: Vec<Value>,
+    pub temperatures: Vec<Temperature>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Temperature {
+    pub series: TemperatureSeries,
+    /// Unix ms
+    pub at: i64,
+    /// In thousandths.
+    pub value: i64,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -87,6 +98,16 @@ fn is_export(table: &Table) -> bool {
         table.heading_rows().all(|row| row.heading("time") == Some(time.as_str()))
             && (language == Language::English || table.unread().any(|column| column.heading == slot))
     })
+}
+
+fn thousandths(series: TemperatureSeries, number: Decimal) -> Result<i64, Message> {
+    let is_mean = series.basis == TemperatureBasis::Imported;
+    let most = Decimal::from(if is_mean { 200 } else { 1_000_000_000_000_i64 });
+    let value =
+        (Decimal::ZERO..=most).contains(&number).then(|| (number * Decimal::ONE_THOUSAND).round().try_into().ok());
+    value
+        .flatten()
+        .ok_or_else(|| coded!(file::RegisterOutOfRange { text: number, unit: if is_mean { "°C" } else { "m3·°C" } }))
 }
 
 /// The register that a text means, as a heading would.
@@ -122,6 +143,11 @@ pub fn read(
             registers: counters
                 .map(|counter| Register::new(table, counter, marks, defaults))
                 .collect::<Result<_, _>>()?,
+            temperature_columns: TemperatureSeries::ALL
+                .into_iter()
+                .filter_map(|series| Some((series, PlainNumbers::new(table, series.name, "°C", options, &REGISTERS)?)))
+                .collect(),
+            temperatures: HashMap::new(),
             clock: Clock::new(table, options)?,
             given_meter: &defaults.meter,
             find_meter,
@@ -141,6 +167,9 @@ pub fn read(
 
 struct Reader<'a> {
     registers: Vec<Register<'a>>,
+    temperature_columns: Vec<(TemperatureSeries, PlainNumbers<'a>)>,
+    /// By the id of the meter.
+    temperatures: HashMap<u64, Vec<Temperature>>,
     clock: Clock<'a>,
     given_meter: &'a str,
     find_meter: &'a dyn Fn(&str) -> Result<u64, Message>,
@@ -186,7 +215,14 @@ impl<'a> Reader<'a> {
         let serial = row.cell("serial").code().and_then(|serial| billing::text("serial", &serial));
         let (position, serial) = (self.meter(row, report), report.check(row, "serial", serial));
         let (when, serial, position) = (when.ok()?, serial?, position?);
-        let (_, name, found) = self.meters.get_mut(position)?;
+        let (id, name, found) = self.meters.get_mut(position)?;
+        for (series, column) in &self.temperature_columns {
+            let read =
+                column.read(row).and_then(|number| number.map(|number| thousandths(*series, number)).transpose());
+            let value = report.check(row, series.name, read)?;
+            let temperature = |value| Temperature { series: *series, at: when.at.as_millisecond(), value };
+            self.temperatures.entry(*id).or_default().extend(value.map(temperature));
+        }
         self.has_local_times |= !when.has_offset;
         let last = found.last().and_then(|last| last.serial.clone()).filter(|last| **last == serial);
         let shared = last.or_else(|| (!serial.is_empty()).then(|| Arc::new(serial.clone())));
@@ -267,6 +303,7 @@ impl<'a> Reader<'a> {
         let history = |(meter_id, name, found): (u64, Cow<'_, str>, _)| History {
             meter_id,
             values: series.ordered(&name, found, is_export),
+            temperatures: self.temperatures.remove(&meter_id).unwrap_or_default(),
         };
         let histories: Vec<_> = self.meters.into_iter().map(history).collect();
         series.finish();

@@ -1,0 +1,69 @@
+// The capacity of a home, and what heats a building: facts that hold from a day on.
+import type { DatedFact } from "../../../api/generated/billing_pb";
+import { named } from "../../../codes/bills";
+import { dayText } from "../../../format/calendar";
+import { words } from "../../../language/words";
+import { Select } from "../../../parts/Field";
+import { ValueInput } from "../../../parts/ValueInput";
+
+const w = words({ more: ["Capacity and heating", "容量与热源", "Leistung und Heizung"] });
+
+const factName = named({
+  capacity: ["Capacity (kW)", "容量（kW）", "Leistung (kW)"],
+  flow_capacity: ["Contracted flow (m³/h)", "合同流量（m³/h）", "Vertragsdurchfluss (m³/h)"],
+  heated_by: ["Heated by", "热源", "Beheizt mit"],
+  building_use: ["Use of the building", "楼栋用途", "Nutzung des Gebäudes"],
+  co2_restrictions: ["Restrictions by public law", "公法限制", "Öffentlich-rechtliche Beschränkungen"],
+  climate_factor: ["Climate factor", "气候系数", "Klimafaktor"],
+});
+
+const valueName = named({
+  "district-heat": ["District heat", "集中供热", "Fernwärme"],
+  gas: ["Gas, by gross calorific value", "天然气（按高位热值）", "Gas, nach Brennwert"],
+  "gas-net": ["Gas, by net calorific value", "天然气（按低位热值）", "Gas, nach Heizwert"],
+  oil: ["Oil", "燃油", "Heizöl"],
+  pellets: ["Pellets", "木颗粒", "Pellets"],
+  "heat-pump": ["Heat pump", "热泵", "Wärmepumpe"],
+  residential: ["Homes", "住宅", "Wohngebäude"],
+  other: ["Not mainly homes", "非住宅", "Nichtwohngebäude"],
+  owners: ["Owners' association", "业主共同体", "Eigentümergemeinschaft"],
+});
+
+const CHOICES = {
+  heated_by: ["district-heat", "gas", "gas-net", "oil", "pellets", "heat-pump"],
+  building_use: ["residential", "other", "owners"],
+  co2_restrictions: ["0", "1", "2"],
+};
+
+interface Props {
+  values: Readonly<Record<string, string>>;
+  isBuilding: boolean;
+  onValue: (name: string, value: string) => void;
+}
+
+export function FactFields({ values, isBuilding, onValue }: Props) {
+  const field = (name: string) => ({ name, label: factName(name), value: values[name] ?? "", onValue: (value: string) => onValue(name, value) });
+  return (
+    <details class="billing-options ask">
+      <summary>{w.more}</summary>
+      <div class="fields ask">
+        <ValueInput kind="decimal" {...field("capacity")} />
+        <ValueInput kind="decimal" {...field("flow_capacity")} />
+        {isBuilding &&
+          Object.entries(CHOICES).map(([name, choices]) => (
+            <Select key={name} among={["", ...choices].map((value) => [value, valueName(value)] as const)} {...field(name)} />
+          ))}
+        {isBuilding && <ValueInput kind="decimal" {...field("climate_factor")} />}
+      </div>
+    </details>
+  );
+}
+
+export function FactLines({ facts }: { facts: readonly DatedFact[] }) {
+  return facts.map(({ from, name, value }) => (
+    <span key={`${name} ${from}`} class="under">
+      {factName(name)}: {valueName(value) || "–"}
+      {from && ` (${dayText(from)})`}
+    </span>
+  ));
+}

@@ -1,0 +1,91 @@
+//! The named charges of a statement's tariffs beside those of the statement before. Tariffs are compared, not lines: a charge for the
+//! winter is on no statement of the summer.
+
+use jiff::ToSpan as _;
+use protocol::coded;
+use protocol::codes::Message;
+use rust_decimal::Decimal;
+
+use super::differ;
+use super::prices::{CHANGE, SPREAD, per_kwh};
+use crate::cycle::Per;
+use crate::price_list::{Basis, ListedCharge, Side};
+use crate::statement::{Item, Statement};
+use crate::tariffs::{Tariff, Tariffs};
+use crate::units::rounded;
+
+const CAPACITY_CHANGE: Decimal = Decimal::TWO;
+const DECIMALS: u32 = 4;
+
+pub(super) fn check(tariffs: &Tariffs, statement: &Statement, before: Option<&Statement>) -> Vec<Message> {
+    if tariffs.0.iter().all(|tariff| tariff.message.price_list.is_empty()) {
+        return Vec::new();
+    }
+    let own = statement.period.split(tariffs.dates(), |day| tariffs.on(&statement.place, day));
+    let own = Vec::from_iter(own.into_iter().filter_map(|(_, tariff)| tariff));
+    let issued = before.and_then(|before| tariffs.on(&before.place, before.period.to.saturating_sub(1.day())));
+    let mut doubts = Vec::new();
+    match issued {
+        Some(issued) => {
+            own.iter()
+                .for_each(|now| doubts.extend(changes(issued, now, CHANGE).into_iter().chain(kinds(issued, now))));
+        }
+        None => own.iter().zip(own.iter().skip(1)).for_each(|(last, now)| doubts.extend(changes(last, now, SPREAD))),
+    }
+    doubts
+        .extend(before.filter(|before| before.place == statement.place).and_then(|before| capacity(before, statement)));
+    doubts
+}
+
+fn named(tariff: &Tariff) -> impl Iterator<Item = &ListedCharge> {
+    tariff.charges.iter().filter(|charge| !charge.name.is_empty())
+}
+
+/// Its prices, whatever it counts in: per kWh, or per year.
+fn prices(charge: &ListedCharge) -> Vec<Decimal> {
+    let yearly = |price: Decimal| match charge.cycle.per {
+        Per::Month => price * Decimal::from(12),
+        Per::Year => price,
+        Per::Term => price * Decimal::from(365) / Decimal::from(charge.cycle.term.count()),
+    };
+    let bands = charge.bands.iter();
+    match &charge.basis {
+        Basis::Heat(unit) | Basis::Cooling(unit) => bands.map(|band| per_kwh(band.price, *unit)).collect(),
+        Basis::Water => bands.map(|band| band.price).collect(),
+        Basis::Temperature(rule) => {
+            let sides = [rule.bonus, rule.surcharge].into_iter();
+            let rate = |side: Side| if side.is_percent { side.rate } else { per_kwh(side.rate, rule.unit) };
+            sides.map(|side| side.map_or(Decimal::ZERO, rate)).collect()
+        }
+        _ => bands.flat_map(|band| [band.price, band.amount]).map(yearly).collect(),
+    }
+}
+
+fn changes(last: &Tariff, now: &Tariff, factor: Decimal) -> Vec<Message> {
+    let changed = |charge: &ListedCharge| {
+        let before = named(last).find(|before| before.name == charge.name && before.item() == charge.item())?;
+        let mut pairs = prices(before).into_iter().zip(prices(charge));
+        let (before, price) = pairs.find(|(before, price)| differ(*before, *price, factor))?;
+        let [before, price] = [before, price].map(|price| rounded(price, DECIMALS).normalize());
+        Some(coded!(remark::NamedPriceChanged { tariff: now.name(), charge: charge.name, before, now: price }))
+    };
+    named(now).filter_map(changed).collect()
+}
+
+fn kinds(last: &Tariff, now: &Tariff) -> Vec<Message> {
+    let lacks = |tariff: &Tariff, charge: &ListedCharge| {
+        named(tariff).all(|it| it.name != charge.name || it.item() != charge.item())
+    };
+    let dropped = named(last).filter(|charge| lacks(now, charge));
+    let dropped = dropped.map(|charge| coded!(remark::ChargeDropped { tariff: now.name(), item: charge.name }));
+    let added = named(now).filter(|charge| lacks(last, charge));
+    dropped.chain(added.map(|charge| coded!(remark::ChargeAdded { tariff: now.name(), item: charge.name }))).collect()
+}
+
+fn capacity(before: &Statement, statement: &Statement) -> Option<Message> {
+    let last = before.charges.iter().rfind(|charge| charge.item == Item::Capacity)?;
+    let mut own = statement.charges.iter().filter(|charge| charge.item == Item::Capacity && charge.name == last.name);
+    let now = own.find(|charge| differ(last.quantity, charge.quantity, CAPACITY_CHANGE))?;
+    let home = statement.place.path();
+    Some(coded!(remark::CapacityChanged { home, before: last.quantity, now: now.quantity, unit: now.unit }))
+}

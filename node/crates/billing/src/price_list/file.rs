@@ -1,0 +1,156 @@
+//! A tariff as one TOML file. Its `[[charge]]` tables stay as they were typed, with their comments.
+
+use std::collections::{BTreeMap, HashMap};
+use std::fmt::Write as _;
+
+use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::Message;
+use serde::de::{DeserializeOwned, Error as _};
+use serde::{Deserialize, Deserializer};
+use toml::Value;
+
+use super::written::named_charges;
+use crate::tariffs::Tariff;
+
+/// A tariff has to fit a column of 64 KiB.
+const BYTES_MAX: usize = 32 * 1024;
+
+/// A number, a day or a text, as it was written.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Scalar(pub String);
+
+impl<'de> Deserialize<'de> for Scalar {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        match Value::deserialize(deserializer)? {
+            Value::String(text) => Ok(Self(text)),
+            Value::Integer(number) => Ok(Self(number.to_string())),
+            // The shortest digits that give this float are those that were typed, up to 15 of them.
+            Value::Float(number) => Ok(Self(number.to_string())),
+            Value::Datetime(day) => Ok(Self(day.to_string())),
+            other => Err(D::Error::custom(format!("expected a number or a text, found {}", other.type_str()))),
+        }
+    }
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct Head {
+    name: Scalar,
+    from: Scalar,
+    to: Scalar,
+    #[serde(rename = "for")]
+    selector: String,
+    currency: String,
+    tax: Scalar,
+    tax_included: bool,
+    per: String,
+    unit: String,
+    fixed: Scalar,
+    area_price: Scalar,
+    heat_price: Scalar,
+    cooling_price: Scalar,
+    cap: Scalar,
+    allocation: String,
+    preset: String,
+    rules: HashMap<String, Scalar>,
+    information: HashMap<String, Scalar>,
+    charge: Vec<toml::Table>,
+}
+
+pub(super) fn parse_toml<T: DeserializeOwned>(text: &str) -> Result<T, Message> {
+    if text.len() > BYTES_MAX {
+        return Err(coded!(error::PriceListTooLong { what: "bytes", most: BYTES_MAX }));
+    }
+    toml::from_str(text).map_err(|error: toml::de::Error| {
+        let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
+        coded!(error::PriceListWrong { line: before.matches('\n').count() + 1, error: error.message() })
+    })
+}
+
+/// `text` with an empty line in place of each line that is not of a `[[charge]]` table, so that errors name the lines of the file.
+fn charge_tables(text: &str) -> String {
+    let mut is_of_charge = false;
+    let mut tables = String::new();
+    for line in text.lines() {
+        if let Some(header) = line.trim_start().strip_prefix('[') {
+            is_of_charge = header.trim_start_matches(['[', ' ']).starts_with("charge");
+        }
+        tables.extend([if is_of_charge { line } else { "" }, "\n"]);
+    }
+    tables
+}
+
+pub fn read_price_list(text: &str) -> Result<Tariff, Message> {
+    let head: Head = parse_toml(text)?;
+    let tables = charge_tables(text);
+    let texts = |values: HashMap<String, Scalar>| values.into_iter().map(|(name, value)| (name, value.0)).collect();
+    let plain = api::Tariff {
+        name: head.name.0,
+        from: head.from.0,
+        to: head.to.0,
+        selector: head.selector,
+        currency: head.currency,
+        tax_percent: head.tax.0,
+        is_tax_included: head.tax_included,
+        per: head.per,
+        unit: head.unit,
+        fixed: head.fixed.0,
+        area_price: head.area_price.0,
+        heat_price: head.heat_price.0,
+        cooling_price: head.cooling_price.0,
+        cap: head.cap.0,
+        allocation: head.allocation,
+        preset: head.preset,
+        rules: texts(head.rules),
+        information: texts(head.information),
+        ..api::Tariff::default()
+    };
+    if named_charges(&tables, Tariff::parse(&plain)?.cycle)?.len() != head.charge.len() {
+        return Err(coded!(error::PriceListWrong { line: 1, error: "begin each charge with a line [[charge]]" }));
+    }
+    Tariff::parse(&api::Tariff { price_list: tables, ..plain })
+}
+
+/// A number or a day that reads back as the same text has no quotes.
+fn literal(text: &str) -> String {
+    let is_bare = |value: Value| !value.is_str() && Scalar::deserialize(value).is_ok_and(|read| read.0 == text);
+    let is_day = crate::input::day("", text).is_ok();
+    if is_day || text.parse().is_ok_and(is_bare) { text.to_owned() } else { Value::from(text).to_string() }
+}
+
+pub fn write_price_list(tariff: &api::Tariff) -> String {
+    let has_prices_by_time = [&tariff.fixed, &tariff.area_price, &tariff.cap].iter().any(|price| !price.is_empty());
+    let has_prices_by_unit =
+        [&tariff.heat_price, &tariff.cooling_price, &tariff.allocation].iter().any(|it| !it.is_empty());
+    let keys = [
+        ("name", tariff.name.as_str()),
+        ("from", &tariff.from),
+        ("to", &tariff.to),
+        ("for", &tariff.selector),
+        ("currency", &tariff.currency),
+        ("tax", &tariff.tax_percent),
+        ("per", if has_prices_by_time || tariff.per != "month" { &tariff.per } else { "" }),
+        ("unit", if has_prices_by_unit { &tariff.unit } else { "" }),
+        ("fixed", &tariff.fixed),
+        ("area_price", &tariff.area_price),
+        ("heat_price", &tariff.heat_price),
+        ("cooling_price", &tariff.cooling_price),
+        ("cap", &tariff.cap),
+        ("allocation", &tariff.allocation),
+        ("preset", &tariff.preset),
+    ];
+    let mut text = String::new();
+    for (key, value) in keys.into_iter().filter(|(_, value)| !value.is_empty()) {
+        let _ = writeln!(text, "{key} = {}", literal(value));
+    }
+    text.extend(tariff.is_tax_included.then_some("tax_included = true\n"));
+    for (table, values) in [("rules", &tariff.rules), ("information", &tariff.information)] {
+        text.extend((!values.is_empty()).then(|| format!("\n[{table}]\n")));
+        for (key, value) in BTreeMap::from_iter(values) {
+            let _ = writeln!(text, "{key} = {}", literal(value));
+        }
+    }
+    text.extend((!tariff.price_list.is_empty()).then(|| format!("\n{}\n", tariff.price_list)));
+    text
+}

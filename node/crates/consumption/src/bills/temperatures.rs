@@ -1,0 +1,94 @@
+//! Gives the volume rows of heat meters the mean temperatures that their tariff charges by, and holds those with too little behind them.
+
+use billing::{COVERAGE_MIN_PERCENT, NeededMeans, Row, Tariff, TemperatureBasis, Temperatures, WaterSample};
+use billing_store::BillingStore;
+use mysql::DatabaseError;
+use protocol::coded;
+use vee::Status;
+
+use super::histories::{FAR_DAYS, Registers, widened};
+use super::{Calculator, MeterBill};
+
+/// Meters whose single readings are loaded together. A year of one has 35,000 at most.
+const METERS_AT_ONCE: usize = 20;
+/// Readings so many days outside the period divide the water at its ends.
+const NEAR_DAYS: i64 = 2;
+
+impl Calculator {
+    fn tariff_of(&self, row: &Row) -> Option<&Tariff> {
+        self.tariffs.on(&row.place(), row.days.from)
+    }
+
+    fn needed_means(&self, row: &Row) -> Option<NeededMeans> {
+        self.tariff_of(row)?.needed_means(row.days.from)
+    }
+
+    /// `bills` are of the register volume. Days whose tariff does not charge by it lose their rows.
+    pub(super) async fn add_temperatures(
+        &self,
+        store: &mut BillingStore,
+        bills: &mut [MeterBill],
+    ) -> Result<(), DatabaseError> {
+        if !self.tariffs.0.iter().any(Tariff::needs_water) {
+            return Ok(());
+        }
+        for bill in bills.iter_mut() {
+            bill.rows.retain(|(row, _)| self.tariff_of(row).is_some_and(|it| it.needs_water() || it.shares_costs()));
+        }
+        let needs_any = |bill: &&mut MeterBill| bill.rows.iter().any(|(row, _)| self.needed_means(row).is_some());
+        let mut wanted = Vec::from_iter(bills.iter_mut().filter(needs_any));
+        for bills in wanted.chunks_mut(METERS_AT_ONCE) {
+            let meters = Vec::from_iter(bills.iter().map(|bill| bill.meter));
+            let polled = self.span(widened(self.period, NEAR_DAYS));
+            let samples = store.water_samples(&meters, polled, self.span(widened(self.period, FAR_DAYS))).await?;
+            for MeterBill { meter, registers, rows, .. } in bills.iter_mut().map(|bill| &mut **bill) {
+                for (row, calculated) in rows {
+                    let Some(needed) = self.needed_means(row) else { continue };
+                    let of_basis = |basis: TemperatureBasis| {
+                        let series = samples.get(&(*meter, basis)).into_iter().flat_map(|series| series.values());
+                        Temperatures::of(&of_device(series, row, registers), basis, self.span(row.days))
+                    };
+                    let coverage =
+                        |it: &Temperatures| needed.coverage(*it, row.used.unwrap_or(0)).min(COVERAGE_MIN_PERCENT);
+                    // Of those that suffice, the first.
+                    let best =
+                        TemperatureBasis::ALL.map(of_basis).into_iter().rev().max_by_key(coverage).unwrap_or_default();
+                    let percent = coverage(&best);
+                    row.temperatures = Some(best);
+                    if percent < COVERAGE_MIN_PERCENT {
+                        calculated.is_held = true;
+                        hold(row, percent);
+                    }
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+fn hold(row: &mut Row, percent: i64) {
+    if row.status != Status::Held && !row.has_remark("settled") {
+        row.status = Status::Held;
+        row.remarks.insert(0, coded!(remark::Held));
+    }
+    row.remarks.push(coded!(remark::TemperaturesSparse { percent, least: COVERAGE_MIN_PERCENT }));
+}
+
+/// Those that lie on the way of the register from the begin of `row` to its end, with one on each side. That leaves out false values, and
+/// the devices before and after an exchange.
+fn of_device<'a>(series: impl Iterator<Item = &'a WaterSample>, row: &Row, registers: &Registers) -> Vec<WaterSample> {
+    let Some((begin, end)) = row.begin.zip(row.end) else { return Vec::new() };
+    let is_same_device = !row.has_remark("exchanged") && !row.has_remark("exchange-recorded");
+    let mut samples: Vec<WaterSample> = Vec::new();
+    for sample in series.filter(|sample| !registers.is_voided(sample.at)) {
+        if sample.at < row.begin_at {
+            samples = Vec::from_iter((is_same_device && sample.volume <= begin).then_some(*sample));
+        } else if sample.at > row.end_at {
+            samples.extend((is_same_device && sample.volume >= end).then_some(*sample));
+            break;
+        } else if (samples.last().map_or(begin, |last| last.volume.max(begin))..=end).contains(&sample.volume) {
+            samples.push(*sample);
+        }
+    }
+    samples
+}

@@ -1,0 +1,87 @@
+//! What a tariff that is not stored yet would have charged some homes, beside what they were charged.
+
+use std::collections::BTreeSet;
+
+use billing::{Days, Decimal, Place, Run, Statement, Tariff, Tariffs};
+use billing_store::BillingStore;
+use jiff::ToSpan as _;
+use jiff::civil::Date;
+use mysql::DatabaseError;
+use protocol::api::admin as api;
+
+use super::Calculator;
+
+const HOMES: usize = 6;
+
+impl Calculator {
+    /// Its selector is that of `tariff`, and its period ends before today.
+    pub async fn try_tariff(
+        mut self,
+        store: &mut BillingStore,
+        tariff: &Tariff,
+    ) -> Result<api::TariffTrial, DatabaseError> {
+        let ids = self.meter_ids(store).await?;
+        let sample = Vec::from_iter(ids.iter().copied().step_by(ids.len().div_ceil(HOMES).max(1)));
+        let meters = self.meters(store, &sample).await?;
+        let places = BTreeSet::from_iter(meters.iter().filter_map(|meter| Some(meter.places().last()?.1)));
+        let buildings = Vec::from_iter(BTreeSet::from_iter(places.iter().map(Place::building_key)));
+        let runs = store.runs().await?;
+        let in_force = Vec::from_iter(runs.iter().filter(|run| run.is_in_force()).map(|run| run.id));
+        let billing = if in_force.is_empty() || buildings.is_empty() {
+            Vec::new()
+        } else {
+            store.runs_with_buildings(&in_force, &buildings).await?
+        };
+        let mut runs = Vec::from_iter(runs.iter().filter(|run| billing.iter().any(|(id, _)| *id == run.id)));
+        let year_ago = runs.iter().map(|run| run.period.to).max().map(|end| end.saturating_sub(1.year()));
+        runs.retain(|run| year_ago.is_some_and(|year_ago| year_ago < run.period.to));
+        self.period = runs.iter().map(|run| run.period).reduce(Days::spanning).unwrap_or(self.period);
+        let tried = tariff.moved_to(self.period).unwrap_or_else(|_| tariff.clone());
+        self.period = self.period.shared_with(tried.days).unwrap_or(self.period);
+        self.tariffs = Tariffs(vec![tried]);
+        let mut statements = Vec::new();
+        for key in buildings {
+            let own = || places.iter().filter(|place| place.building_key() == key);
+            let Some(selector) = own().next().map(Place::building_selector) else { continue };
+            let calculator = Self { selector, ..self.clone() };
+            let ids = BTreeSet::from_iter(calculator.meter_ids(store).await?);
+            let mut rows = calculator.rows_of(store, &ids).await?;
+            rows.retain(|row| row.place().building_key() == key);
+            for building in calculator.buildings(store, &[key], rows, &[]).await?.values() {
+                let (mut all, _) =
+                    billing::statements(building.terms(&calculator, &[]), &building.rows, &building.households);
+                all.retain(|statement| statement.place.is_selected_by(&tariff.selector));
+                // The sampled homes first; a main meter stands for any home of its building.
+                all.sort_by_key(|statement| {
+                    (own().all(|place| *place != statement.place), statement.account.is_empty())
+                });
+                statements.extend(all.into_iter().take(own().count()));
+            }
+        }
+        let mut homes = Vec::new();
+        for statement in statements {
+            homes.push(beside_paid(store, &runs, &statement).await?);
+        }
+        let day = |day: Date| day.to_string();
+        Ok(api::TariffTrial { tariff: None, from: day(self.period.from), to: day(self.period.to), homes })
+    }
+}
+
+async fn beside_paid(
+    store: &mut BillingStore,
+    runs: &[&Run],
+    statement: &Statement,
+) -> Result<api::TrialHome, DatabaseError> {
+    let mut issued = Vec::new();
+    for run in runs.iter().filter(|run| run.period.meets(statement.period)) {
+        issued.extend(store.statements_with_keys(run.id, &[&statement.key]).await?);
+    }
+    let currency = |it: &Statement| it.amount.as_ref().map(|money| money.currency.clone());
+    let has_same_days = issued.iter().map(|it| it.days).sum::<u32>() == statement.days;
+    let is_comparable = has_same_days && issued.iter().all(|it| currency(it) == currency(statement));
+    let paid = issued.iter().map(Statement::total).sum::<Option<Decimal>>().filter(|_| is_comparable);
+    let difference =
+        statement.total().zip(paid).filter(|_| statement.problems.is_empty()).map(|(total, paid)| total - paid);
+    let text = |amount: Option<Decimal>| amount.map(|amount| amount.to_string()).unwrap_or_default();
+    Ok(api::TrialHome { statement: Some(statement.message()), paid: text(paid), difference: text(difference) })
+}
