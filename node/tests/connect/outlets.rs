@@ -178,7 +178,7 @@ async fn a_broker_of_either_version_gets_the_readings_and_what_home_assistant_ne
     while !matches!(connection.poll().await.expect("connected"), Event::Incoming(Packet::SubAck(_))) {}
 
     let home = format!("outlet add home mqtt://127.0.0.1:{}/home --home-assistant", broker.port);
-    assert!(complaint(&plant.answer(&home).await).contains("such a selector"));
+    assert!(complaint(&plant.answer(&home.replace("mqtt:", "http:")).await).contains("give it a broker"));
     let stored = readings(&server);
     plant.run(&format!("{home} --for name=热表")).await;
     plant.run(&format!("outlet add old mqtt://127.0.0.1:{}/old --start oldest", broker.without_version_5())).await;

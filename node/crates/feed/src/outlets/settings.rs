@@ -109,11 +109,13 @@ fn unusable(path: &Path, error: &dyn std::fmt::Display) -> Message {
 }
 
 fn check_home_assistant(settings: &OutletSettings, registry: &Registry) -> Result<(), Message> {
-    let is_small = |selector: &Selector| {
-        let mut selected = registry.meters.values().filter(|meter| registry.is_selected(meter, selector));
+    let is_small = || {
+        let selector = settings.selector.as_ref();
+        let meters = registry.meters.values();
+        let mut selected = meters.filter(|meter| selector.is_none_or(|selector| registry.is_selected(meter, selector)));
         selected.nth(HOME_ASSISTANT_METERS_MAX).is_none()
     };
-    let is_fit = || kind(&settings.receiver) == "mqtt" && settings.selector.as_ref().is_some_and(is_small);
+    let is_fit = || kind(&settings.receiver) == "mqtt" && is_small();
     if settings.home_assistant && !is_fit() {
         return Err(coded!(error::HomeAssistantUnfit { most: HOME_ASSISTANT_METERS_MAX }));
     }
