@@ -253,7 +253,7 @@ async fn letters_reach_their_residents_once_and_show_nobody_elses_figures() {
     let letter = pdf_text(clerk, "1-000001_A.pdf");
     has(
         &letter,
-        &[NAME, "01234 Ulm", "1-000001", "30,00 × 19 % 5,70", "Guthaben 4,30 EUR", "Pay within 30 days."],
+        &[NAME, "01234 Ulm", "1-000001", "30,00 EUR × 19 % 5,70", "Guthaben 4,30 EUR", "Pay within 30 days."],
         &["m2"],
     );
     has(&pdf_text(clerk, "1-000008_G.pdf"), &["热费账单"], &["Fiona"]);

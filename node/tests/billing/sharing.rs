@@ -134,8 +134,8 @@ async fn a_buildings_costs_are_shared_to_the_cent() {
     clerk.run("billing export 1 b.html --account B1");
     let page = clerk.read("b.html");
     let shown = [
-        "2,160.00 × 70 m² × 0.45 ÷ 200 m²",
-        "5,040.00 × 1,500 units ÷ 10,000 units",
+        "2,160.00 EUR × 70 m² × 450/1000 ÷ 200 m²",
+        "5,040.00 EUR × 1,500 units ÷ 10,000 units",
         "&lt;b&gt;Wartung",
         "1,326.34 EUR",
     ];
@@ -161,7 +161,7 @@ fn failed_devices_are_estimated(clerk: &Clerk) {
     }
     assert_eq!(first(clerk), ["1260.00", "708.75", "708.75", "2362.50"]);
     clerk.run("billing export 1 a.html --account A");
-    assert!(clerk.read("a.html").contains("mean per m²: 53.333333 × 50"));
+    assert!(clerk.read("a.html").contains("mean per m²: ≈ 53.33 units/m² × 50 m²"));
     for edit in clerk.list("billing edits --limit 2", "edits", "id") {
         clerk.run(&format!("billing withdraw {edit} --yes --reason undone"));
     }

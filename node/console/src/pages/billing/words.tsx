@@ -174,7 +174,7 @@ export const w = words({
     `${counted(n, "Abrechnung verrechnet", "Abrechnungen verrechnen")} eine Differenz oder Vorauszahlung eines anderen Laufs.`,
   ],
   firstBills: (n: number) => [
-    `${counted(n, "statement is", "statements are")} the first of a meter that only its own readings bear out. Check the unit and the level.`,
+    `${counted(n, "statement is", "statements are")} a meter's first, with nothing to confirm the amount. Check that the unit and the amount are plausible.`,
     `${number(n)} 份账单是热表的首次出账，除其自身读数外没有佐证。请核对单位和用量。`,
     `${counted(n, "Abrechnung ist", "Abrechnungen sind")} die erste eines Zählers, den nur seine eigenen Ablesungen stützen. Prüfen Sie Einheit und Höhe.`,
   ],

@@ -53,9 +53,7 @@ function All() {
         </div>
       )}
       <Answered of={listed} example={EXAMPLE}>
-        {({ outlets }) =>
-          outlets.length > 0 ? <OutletTable outlets={outlets} onChange={setEdited} onRemove={setRemoved} /> : <p class="sub">{w.none}</p>
-        }
+        {({ outlets }) => (outlets.length > 0 ? <OutletTable outlets={outlets} onChange={setEdited} onRemove={setRemoved} /> : <p class="sub">{w.none}</p>)}
       </Answered>
       {edited && <EditOutlet outlet={edited === "new" ? undefined : edited} onSaved={saved} onClose={() => setEdited(undefined)} />}
       {removed && (

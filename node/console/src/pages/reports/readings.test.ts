@@ -15,9 +15,9 @@ test("a reading is written with exact decimals, and what the meter did not say i
   expect([cell("volume [m3]"), cell("quality"), cell("read_at [UTC]")]).toEqual(["", "", ""]);
 });
 
-test("the quality flags are named in the last column", () => {
-  expect(header("UTC").trimEnd()).toMatch(/,quality,missed,.*,labels,quality_words$/);
-  expect(lines([message(ExportRowSchema, { meter: "m1", quality: 4096 })], "UTC").trimEnd()).toMatch(/,4096,.*,backfilled$/);
+test("the quality flags are named in the column after the labels", () => {
+  expect(header("UTC").trimEnd()).toMatch(/,quality,missed,.*,labels,quality_words,/);
+  expect(lines([message(ExportRowSchema, { meter: "m1", quality: 4096 })], "UTC").trimEnd()).toMatch(/,4096,.*,backfilled,/);
 });
 
 function exportOf(...parts: Partial<ExportPart>[]) {

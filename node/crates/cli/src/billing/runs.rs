@@ -313,7 +313,7 @@ fn run_text(run: &api::Run, zone: &Zone) -> String {
         ("amount", money(&totals.amounts, str::to_owned)),
         ("difference", joined(&difference)),
         ("carried", of_statements(totals.carried, "with a difference or an advance of another run")),
-        ("first bill", of_statements(totals.first_bills, "with a meter that only its own readings bear out")),
+        ("first bill", of_statements(totals.first_bills, "with a meter's first amount, which nothing else confirms")),
         (
             "doubts",
             totals

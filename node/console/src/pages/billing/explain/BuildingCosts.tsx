@@ -55,7 +55,13 @@ export function BuildingCosts({ sharing, currency }: { sharing: CostSharing; cur
           />
         ))}
         {costs.map((it) => (
-          <Step key={`${it.name} ${it.from}`} name={it.name} under={`${partName(it.part)} · ${period(it)}`} how={it.quantity && `${decimal(it.quantity)}\u00a0${it.unit}`} result={decimal(it.amount)} />
+          <Step
+            key={`${it.name} ${it.from}`}
+            name={it.name}
+            under={`${partName(it.part)} · ${period(it)}`}
+            how={it.quantity && `${decimal(it.quantity)}\u00a0${it.unit}`}
+            result={decimal(it.amount)}
+          />
         ))}
         <Step name={w.allHomes} result={decimal(total)} look="b" />
         {co2 && !co2.isOnlyShown && (

@@ -58,7 +58,11 @@ export const w = words({
   byMeters: ["by meters, kWh", "按户用热表，kWh", "nach Zählern, kWh"],
   byArea: ["by area, m² × days", "按面积，m² × 天", "nach Fläche, m² × Tage"],
   buildingCosts: ["Costs of the building", "楼栋费用", "Kosten des Gebäudes"],
-  againstReference: (mean: string, reference: string) => [`Mean ${mean}, expected ${reference}`, `平均 ${mean}，参考值 ${reference}`, `Mittel ${mean}, Sollwert ${reference}`],
+  againstReference: (mean: string, reference: string) => [
+    `Mean ${mean}, expected ${reference}`,
+    `平均 ${mean}，参考值 ${reference}`,
+    `Mittel ${mean}, Sollwert ${reference}`,
+  ],
   landlordCo2: ["Landlord's part of the CO2 costs", "出租方承担的 CO2 费用", "Anteil des Vermieters an den CO2-Kosten"],
   group: (kwh: string) => [`Group of homes with ${kwh}`, `用热 ${kwh} 的住户分组`, `Nutzergruppe mit ${kwh}`],
   allHomes: ["All homes", "全楼合计", "Alle Nutzeinheiten"],

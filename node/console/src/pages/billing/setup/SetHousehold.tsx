@@ -29,7 +29,9 @@ export function SetHousehold({ household, from, onClose }: Props) {
   const isMove = household !== undefined && from === undefined;
   const isKnown = Boolean(household?.tenancies.length);
   // Only what was typed is sent: the rest stays as it is on that day. A new tenant keeps nothing of the old one but the area.
-  const [typed, setTyped] = useState<Partial<Record<Value, string>>>(isMove ? { account: "", name: "" } : household && !isKnown && household.facts.length === 0 ? { account: "" } : {});
+  const [typed, setTyped] = useState<Partial<Record<Value, string>>>(
+    isMove ? { account: "", name: "" } : household && !isKnown && household.facts.length === 0 ? { account: "" } : {},
+  );
   const present = household?.tenancies.findLast((tenancy) => tenancy.from <= day || (isMove && !day));
   const value = (name: Value) => ({
     name,

@@ -33,7 +33,8 @@ interface Props {
 
 export function SetTariff({ known, isFollowed, all, presets, onClose }: Props) {
   const isNew = !known || isFollowed;
-  const { $typeName, $unknown, homes, changes, to, preset, rules, information, isTaxIncluded, ...first } = known ?? message(TariffSchema, { currency: all[0]?.currency });
+  const { $typeName, $unknown, homes, changes, to, preset, rules, information, isTaxIncluded, ...first } =
+    known ?? message(TariffSchema, { currency: all[0]?.currency });
   const allocation = first.allocation || (PRESETS.includes(preset) ? preset : "");
   const [{ last, ...form }, field] = useForm({
     ...first,
