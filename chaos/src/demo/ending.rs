@@ -36,9 +36,11 @@ impl Demo {
             // Whoever was not logged in, or logged out himself, has nothing to forget.
             let _ = node.log_out_person(CONTEXT).await;
         }
-        let Self { cluster, field, database, events, directory, failures, .. } = self;
+        let Self { cluster, field, spare, database, events, directory, failures, .. } = self;
+        let spare_closed = spare.close().await;
         drop((cluster, field, database));
         events.add(format!("nothing is left running; {}", directory.leave()));
+        spare_closed?;
         Ok((judged?, failures))
     }
 

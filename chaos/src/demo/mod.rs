@@ -24,6 +24,7 @@ mod schedules;
 mod screen;
 mod script;
 mod signals;
+mod spare;
 mod valves;
 mod view;
 

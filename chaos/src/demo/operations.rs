@@ -24,9 +24,9 @@ use super::directory::Directory;
 use super::events::EventLog;
 use super::gateways::Gateways;
 use super::past::{Findings, Past};
-use super::schedules;
 use super::valves::Valves;
 use super::view::{ClusterView, View, Watcher};
+use super::{schedules, spare};
 use crate::clock::{MICROS_PER_SECOND, Stamp};
 use crate::field::Field;
 use crate::field::generate::{self, Numbers};
@@ -107,6 +107,7 @@ pub(super) struct Demo {
     pub(super) processes: NodeProcesses,
     /// None once the meters are silent.
     pub(super) field: Option<Field>,
+    pub(super) spare: Field,
     pub(super) town: Arc<Town>,
     pub(super) findings: Findings,
     /// What the radio district has sent.
@@ -184,6 +185,7 @@ impl Demo {
                 anyhow::Ok(field)
             },
         )?;
+        let spare = spare::open(directory.path(), &events).await?;
         let valves = Valves::watch(&field, &town.config, client.clone(), events.clone());
         let past = Past {
             town: Arc::clone(&town),
@@ -210,6 +212,7 @@ impl Demo {
             cluster,
             processes,
             field,
+            spare,
             town,
             findings,
             radio,
