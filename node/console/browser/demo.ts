@@ -1,8 +1,10 @@
 // A real cluster for the tests: `hearth demo` with a few simulated meters, and a user with a password.
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { Readable } from "node:stream";
 
 /** Built by `make programs`. */
 export const HEARTH = process.env.HEARTH_BIN ?? new URL("../../../target/debug/hearth", import.meta.url).pathname;
@@ -55,6 +57,22 @@ export class Demo {
     });
   }
 
+  /** Waits for a line, and gives what the pattern's group has caught. */
+  async tells(line: RegExp): Promise<string> {
+    while (!line.test(this.printed)) await once(this.process.stdout as Readable, "data");
+    return line.exec(this.printed)?.[1] ?? "";
+  }
+
+  /** For a shell whose `hearth` is logged in. */
+  get environment(): NodeJS.ProcessEnv {
+    return Demo.environment(this.outer);
+  }
+
+  /** Where it keeps its data. */
+  get folder(): string {
+    return join(this.outer, "demo");
+  }
+
   hearth(...args: string[]): string {
     return execFileSync(HEARTH, args, { env: Demo.environment(this.outer), encoding: "utf8" });
   }
@@ -102,9 +120,7 @@ export class Demo {
   }
 
   async stop(): Promise<void> {
-    const ended = new Promise((resolve) => this.process.once("exit", resolve));
-    this.process.kill("SIGINT");
-    await ended;
+    if (this.process.kill("SIGINT")) await once(this.process, "close");
     rmSync(this.outer, { recursive: true, force: true });
   }
 }

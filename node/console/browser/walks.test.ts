@@ -1,0 +1,168 @@
+// The walks of docs/walks, each as its page describes it.
+import { beforeAll, describe, expect, test } from "vitest";
+import { answer, click, downloaded, fill, press, reads, type Visitor, visits } from "./visitor";
+import { PATIENCE_MS, townOf, Walk } from "./walk";
+
+const DAY = 86_400_000;
+const ENGLISH = {
+  lines: "Meters › Lines",
+  find: "Find meters",
+  address: "Address and port",
+  name: "Name of the line",
+  scan: "Scan",
+  add: "Add and read 2 meters",
+  radio: "Meters › Radio",
+  noKey: "no key",
+  addKey: "Add key…",
+  decrypted: "decrypted",
+};
+const CHINESE: typeof ENGLISH = {
+  lines: "表计 › 线路",
+  find: "搜索热表",
+  address: "地址和端口",
+  name: "线路名称",
+  scan: "搜索",
+  add: "添加并抄读 2 块热表",
+  radio: "表计 › 无线",
+  noKey: "缺少密钥",
+  addKey: "添加密钥…",
+  decrypted: "已解密",
+};
+
+async function technician(visitor: Visitor, suffix: string, words: typeof ENGLISH): Promise<void> {
+  const { demo } = visitor;
+  const page = await visitor.newPage();
+  if (suffix) await page.evaluateOnNewDocument(() => Object.defineProperty(navigator, "language", { value: "zh-CN" }));
+  const walk = await Walk.begin(`technician${suffix}`, demo, page);
+  await walk.open(words.lines);
+  await walk.choose(words.find);
+  await reads(page, "label:has([name=address])", walk.named(words.address));
+  await reads(page, "label:has([name=name])", walk.named(words.name));
+  await fill(page, "main", { address: await demo.tells(/a spare gateway is at (\S+)/), name: "cellar" });
+  await walk.choose(words.scan);
+  await page.waitForSelector(".setup-meters li:nth-child(2)", { timeout: PATIENCE_MS });
+  await walk.picture(`walk-scan${suffix}`);
+  await walk.choose(words.add);
+  for (const meter of ["cellar-12345678", "cellar-87654321"]) await reads(page, `[aria-label='${meter}'] .vals`, "kWh");
+  await walk.picture(`walk-reading${suffix}`);
+
+  const key = await demo.tells(/radio-m001 lacks its key, which is (\S+)/);
+  const row = 'tr:has(a[href$="radio-m001"])';
+  await walk.open(words.radio);
+  await reads(page, row, walk.named(words.noKey));
+  await walk.picture(`walk-heard${suffix}`);
+  await walk.choose(words.addKey, row);
+  await answer(page, { key });
+  await reads(page, row, walk.named(words.decrypted));
+  await press(page, "radio-m001", row);
+  await reads(page, ".vals", "kWh");
+  await reads(page, ".reception", "roof-west");
+  await walk.picture(`walk-radio-meter${suffix}`);
+}
+
+describe("in one town", () => {
+  const visitor = visits(undefined, undefined, townOf("README"));
+  const begin = async (name: string) => Walk.begin(name, visitor.demo, await visitor.newPage());
+  beforeAll(() => visitor.demo.prints("the past is analysed"), 180_000);
+
+  test("the technician reads a first line and a first radio meter", () => technician(visitor, "", ENGLISH), 180_000);
+
+  test("the engineer takes on a finding, and records a visit", async () => {
+    const walk = await begin("engineer");
+    const { page } = walk;
+    await walk.open("Heat › Findings");
+    await reads(page, ".findings tbody tr:first-child", "Stuck meter");
+    await walk.picture("walk-findings");
+    await walk.choose("Stuck meter", ".findings");
+    await reads(page, ".check", "check the flow sensor");
+    await page.waitForSelector(".day-charts .marked");
+    await walk.picture("walk-finding");
+    await walk.choose("Acknowledge…");
+    await answer(page, { note: "I go there on Monday" });
+    await walk.choose("Record a visit…");
+    await answer(page, { result: "confirmed", note: "The impeller was blocked" });
+    await reads(page, ".visits", "ConfirmedThe impeller was blocked");
+    await walk.picture("walk-visit");
+  });
+
+  test("the clerk bills a year", async () => {
+    const walk = await begin("clerk");
+    const { page } = walk;
+    const json = (...command: string[]) => JSON.parse(visitor.demo.hearth(...command, "-o", "json"));
+    await walk.open("Billing");
+    await walk.choose("Tariffs", ".billing-tabs");
+    await reads(page, "tbody", "Cedar Lodge");
+    await walk.picture("walk-tariffs");
+
+    const first: string = json("tariff", "list").tariffs[0].from;
+    const last = new Date(Date.parse(first) + 364 * DAY).toISOString().slice(0, 10);
+    await walk.choose("Runs", ".billing-tabs");
+    await walk.choose("Draft a run…");
+    await answer(page, { first, last });
+    await reads(page, ".billing-to-do", "1 row is held");
+    await walk.picture("walk-draft");
+
+    await walk.choose("Start the review");
+    await page.waitForSelector(".billing-curve");
+    await walk.picture("billing-review");
+    const counted = Number(json("billing", "rows", "1", "--status", "held").rows[0].row.used_in_unit);
+    await walk.choose("Give an amount…");
+    await answer(page, { amount: String(counted + 300), reason: "agreed with the tenant" });
+    await reads(page, "main", "No row is held for review.");
+
+    await walk.choose("Overview", ".billing-tabs");
+    await reads(page, ".billing-doubts", "weather");
+    await walk.choose("Confirm…");
+    await answer(page, { reason: "first year" });
+    await walk.choose("Issue…");
+    await answer(page);
+    await reads(page, ".billing-state", "Issued by demo");
+    await walk.choose("Statements", ".billing-tabs");
+    await press(page, "Cedar Lodge", "tbody");
+    await reads(page, ".billing-statement", "Capacity");
+    await walk.picture("walk-statement");
+    await click(page, ".crumbs a:last-of-type");
+    await walk.choose("Download…");
+    expect(await downloaded(page, "PDF", "dialog")).toMatch(/^%PDF/);
+  }, 180_000);
+
+  test("the integrator follows the feed", async () => {
+    const walk = await begin("integrator");
+    expect(JSON.parse(walk.type())).toHaveProperty("energy_joule");
+    expect(walk.type()).toContain('"meter":"line-001-m002"');
+    walk.type();
+    expect(JSON.parse(walk.type()).rows).toHaveLength(2);
+    walk.type();
+    await walk.typeUntil(".csv");
+    await walk.open("System › Outlets");
+    await reads(walk.page, ".outlets", "Last delivery");
+    await walk.picture("walk-outlet");
+    walk.type();
+    expect(walk.blocksLeft).toBe(0);
+  });
+
+  test("the administrator restores the database, and loses no reading", async () => {
+    const walk = await begin("administrator");
+    await walk.page.goto("about:blank");
+    expect(walk.type()).toContain("keys of meters");
+    walk.type();
+    walk.type();
+    await walk.typeUntil("replayed");
+    await walk.page.goto(visitor.demo.address);
+    await walk.open("Today");
+    await reads(walk.page, ".problems", "replayed");
+    await walk.picture("walk-restore");
+    await walk.typeUntil("moved@example.com");
+    walk.type();
+    expect(walk.blocksLeft).toBe(0);
+    await walk.page.close();
+    await visitor.demo.stop();
+    await visitor.demo.prints("\nas promised");
+  }, 240_000);
+});
+
+describe("in Chinese", () => {
+  const visitor = visits(undefined, undefined, townOf("technician.zh-CN"));
+
+  test("the technician reads a first line and a first radio meter", () => technician(visitor, ".zh-CN", CHINESE), 180_000);
+});
