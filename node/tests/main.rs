@@ -39,6 +39,7 @@ mod places;
 mod profiles;
 mod radio;
 mod read;
+mod readmes;
 mod releases;
 mod reports;
 mod server;
