@@ -14,10 +14,11 @@ use vee::Status;
 
 use crate::days::Days;
 use crate::devices::rating_factor;
+use crate::item::Item;
 use crate::place::Place;
 use crate::row::Row;
 use crate::run::Run;
-use crate::statement::{Charge, Item, Money, Statement};
+use crate::statement::{Charge, Money, Statement};
 use crate::tariffs::{Tariffs, TaxRate, money};
 use crate::taxes::taxes;
 use crate::units::{Counter, Unit};

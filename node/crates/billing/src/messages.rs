@@ -9,10 +9,11 @@ use vee::Status;
 
 use crate::days::Days;
 use crate::devices::rating_factor;
+use crate::item::Item;
 use crate::place::Place;
 use crate::row::{Row, RunRow};
 use crate::run::Run;
-use crate::statement::{Balance, Charge, Correction, Item, Money, Share, Statement, Tax};
+use crate::statement::{Balance, Charge, Correction, Money, Share, Statement, Tax};
 use crate::tariffs::{TaxRate, money};
 use crate::temperatures::Temperatures;
 use crate::units::{Counter, Unit};

@@ -10,8 +10,9 @@ use crate::capacity::{Capacity, DailyPower, capacity};
 use crate::cycle::Cycle;
 use crate::days::Days;
 use crate::households::Household;
+use crate::item::Item;
 use crate::price_list::{Band, Basis, ListedCharge};
-use crate::statement::{Charge, Item};
+use crate::statement::Charge;
 use crate::tariffs::{Tariff, money};
 use crate::units::{Counter, rounded};
 

@@ -13,9 +13,10 @@ use crate::capacity::DailyPower;
 use crate::costs::Cost;
 use crate::days::Days;
 use crate::households::Household;
+use crate::item::Item;
 use crate::place::Place;
 use crate::row::Row;
-use crate::statement::{Balance, Charge, Item, Share, Statement};
+use crate::statement::{Balance, Charge, Share, Statement};
 use crate::tariffs::{Tariff, Tariffs};
 use crate::units::{Counter, Unit};
 

@@ -8,6 +8,7 @@ use rust_decimal::Decimal;
 use vee::Status;
 
 use crate::days::Days;
+use crate::item::Item;
 use crate::place::Place;
 use crate::row::Row;
 use crate::tariffs::{TaxRate, money};
@@ -71,25 +72,6 @@ pub struct Correction {
     pub previous_amount: Option<Decimal>,
     pub difference: Option<Decimal>,
     pub previous_balance: Option<Decimal>,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Item {
-    Fixed,
-    Area,
-    Heat,
-    Cooling,
-    Cap,
-    HeatingUse,
-    HeatingArea,
-    HotWaterUse,
-    HotWaterArea,
-    HeatDifference,
-    CoolingDifference,
-    Water,
-    WaterDifference,
-    Capacity,
-    Temperature,
 }
 
 #[derive(Debug, Clone, PartialEq)]

@@ -13,10 +13,10 @@ use rust_decimal::Decimal;
 use crate::cycle::{Cycle, Per};
 use crate::days::Days;
 use crate::households::Household;
+use crate::item::Item;
 use crate::place::{BUILDING, Place, UNIT};
 use crate::price_list::{Basis, ListedCharge, PRICE_DECIMALS, PRICE_MAX, named_charges};
 use crate::rules::{Preset, Rules};
-use crate::statement::Item;
 use crate::units::{Counter, Unit, rounded};
 use crate::{facts, input};
 

@@ -4,8 +4,9 @@ use rust_decimal::Decimal;
 
 use crate::allocation::allocate_in;
 use crate::days::Days;
+use crate::item::Item;
 use crate::place::Place;
-use crate::statement::{Charge, Item, Tax};
+use crate::statement::{Charge, Tax};
 use crate::tariffs::{Tariffs, TaxRate, money};
 
 /// One for each rate, rounded once.

@@ -10,12 +10,13 @@ use vee::Status;
 use crate::allocation::allocate;
 use crate::days::Days;
 use crate::households::Households;
+use crate::item::Item;
 use crate::place::{BUILDING, Place, UNIT};
 use crate::reconciliation;
 use crate::row::Row;
 use crate::sharing;
 use crate::slice::{CHARGED, Slice, Terms};
-use crate::statement::{Item, Share};
+use crate::statement::Share;
 use crate::tariffs::{Allocation, Tariff};
 use crate::units::{Counter, Unit};
 

@@ -9,7 +9,8 @@ use billing::{
 use billing_store::BillingStore;
 use consumption::bills::{Calculator, Comparison, EarlierUse, comparisons};
 use documents::information::{self, Informed};
-use documents::statement::{self, Earlier, Printed};
+use documents::printed::{Earlier, Printed};
+use documents::statement;
 use documents::{Document, Envelope, Language};
 use jiff::civil::Date;
 use jiff::tz::TimeZone;

@@ -5,7 +5,7 @@ use protocol::api::admin::{Run, StatementInformation};
 
 use crate::document::{Block, Chart};
 use crate::language::Language;
-use crate::statement::{Earlier, Printed};
+use crate::printed::{Earlier, Printed};
 
 const THIS_PERIOD: [&str; 3] = ["This period", "本期", "Dieser Zeitraum"];
 const YEAR_BEFORE: [&str; 3] = ["Same period last year", "去年同期", "Vorjahreszeitraum"];

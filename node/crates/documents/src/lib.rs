@@ -15,6 +15,7 @@ pub mod information;
 mod language;
 pub mod overview;
 pub mod pdf;
+pub mod printed;
 pub mod sharing;
 pub mod statement;
 #[cfg(test)]

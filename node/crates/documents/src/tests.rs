@@ -3,7 +3,7 @@
 use jiff::tz::TimeZone;
 use protocol::api::admin::{BillRemark, BillRow, Charge, Issuer, Run, Share, Statement, Tax};
 
-use super::statement::{Earlier, Printed};
+use super::printed::{Earlier, Printed};
 use super::words::REMARKS;
 use super::*;
 

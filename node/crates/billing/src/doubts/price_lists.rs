@@ -9,8 +9,9 @@ use rust_decimal::Decimal;
 use super::differ;
 use super::prices::{CHANGE, SPREAD, per_kwh};
 use crate::cycle::Per;
+use crate::item::Item;
 use crate::price_list::{Basis, ListedCharge, Side};
-use crate::statement::{Item, Statement};
+use crate::statement::Statement;
 use crate::tariffs::{Tariff, Tariffs};
 use crate::units::rounded;
 

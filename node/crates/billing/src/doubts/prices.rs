@@ -8,7 +8,8 @@ use protocol::codes::Message;
 use rust_decimal::Decimal;
 
 use super::differ;
-use crate::statement::{Charge, Item, Statement};
+use crate::item::Item;
+use crate::statement::{Charge, Statement};
 use crate::tariffs::{Tariff, Tariffs, TaxRate};
 use crate::units::{Counter, Unit, rounded};
 

@@ -5,6 +5,7 @@
 //! ```
 
 mod file;
+mod syntax;
 mod temperature_rule;
 #[cfg(test)]
 mod tests;
@@ -18,7 +19,7 @@ pub(crate) use written::named_charges;
 
 use crate::cycle::Cycle;
 use crate::days::Days;
-use crate::statement::Item;
+use crate::item::Item;
 use crate::units::Unit;
 
 pub(crate) const PRICE_MAX: u64 = 100_000_000;

@@ -7,7 +7,7 @@ use protocol::codes::Message;
 use rust_decimal::Decimal;
 use serde::Deserialize;
 
-use super::file::{Scalar, parse_toml};
+use super::syntax::{Scalar, parse_toml};
 use super::temperature_rule::{Measure, Reference, Side, TemperatureRule};
 use super::{Band, Basis, ListedCharge, PRICE_DECIMALS, PRICE_MAX, PeakRule};
 use crate::cycle::{Cycle, Per};

@@ -15,12 +15,13 @@ use crate::allocation::allocate_in;
 use crate::costs::{Cost, CostPart};
 use crate::days::Days;
 use crate::facts::{HEAT_PUMP, HEATED_BY};
+use crate::item::Item;
 use crate::prices::{Portion, Pricing};
 use crate::profile::Profile;
 use crate::row::Row;
 use crate::rules::{Conversion, HotWater, Rules};
 use crate::slice::Terms;
-use crate::statement::{Charge, Item};
+use crate::statement::Charge;
 use crate::tariffs::{Tariff, money};
 use crate::units::{Counter, Unit, rounded};
 

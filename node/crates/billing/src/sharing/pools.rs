@@ -11,9 +11,10 @@ use super::stays::{Stay, homes};
 use super::uses::{Uses, duration};
 use crate::allocation::{allocate, allocate_in};
 use crate::costs::CostPart;
+use crate::item::Item;
 use crate::rules::Rules;
 use crate::slice::Terms;
-use crate::statement::{Charge, Item};
+use crate::statement::Charge;
 use crate::tariffs::{Tariff, money};
 use crate::units::rounded;
 

@@ -1,0 +1,29 @@
+//! The figures from which a statement is written.
+
+use billing::Decimal;
+use protocol::api::admin::{BillRow, Statement};
+
+/// What is printed of one statement.
+#[derive(Debug, Clone, Default)]
+pub struct Printed {
+    pub statement: Statement,
+    /// Those that it rests on.
+    pub rows: Vec<BillRow>,
+    /// For each of them: the values before and after its register broke off, if it did.
+    pub breaks: Vec<Option<[String; 2]>>,
+    /// What the account used in this home in the period before, and a year ago; `None`: it is not known.
+    pub period_before: Option<Earlier>,
+    pub year_before: Option<Earlier>,
+    /// kWh of the average home in as many days.
+    pub average_kwh: Option<Decimal>,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Earlier {
+    pub from: String,
+    /// The day after the last.
+    pub to: String,
+    pub heat_kwh: Decimal,
+    /// A part of that; `None` where it has no figure of its own.
+    pub hot_water_kwh: Option<Decimal>,
+}
