@@ -158,6 +158,18 @@ fn without_mariadb_or_a_free_port_the_error_has_the_remedy_and_nothing_is_writte
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_plant_can_listen_on_every_address_and_later_on_one() {
+    let Some(mut folder) = Folder::empty() else { return };
+    let port = free_port();
+    folder.spawn(&mut folder.command(&format!("up --listen 0.0.0.0:{port}")));
+    assert!(folder.link().await.starts_with(&format!("https://127.0.0.1:{port}/#admin:")));
+    folder.interrupt();
+    assert!(folder.up().await.starts_with(&format!("https://{}/#admin:", folder.address)));
+    let config = std::fs::read_to_string(folder.path.join("hearth.toml")).expect("it is written");
+    assert!(config.contains(&format!("advertise = \"{}\"", folder.address)), "{config}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_folder_made_by_init_runs_as_it_is_and_can_change_its_port() {
     let Some(mut folder) = Folder::empty() else { return };
     folder.succeeds(&format!("init --listen 127.0.0.1:{}", free_port()));

@@ -2,7 +2,7 @@
 
 use std::fs::File;
 use std::io::ErrorKind;
-use std::net::{SocketAddr, TcpListener};
+use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 use std::path::Path;
 
 use anyhow::{Context as _, bail};
@@ -69,7 +69,25 @@ fn set_address(config: Config, wanted: Option<SocketAddr>, is_new: bool) -> anyh
     if address == config.node.listen {
         return Ok(config);
     }
-    change(&config.file, "node", "listen", &address.to_string().into())
+    let name = || config.file.display().to_string();
+    let text = base::encoding::read_file(&config.file).with_context(name)?;
+    replace(&config.file, &with_address(&text, address, &config.node).with_context(name)?)
+}
+
+/// A node that listens on every address, as in a container, has to advertise one. Until a person names one, that is the loopback.
+fn with_address(text: &str, address: SocketAddr, before: &Node) -> anyhow::Result<String> {
+    let text = set_setting(text, "node", "listen", &address.to_string().into())?;
+    let loopback = |port| SocketAddr::from((Ipv4Addr::LOCALHOST, port));
+    let is_everywhere = address.ip().is_unspecified();
+    let follows_listen = match &before.advertise {
+        None => is_everywhere,
+        Some(advertise) => *advertise == loopback(before.listen.port()).to_string(),
+    };
+    if !follows_listen {
+        return Ok(text);
+    }
+    let advertise = if is_everywhere { loopback(address.port()) } else { address };
+    set_setting(&text, "node", "advertise", &advertise.to_string().into())
 }
 
 fn write_config(file: &Path, listen: Option<SocketAddr>) -> anyhow::Result<()> {
@@ -91,7 +109,7 @@ pub(in crate::local) fn first_settings(listen: Option<SocketAddr>) -> anyhow::Re
     mariadb::check_installed()?;
     let address = choose_address(listen, Node::default().listen, true)?;
     let text = template(&machine_name(), Path::new(DATA_DIR)).replacen("\ndata_dir = ", "\n#data_dir = ", 1);
-    let text = set_setting(&text, "node", "listen", &address.to_string().into())?;
+    let text = with_address(&text, address, &Node::default())?;
     set_setting(&text, "mysql", "builtin", &true.into())
 }
 
