@@ -265,7 +265,7 @@ deb-test: needs-packaging programs ## the package in a fresh Debian: install, ru
 	bash packaging/test
 
 .PHONY: install-test
-install-test: needs-mariadb needs-packaging needs-dist programs ## `hearth up` and a meter: from the archive, the packages and `cargo install --git` (about 10 minutes; needs root)
+install-test: needs-mariadb needs-packaging needs-dist needs-podman programs ## `hearth up` and a meter: from the archive, the packages, the container and `cargo install --git` (about 10 minutes; needs root)
 	bash packaging/install-test
 
 .PHONY: image
