@@ -27,11 +27,14 @@ def main() -> None:
     lines = call("lines", "list", models.ListLinesRequest()).lines
     first = call("readings", "feed", models.FeedRequest(limit=1))
     second = call("readings", "feed", models.FeedRequest(cursor=first.cursor))
+    stream = call("readings", "export", models.ExportReadingsRequest())
+    parts = [models.ExportPart.from_dict(json.loads(text)) for text in stream.payload]
     told = {
         "role": status.nodes[0].role,
         "created": imported.created,
         "lines": sorted(line.name for line in lines),
         "meters": sorted({row.meter for row in first.rows + second.rows if row.energy_joule is not None}),
+        "exported": sorted({row.meter for part in parts for row in part.rows}),
         "refusal": call("meters", "get", models.GetMeterRequest(name="none")).code,
     }
     print(json.dumps(told))

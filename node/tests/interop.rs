@@ -70,7 +70,11 @@ async fn a_client_that_is_generated_from_the_description_imports_a_line_and_foll
     let node = &plant.nodes[0];
     std::fs::write(dir.path().join("openapi.json"), fetch(&mut anonymous_curl(node, "/api/v1/openapi.json")).1)
         .expect("written");
-    std::fs::write(dir.path().join("generator.json"), r#"{"post_hooks": []}"#).expect("written");
+    let settings = serde_json::json!({
+        "post_hooks": [],
+        "content_type_overrides": { "application/x-ndjson": "application/octet-stream" },
+    });
+    std::fs::write(dir.path().join("generator.json"), settings.to_string()).expect("written");
     let mut generate = Command::new(tools.join("openapi/bin/openapi-python-client"));
     generate.args(["generate", "--path=openapi.json", "--config=generator.json", "--meta=none", "--fail-on-warning"]);
     let output = generate.current_dir(dir.path()).output().expect("it runs");
@@ -85,6 +89,13 @@ async fn a_client_that_is_generated_from_the_description_imports_a_line_and_foll
         .arg(node.data_dir.join("certificates/authorities.pem"));
     let output = python.output().expect("it runs");
     assert!(output.status.success(), "{}", complaint(&output));
-    let expected = serde_json::json!({ "role": "leader", "created": 1, "lines": ["M0", "generated"], "meters": ["M0"], "refusal": "not-found" });
+    let expected = serde_json::json!({
+        "role": "leader",
+        "created": 1,
+        "lines": ["M0", "generated"],
+        "meters": ["M0"],
+        "exported": ["M0"],
+        "refusal": "not-found",
+    });
     assert_eq!(json(&String::from_utf8_lossy(&output.stdout)), expected);
 }

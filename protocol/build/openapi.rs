@@ -41,10 +41,12 @@ fn caller(pool: &DescriptorPool, method: &MethodDescriptor) -> Result<String, &'
 
 fn operations(method: &MethodDescriptor, caller: &str, schemas: &mut Schemas) -> Value {
     let service = method.parent_service().name().to_owned();
+    let bytes = json!({ "type": "string", "format": "binary" });
     let content = if returns_file(method) {
-        json!({ "application/octet-stream": { "schema": { "type": "string", "format": "binary" } } })
+        json!({ "application/octet-stream": { "schema": bytes } })
     } else if method.is_server_streaming() {
-        json!({ "application/x-ndjson": { "schema": reference(&method.output(), schemas) } })
+        // `schema` describes the whole body: with a message there, a generated client would parse all lines as one.
+        json!({ "application/x-ndjson": { "schema": bytes, "x-oai-itemSchema": reference(&method.output(), schemas) } })
     } else {
         json!({ "application/json": { "schema": reference(&method.output(), schemas) } })
     };
