@@ -129,7 +129,7 @@ describe("in one town", () => {
   test("the integrator follows the feed", async () => {
     const walk = await begin("integrator");
     expect(JSON.parse(walk.type())).toHaveProperty("energy_joule");
-    expect(walk.type()).toContain('"meter":"line-001-m002"');
+    await walk.typeUntil('"meter":"line-001-m002"');
     walk.type();
     expect(JSON.parse(walk.type()).rows).toHaveLength(2);
     walk.type();

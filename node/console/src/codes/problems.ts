@@ -22,5 +22,5 @@ export function problemText(problem: Trouble, table = PROBLEMS): readonly [what:
   return [language.value === "zh" ? sentence : capital(sentence), remedy(table, problem) ?? step];
 }
 
-/** The cluster's sentences begin with a small letter. */
-export const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+/** The cluster's sentences begin with a small letter. One that begins with an address, a path or a key stays as it is. */
+export const capital = (text: string): string => (/^\S*[\d/_=]/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1));
