@@ -122,8 +122,8 @@ fn property(field: &FieldDescriptor, schemas: &mut Schemas) -> Value {
             json!({ "type": "object", "additionalProperties": value(&entry.map_entry_value_field().kind(), schemas) })
         }
         kind if field.is_list() => json!({ "type": "array", "items": value(&kind, schemas) }),
-        // Keys beside a reference are ignored.
-        Kind::Message(inner) => json!({ "type": "object", "allOf": [reference(&inner, schemas)] }),
+        // Keys beside a reference are ignored. With a `type` beside `allOf`, a generator overlooks `nullable`.
+        Kind::Message(inner) => json!({ "allOf": [reference(&inner, schemas)] }),
         kind => value(&kind, schemas),
     };
     if let Some(keys) = schema.as_object_mut() {
