@@ -10,6 +10,7 @@ mod estimates;
 mod faults;
 mod galera;
 mod germany;
+mod golden;
 mod imports;
 mod journal;
 mod lists;
