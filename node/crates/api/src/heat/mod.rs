@@ -1,4 +1,4 @@
-//! The service Heat. It reads what the leader's [analysis](analysis) has stored.
+//! The service Heat. It reads what the leader's [analysis] has stored.
 
 mod findings;
 mod progress;
