@@ -241,7 +241,7 @@ interop: needs-compiler ## simulated meters read by foreign masters, and a forei
 
 .PHONY: release-hearth
 release-hearth: needs-compiler
-	$(call announce,$(TARGET)/release/hearth,an optimised hearth,about 50 CPU minutes, so half an hour or more)
+	$(call announce,$(TARGET)/release/hearth,an optimised hearth,about 80 CPU minutes, so an hour or so)
 	$(CARGO) build --release --locked -p node -p chaos --bin hearth
 
 .PHONY: release
@@ -315,7 +315,7 @@ chaos: needs-mariadb needs-chaos needs-mosquitto release ## the pinned schedules
 	bash .ci/chaos $(TARGET)/release $(or $(MINUTES),20) $(or $(SEEDS),1 2 3 4 5 6 7 8)
 
 .PHONY: chaos-bugs
-chaos-bugs: needs-mariadb needs-chaos needs-mosquitto programs ## plants each bug, and measures how soon the chaos suite finds it (about 20 minutes; needs root)
+chaos-bugs: needs-mariadb needs-chaos needs-mosquitto programs ## plants each bug, and measures how soon the chaos suite finds it (about 40 minutes; needs root)
 	$(TARGET)/debug/chaos bugs $(ARGS)
 
 .PHONY: openstack-demo
