@@ -374,7 +374,7 @@ bench-push: needs-mariadb release ## 20,000 encrypted telegrams a second from 50
 	$(TARGET)/release/chaos push --p99-ms 250 --mb-max 700 $(ARGS)
 
 .PHONY: bench-feed
-bench-feed: needs-mariadb release ## a webhook at 5,000 readings a second, a reader that catches up, and a backlog with and without the feed (about 6 minutes)
+bench-feed: needs-mariadb release ## a webhook at 5,000 readings a second, a reader that catches up, and a backlog with and without the feed (about 13 minutes)
 	$(TARGET)/release/chaos push --feed --meters 50000 --rate 5000 --interval-s 10 --copies 1 --seconds 120
 	$(TARGET)/release/chaos drain --without-feed --rounds 9 --rows 600000 --meters 24000
 
