@@ -160,19 +160,23 @@ impl<'a> Work<'a> {
         }
     }
 
-    pub fn play(mut self) {
+    /// Fails if hearth asks for corrections without end.
+    pub fn play(mut self) -> Result<(), String> {
         let mut issued: Vec<String> = Vec::new();
         for (from, to) in self.ends.clone().into_iter().zip(self.ends.clone().into_iter().skip(1)) {
             self.enter_until(to);
             if self.random.random_bool(0.4) {
-                self.correct_any();
+                self.correct_any()?;
             }
             let slip = if issued.is_empty() { 0 } else { [-1, 1, 0, 0, 0][self.random.random_range(0..5)] };
             let draft =
                 |slip: i64| self.finish(&format!("billing draft --from {} --to {}", date(from + slip), date(to)));
-            issued.push(draft(slip).or_else(|| draft(0)).expect("the right period is issued"));
+            issued.push(match draft(slip)? {
+                Some(run) => run,
+                None => draft(0)?.expect("the right period is issued"),
+            });
         }
-        self.correct_any();
+        self.correct_any()
     }
 
     fn enter_until(&mut self, day: i64) {
@@ -191,16 +195,17 @@ impl<'a> Work<'a> {
     }
 
     /// Without being asked to.
-    fn correct_any(&mut self) {
+    fn correct_any(&mut self) -> Result<(), String> {
         let runs = self.clerk.list("billing list", "runs", "state corrected_by id");
         let in_force: Vec<&str> = runs.iter().filter_map(|run| run.strip_prefix("issued|0|")).collect();
         if let Some(run) = in_force.get(self.random.random_range(0..in_force.len().max(1))) {
-            self.finish(&format!("billing correct {run}"));
+            self.finish(&format!("billing correct {run}"))?;
         }
+        Ok(())
     }
 
     /// Drafts a run by `command` and gets it issued. `None` if hearth says that its period is wrong.
-    fn finish(&self, command: &str) -> Option<String> {
+    fn finish(&self, command: &str) -> Result<Option<String>, String> {
         let clerk = self.clerk;
         let mut run = clerk.json(command);
         let id = pick(&run, "id");
@@ -213,15 +218,17 @@ impl<'a> Work<'a> {
         };
         if doubt(&run, "days-unbilled").is_some() {
             clerk.run(&format!("billing discard {id} --yes"));
-            return None;
+            return Ok(None);
         }
         for _ in 0..2 * self.ends.len() {
             let Some(needed) = doubt(&run, "correction-needed") else { break };
-            self.finish(&format!("billing correct {}", pick(&needed, "parameters/run")));
+            self.finish(&format!("billing correct {}", pick(&needed, "parameters/run")))?;
             run = clerk.json(&format!("billing draft {id}"));
             println!("run {id} again: {}", run["totals"]["doubts"]);
         }
-        assert_eq!(doubt(&run, "correction-needed"), None, "corrections do not end");
+        if let Some(needed) = doubt(&run, "correction-needed") {
+            return Err(format!("corrections do not end: {}", pick(&needed, "text")));
+        }
         if pick(&run, "totals/held") != "0" {
             for row in items(&clerk.json(&format!("billing rows {id} --status held"))["rows"]) {
                 clerk.run(&format!(
@@ -237,11 +244,11 @@ impl<'a> Work<'a> {
         }
         let issued = clerk.command(&format!("billing issue {id} --yes")).output().expect("hearth runs");
         if issued.status.success() {
-            return Some(id);
+            return Ok(Some(id));
         }
         let why = String::from_utf8_lossy(&issued.stderr);
         assert!(why.contains("is billed already"), "{command}: {why}");
         clerk.run(&format!("billing discard {id} --yes"));
-        None
+        Ok(None)
     }
 }

@@ -60,7 +60,9 @@ async fn play(seed: u64, bug: &str) -> Option<Vec<String>> {
     }
     println!("seed {seed} {bug}");
     let truth = Truth::of(seed);
-    Work::new(&office.admin, &truth, seed).play();
+    if let Err(unfinished) = Work::new(&office.admin, &truth, seed).play() {
+        return Some(vec![format!("seed {seed}: {unfinished}")]);
+    }
     let billed = billed(&office.admin);
     let mut wrong = Vec::new();
     for (account, due) in truth.accounts() {
@@ -106,6 +108,7 @@ async fn further_years() {
     }
 }
 
+/// Only a wrong account counts. A bug that hearth notices keeps the year from being finished, and the next seed is tried.
 #[tokio::test]
 #[ignore = "takes minutes: make test-years"]
 async fn each_law_finds_its_planted_bug() {
