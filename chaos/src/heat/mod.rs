@@ -40,8 +40,8 @@ const LABELLED_ONE_IN: usize = 43;
 /// These lines are really read, so many seconds apart.
 const LIVE_LINES: usize = 5;
 const INTERVAL_S: u32 = 10;
-/// When the last day is analysed, no fault is older than three days.
-const FAULTS_DAYS_AGO: Range<f64> = 2.0..3.0;
+/// The rules need up to four whole days to tell a fault from a long weekend.
+const FAULTS_DAYS_AGO: Range<f64> = 4.0..5.0;
 /// How long readings are watched while nothing is analysed.
 const REST: Duration = Duration::from_secs(20);
 /// How often each call of a page is made. The longest counts.

@@ -1,13 +1,13 @@
 //! Poor cooling: a meter takes more water than its heat needs, by its own past, by its target, or else by its neighbours.
 
 use super::bypass::{self, RelativeDay};
-use super::check::{Check, USUAL_DAYS, Verdict};
+use super::check::{Check, URGENT_COST, USUAL_DAYS, Verdict};
 use super::cross_checks::CrossChecks;
 use super::past::OwnPast;
 use super::window::{REFERENCE_DAYS, Window};
 use crate::finding::{Indication, Kind};
 use crate::physics::{self, CUBIC_METRE, KELVIN, KWH, ROOM};
-use crate::statistics::quantile;
+use crate::statistics::{median, quantile};
 use crate::throughput::Throughput;
 
 /// Shares of the target below which cooling is poor, and from which it is good again.
@@ -83,7 +83,9 @@ fn against_past(window: &Window<'_>, cross_checks: CrossChecks<'_>) -> Vec<Optio
         let step = physics::cooling(window.energy_step, volume)? / usual? / index(number)?;
         Some(RelativeDay { cooling, step, heat, volume })
     });
-    let first = bypass::first_day(&days);
+    let daily_heat = median((0..window.len()).filter_map(|number| Some(window.heated(number)?.energy)));
+    let serves_many = daily_heat >= Some(URGENT_COST);
+    let first = bypass::first_day(&days, serves_many);
     let first = first.filter(|first| cross_checks.warming(*first).is_none_or(|warming| warming < WARMING_MAX));
     window.series(|number, _| {
         let check = against(window, number, usual? * index(number)?)?;

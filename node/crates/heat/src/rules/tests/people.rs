@@ -112,6 +112,19 @@ fn a_bypass_opens_in_a_step_and_a_thermostat_gradually() {
 }
 
 #[test]
+fn four_fifths_more_water_for_the_same_heat_is_a_bypass_in_a_building_but_not_in_a_flat() {
+    for every in [1, 24] {
+        let found_at = |faulty: usize| {
+            let fault: Fault = |hour| cooled_by(30.0 / 1.8, hour);
+            let story = Building::with_fault(every, (Kind::PoorCooling, faulty, fault), DAYS).story_of(faulty);
+            story.into_iter().find(|(kind, _)| *kind == Kind::PoorCooling).map(|(_, days)| days.start)
+        };
+        assert!(found_at(MAIN).is_some_and(|day| day <= BEGIN + 4), "{:?}", found_at(MAIN));
+        assert_eq!(found_at(HOME), None);
+    }
+}
+
+#[test]
 fn a_trickle_at_the_daily_reading_is_no_mismatch_but_a_wrong_unit_is() {
     let always = |change: Fault| Building::new(24, |meter, _, hour| if meter == HOME { change(hour) } else { hour });
     assert_eq!(always(|hour| Hour { return_: 67.0 * KELVIN, ..hour }).story_of(HOME), []);
