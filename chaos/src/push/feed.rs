@@ -19,7 +19,8 @@ use crate::programs::{CONTEXTS_VARIABLE, Cluster, peak_bytes};
 use crate::webhook::Webhook;
 
 const P99_MS_MAX: i64 = 2_000;
-const READINGS_PER_SECOND_MIN: f64 = 50_000.0;
+/// Three times the load of `make bench-feed`: such a reader catches up in half the time that it was away.
+const READINGS_PER_SECOND_MIN: f64 = 15_000.0;
 
 /// A batch of the feed, and so many of its keys.
 type Position = (u64, u64);

@@ -1,7 +1,8 @@
 //! `hearth reading feed`: prints the readings since the last run.
 //!
 //! ```text
-//!   cursor file --> page --> stdout, synced if it is a file --> cursor file --> next page
+//!   cursor file --> page --> stdout, synced if it is a file --> cursor file
+//!                     +--> next page, meanwhile
 //! ```
 
 use std::fs::File;
@@ -19,6 +20,7 @@ use lists::reading_export::{csv, json_lines};
 use protocol::api::admin as api;
 use protocol::codes::error::{FeedExpired, FeedRestored};
 use protocol::codes::{Message, counted};
+use tokio::sync::mpsc::{self, Receiver, Sender};
 use tonic::{Response, Status};
 
 pub const AFTER_HELP: &str = "\
@@ -57,14 +59,39 @@ pub struct Args {
 
 pub async fn run(args: Args, session: &Session, out: Out) -> Result<(), Failure> {
     let cursor_file = CursorFile::lock(&args.cursor_file)?;
-    let mut output = Output::open(session, out).await?;
-    let mut request =
-        api::FeedRequest { cursor: cursor_file.read()?, selector: args.selector, start: args.start, limit: PAGE_ROWS };
-    loop {
+    let output = Output::open(session, out).await?;
+    let cursor = cursor_file.read()?;
+    let (sender, pages) = mpsc::channel(1);
+    let printing = tokio::task::spawn_blocking(move || print(pages, output, &cursor_file));
+    let fetched = fetch(args, session, cursor, sender).await;
+    printing.await.map_err(anyhow::Error::from)??;
+    fetched
+}
+
+/// Sends each page that moves the cursor. Ends early if `pages` is closed.
+async fn fetch(args: Args, session: &Session, cursor: String, pages: Sender<api::FeedPage>) -> Result<(), Failure> {
+    let mut request = api::FeedRequest { cursor, selector: args.selector, start: args.start, limit: PAGE_ROWS };
+    while let Ok(room) = pages.reserve().await {
         let page = match session.readings().feed(request.clone()).await.map(Response::into_inner) {
             Ok(page) => page,
             Err(status) => after_gap(status, args.accept_gap)?,
         };
+        let has_more = page.has_more;
+        if page.cursor != request.cursor {
+            request.cursor.clone_from(&page.cursor);
+            room.send(page);
+        }
+        match has_more {
+            true => {}
+            false if args.follow => tokio::time::sleep(FOLLOW_EVERY).await,
+            false => break,
+        }
+    }
+    Ok(())
+}
+
+fn print(mut pages: Receiver<api::FeedPage>, mut output: Output, cursor_file: &CursorFile) -> Result<(), Failure> {
+    while let Some(page) = pages.blocking_recv() {
         output.write(&page.rows)?;
         if page.deleted > 0 {
             eprintln!(
@@ -72,16 +99,9 @@ pub async fn run(args: Args, session: &Session, out: Out) -> Result<(), Failure>
                 counted(page.deleted, "reading")
             );
         }
-        if page.cursor != request.cursor {
-            cursor_file.write(&page.cursor)?;
-            request.cursor = page.cursor;
-        }
-        match page.has_more {
-            true => {}
-            false if args.follow => tokio::time::sleep(FOLLOW_EVERY).await,
-            false => return Ok(()),
-        }
+        cursor_file.write(&page.cursor)?;
     }
+    Ok(())
 }
 
 /// An empty page that leads over the gap, if `status` is one and it `is_accepted`.

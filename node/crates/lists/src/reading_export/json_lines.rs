@@ -4,11 +4,18 @@ use std::io::{self, Write};
 
 use protocol::api::admin::ExportRow;
 
+const LINES_AT_ONCE: usize = 64;
+
+/// Each write ends with a whole line.
 pub fn write_rows(mut out: impl Write, rows: &[ExportRow]) -> io::Result<()> {
     let mut lines = Vec::new();
-    for row in rows {
-        serde_json::to_writer(&mut lines, row)?;
-        lines.push(b'\n');
+    for rows in rows.chunks(LINES_AT_ONCE) {
+        lines.clear();
+        for row in rows {
+            serde_json::to_writer(&mut lines, row)?;
+            lines.push(b'\n');
+        }
+        out.write_all(&lines)?;
     }
-    out.write_all(&lines)
+    Ok(())
 }

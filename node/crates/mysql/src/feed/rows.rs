@@ -12,6 +12,8 @@ use crate::{ExportedRow, Reader, last_readings};
 const DAY_MS: u64 = 86_400_000;
 /// With more, a server may give up the list's ranges and scan the day.
 const KEYS_AT_ONCE: usize = 1_000;
+/// Fewer keys of one slot are not worth a round trip.
+const KEYS_OF_SLOT_MIN: usize = 100;
 const ARCHIVED_AT_ONCE: usize = 20_000;
 
 impl Reader {
@@ -43,41 +45,62 @@ async fn readings_with(session: &mut Session, keys: &BTreeSet<SlotKey>) -> Resul
     let mut rows = Vec::with_capacity(keys.len());
     for (day, keys) in days {
         let mut stored = Vec::with_capacity(keys.len());
-        for keys in keys.chunks(KEYS_AT_ONCE) {
-            stored.extend(from_table(session, day, keys).await?);
+        for keys in lookups(&keys) {
+            stored.extend(from_table(session, day, &keys).await?);
         }
         rows.extend(merged(from_archive(session, day, &keys).await?, stored, ExportedRow::key));
     }
-    rows.sort_by_key(ExportedRow::key);
+    rows.sort_by_cached_key(ExportedRow::key);
     Ok(rows)
 }
 
-/// The bounds of the `day` keep the server to one partition.
-async fn from_table(session: &mut Session, day: u64, keys: &[SlotKey]) -> Result<Vec<ExportedRow>, DatabaseError> {
-    let push_slot = |sql: &mut Vec<u8>, slot: u64| {
-        let slot = civil_moment("slot", slot).map_err(|text| DatabaseError::BadRow(session.fault(text)))?;
-        push_literal(sql, Cell::Moment(slot));
-        Ok::<_, DatabaseError>(())
-    };
-    let mut sql =
-        format!("SELECT {} FROM reading t FORCE INDEX (PRIMARY) WHERE t.slot BETWEEN ", reading_columns()).into_bytes();
-    push_slot(&mut sql, day)?;
-    sql.extend_from_slice(b" AND ");
-    push_slot(&mut sql, day + DAY_MS - 1)?;
-    sql.extend_from_slice(b" AND (t.meter_id, t.slot, t.kind) IN (");
-    for key in keys {
-        sql.push(b'(');
-        push_literal(&mut sql, Cell::UInt(key.meter));
-        sql.push(b',');
-        push_slot(&mut sql, key.slot)?;
-        sql.push(b',');
-        push_literal(&mut sql, Cell::UInt(key.kind.into()));
-        sql.extend_from_slice(b"),");
+/// The keys of each statement. Those of a slot that has many get statements of their own.
+fn lookups(keys: &[SlotKey]) -> Vec<Vec<SlotKey>> {
+    let mut by_slot = keys.to_vec();
+    by_slot.sort_by_key(|key| (key.slot, key.kind));
+    let mut lookups = Vec::new();
+    let mut scattered = Vec::new();
+    for keys in by_slot.chunk_by(have_same_slot) {
+        if keys.len() < KEYS_OF_SLOT_MIN {
+            scattered.extend_from_slice(keys);
+        } else {
+            lookups.extend(keys.chunks(KEYS_AT_ONCE).map(<[SlotKey]>::to_vec));
+        }
     }
-    sql.pop();
-    sql.push(b')');
-    let rows = session.query_text(String::from_utf8_lossy(&sql).into_owned()).await?;
+    lookups.extend(scattered.chunks(KEYS_AT_ONCE).map(<[SlotKey]>::to_vec));
+    lookups
+}
+
+const fn have_same_slot(one: &SlotKey, other: &SlotKey) -> bool {
+    one.slot == other.slot && one.kind == other.kind
+}
+
+async fn from_table(session: &mut Session, day: u64, keys: &[SlotKey]) -> Result<Vec<ExportedRow>, DatabaseError> {
+    let condition = condition(day, keys).map_err(|text| DatabaseError::BadRow(session.fault(text)))?;
+    let sql = format!("SELECT {} FROM reading t FORCE INDEX (PRIMARY) WHERE {condition}", reading_columns());
+    let rows = session.query_text(sql).await?;
     session.read_all("reading", &rows, |row| exported_row(row, false))
+}
+
+/// For the rows with these `keys`. A list of meters takes the server half the time of a list of whole keys.
+fn condition(day: u64, keys: &[SlotKey]) -> Result<String, String> {
+    if let Some(first) = keys.first().filter(|first| keys.iter().all(|key| have_same_slot(first, key))) {
+        let slot = slot_literal(first.slot)?;
+        let meters = Vec::from_iter(keys.iter().map(|key| key.meter.to_string())).join(",");
+        return Ok(format!("t.slot = {slot} AND t.kind = {} AND t.meter_id IN ({meters})", first.kind));
+    }
+    let key_literal = |key: &SlotKey| Ok(format!("({},{},{})", key.meter, slot_literal(key.slot)?, key.kind));
+    let keys = keys.iter().map(key_literal).collect::<Result<Vec<_>, String>>()?.join(",");
+    // The bounds of the day keep the server to one partition.
+    let first = slot_literal(day)?;
+    let last = slot_literal(day + DAY_MS - 1)?;
+    Ok(format!("t.slot BETWEEN {first} AND {last} AND (t.meter_id, t.slot, t.kind) IN ({keys})"))
+}
+
+fn slot_literal(slot: u64) -> Result<String, String> {
+    let mut literal = Vec::new();
+    push_literal(&mut literal, Cell::Moment(civil_moment("slot", slot)?));
+    Ok(String::from_utf8_lossy(&literal).into_owned())
 }
 
 /// `keys` are in order.

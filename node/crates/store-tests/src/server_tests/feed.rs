@@ -4,6 +4,7 @@ use base::clock::cluster_now;
 use mysql::testing::TestDatabase;
 use mysql::{FeedGap, FeedPosition, FeedStart, Reader, RecordWriter, SessionPurpose, SlotKey, TelegramStore};
 use protocol::api::peer::SpoolRecord;
+use protocol::api::peer::spool_record::Kind;
 use protocol::meter::Quality;
 
 use super::read::marked;
@@ -56,6 +57,23 @@ async fn late_replaced_and_redecoded_readings_come_once_more_and_missed_slots_do
     let before = store.page(1, mysql::SlotSpan::default(), None).await.unwrap().remove(1);
     store.write(&[mysql::Correction { before, after: reading(1, NINE, 50) }]).await.unwrap();
     assert_eq!(news(&reader, &mut position).await, [(1, 0, 50, 1)]);
+}
+
+#[tokio::test]
+async fn only_the_wanted_readings_come_whether_their_slots_have_many_keys_or_few() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let scheduled = (1..=1_300).flat_map(|meter| [0, QUARTER, DAY].map(|later| reading(meter, NINE + later, 1)));
+    let on_demand = (1..=300).map(|meter| SpoolRecord { kind: Kind::OnDemand.into(), ..reading(meter, NINE, 2) });
+    let records = Vec::from_iter(scheduled.chain(on_demand));
+    db.migrated().await.write_all(&records).await.unwrap();
+    let is_wanted = |key: &SlotKey| match (key.slot - NINE, key.kind) {
+        (0, 1) => !key.meter.is_multiple_of(7),
+        (0, _) => key.meter.is_multiple_of(5),
+        _ => key.meter.is_multiple_of(100),
+    };
+    let wanted = BTreeSet::from_iter(records.iter().filter_map(SlotKey::of).filter(is_wanted));
+    let rows = Reader::new(db.config()).readings_with(&wanted).await.unwrap();
+    assert_eq!(Vec::from_iter(rows.iter().map(mysql::ExportedRow::key)), Vec::from_iter(wanted));
 }
 
 #[tokio::test]
