@@ -346,7 +346,7 @@ bench-decode: needs-compiler ## ns a telegram, from its bytes to scaled values, 
 bench: bench-decode bench-drain bench-pool bench-steady bench-efficiency bench-search bench-commands bench-failover bench-billing ## every measurement, one after the other (about 55 minutes)
 
 .PHONY: bench-drain
-bench-drain: needs-mariadb release ## a backlog of 3 million rows into MariaDB beside its own LOAD DATA (about 7 minutes; ARGS="--rounds 3" for 300,000 rows)
+bench-drain: needs-mariadb release ## a backlog of 3 million rows into MariaDB beside its own LOAD DATA (7 to 25 minutes; ARGS="--rounds 3" for 300,000 rows)
 	$(TARGET)/release/chaos drain $(or $(ARGS),--rows 3000000 --meters 120000)
 
 .PHONY: bench-pool
