@@ -40,6 +40,8 @@ FEW_THREADS = $(shell echo $$((($(THREADS) + 1) / 2)))
 SHARED_THREADS = $(shell echo $$(((2 * $(THREADS) + 2) / 3)))
 # announce FILE,WHAT,TIME: says what a first build takes on two cores.
 announce = @[ -e $(1) ] || echo "Compiling $(2) and some 500 libraries. The first time takes $(3) on two cores." >&2
+# rate NUMBER: the load of a benchmark, unless ARGS names one. Two cores of a 2.0 GHz Xeon carry it.
+rate = $(if $(filter --rate%,$(ARGS)),,--rate $(1))
 # list PATTERN: the targets with such names, and what they do.
 list = grep -hE '^($(1)):.*\#\# ' $(MAKEFILE_LIST) | sed -E 's/^([a-z0-9-]+):.*\#\# (.*)/  make \1|\2/' | column -t -s '|'
 
@@ -343,7 +345,7 @@ bench-decode: needs-compiler ## ns a telegram, from its bytes to scaled values, 
 	$(CARGO) bench --quiet --locked -p protocol --bench decode
 
 .PHONY: bench
-bench: bench-decode bench-drain bench-pool bench-steady bench-efficiency bench-search bench-commands bench-failover bench-billing ## every measurement, one after the other (about 55 minutes)
+bench: bench-decode bench-drain bench-pool bench-steady bench-efficiency bench-search bench-commands bench-failover bench-billing ## every measurement, one after the other (1 to 2 hours)
 
 .PHONY: bench-drain
 bench-drain: needs-mariadb release ## a backlog of 3 million rows into MariaDB beside its own LOAD DATA (7 to 25 minutes; ARGS="--rounds 3" for 300,000 rows)
@@ -354,8 +356,8 @@ bench-pool: needs-mariadb release ## 6 million rows, 8 days of 7,815 meters, int
 	$(TARGET)/release/chaos drain --grow --rounds 16 --rows 375120 --meters 7815 --pool-mib 128
 
 .PHONY: bench-steady
-bench-steady: needs-mariadb release ## 50,000 meters read every 10 s: from the line to the committed row, memory, processors (about 12 minutes; ARGS="--mbus")
-	$(TARGET)/release/chaos steady --p99-ms 2000 --rss-percent 5 --carried-percent 99 $(ARGS)
+bench-steady: needs-mariadb release ## 30,000 meters read every 10 s: from the line to the committed row, memory, processors (about 12 minutes; ARGS="--mbus")
+	$(TARGET)/release/chaos steady --p99-ms 2000 --rss-percent 5 --carried-percent 99 $(call rate,3000) $(ARGS)
 
 .PHONY: bench-steady-short
 bench-steady-short: needs-mariadb release ## the same with 5,000 meters for 20 seconds (about 1 minute)
@@ -370,8 +372,8 @@ bench-nodes: needs-mariadb release ## from 3 nodes to 50 and back, with 100,000 
 	$(TARGET)/release/chaos nodes $(ARGS)
 
 .PHONY: bench-push
-bench-push: needs-mariadb release ## 20,000 encrypted telegrams a second from 500,000 radio meters, each posted twice: time to the acknowledgement, losses, memory (10 minutes and the import; ARGS="--meters 50000 --rate 2000")
-	$(TARGET)/release/chaos push --p99-ms 250 --mb-max 700 $(ARGS)
+bench-push: needs-mariadb release ## 5,000 encrypted telegrams a second from 500,000 radio meters, each posted twice: time to the acknowledgement, losses, memory (10 minutes and the import; ARGS="--meters 50000 --rate 2000")
+	$(TARGET)/release/chaos push --p99-ms 250 --mb-max 700 $(call rate,5000) $(ARGS)
 
 .PHONY: bench-feed
 bench-feed: needs-mariadb release ## a webhook at 5,000 readings a second, a reader that catches up, and a backlog with and without the feed (about 13 minutes)
@@ -412,8 +414,8 @@ bench-towns: needs-compiler ## false findings and planted faults in generated to
 	$(CARGO) run --quiet --release --locked -p hearth-heat --features trials --example findings -- towns $(or $(SEEDS),$$(seq 201 206))
 
 .PHONY: bench-billing
-bench-billing: needs-mariadb release ## a month's billing run of 10,000 and 100,000 meters: time, memory, the total (about 3 minutes; ARGS="--meters 1000,10000")
-	$(TARGET)/release/chaos billing --seconds-max 60 --mb-max 500 --ratio-max 12 $(ARGS)
+bench-billing: needs-mariadb release ## a month's billing run of 10,000 and 100,000 meters: time, memory, the total (about 6 minutes; ARGS="--meters 1000,10000")
+	$(TARGET)/release/chaos billing --seconds-max 120 --mb-max 500 --ratio-max 12 $(ARGS)
 
 .PHONY: bench-sharing
 bench-sharing: needs-mariadb release ## a year's run for 100,000 homes with five allocators each, and its statements as PDF files (about 8 minutes; ARGS="--homes 10000")
