@@ -151,8 +151,9 @@ async fn a_file_whose_cursor_was_not_stored_is_not_written_again() {
     let plant = Plant::start(dir.path(), 1, &[&server], "").await;
     let folder = dir.path().join("files");
     std::fs::create_dir(&folder).expect("a folder");
-    // The second outlet begins where the first did, as a leader does whose predecessor died after it had written a file.
-    for round in ["first", "second"] {
+    // Each outlet begins where the first did, as a leader does whose predecessor died after it had written a file.
+    // The third one finds several files.
+    for round in ["first", "second", "third"] {
         plant.add_meter(round, &server).await;
         let stored = readings(&server);
         plant.run(&format!("outlet add portal file://{} --start oldest --every 0s", folder.display())).await;

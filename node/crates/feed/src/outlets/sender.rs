@@ -15,6 +15,7 @@ use status::leader_status::LeaderStatus;
 use tokio::time::{Instant, sleep};
 
 use super::delivery::Delivery;
+use super::folder::Folder;
 use super::receiver::Receiver;
 use crate::{Feed, FeedError, FeedQuery, Gap, Page, Start};
 
@@ -140,15 +141,23 @@ impl Sender {
     /// A file in the folder is an acknowledgement, also where its cursor was not stored.
     async fn pass_written_files(&mut self, receiver: &Receiver) -> Result<(), String> {
         let Receiver::Folder(folder) = receiver else { return Ok(()) };
+        while let Some(end) = self.end_of_next_file(folder).await? {
+            self.store(&end).await?;
+        }
+        Ok(())
+    }
+
+    /// The cursor behind the file that begins at the stored one.
+    async fn end_of_next_file(&self, folder: &Folder) -> Result<Option<String>, String> {
         for end in folder.ends_of_files(&self.name, &self.stored).await? {
             match self.feed.cursor_at(Start::After(&end)).await {
-                Ok(_) => return self.store(&end).await,
+                Ok(_) => return Ok(Some(end)),
                 // It is from before a restore.
                 Err(FeedError::Gap(_) | FeedError::WrongCursor(_)) => {}
                 Err(error) => return Err(error.to_string()),
             }
         }
-        Ok(())
+        Ok(None)
     }
 
     async fn deliver(&mut self, receiver: &mut Receiver, page: &Page) -> Result<(), String> {
