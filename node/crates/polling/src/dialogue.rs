@@ -75,8 +75,8 @@ pub(super) struct LineDialogue<'a> {
     has_asked: bool,
     /// Whether anything came since the last question.
     has_heard: bool,
-    /// Whether the time for an answer passed in vain, for any question.
-    is_unanswered: bool,
+    /// The longest time for an answer that passed in vain, of any question.
+    longest_timeout: Option<Duration>,
     /// When bytes were sent or came last.
     last_bytes_at: Instant,
     /// The pause that was reported since bytes came last.
@@ -116,7 +116,7 @@ impl<'a> LineDialogue<'a> {
             was_last_read: false,
             has_asked: false,
             has_heard: false,
-            is_unanswered: false,
+            longest_timeout: None,
             last_bytes_at: now,
             gap: None,
             last_answer: LastAnswer::default(),
@@ -195,6 +195,15 @@ impl<'a> LineDialogue<'a> {
         std::mem::take(&mut self.last_answer).into_bytes()
     }
 
+    /// The longest time that it has waited for an answer in vain.
+    pub(super) const fn longest_timeout(&self) -> Option<Duration> {
+        self.longest_timeout
+    }
+
+    fn timed_out(&mut self, wait: Duration) {
+        self.longest_timeout = self.longest_timeout.max(Some(wait));
+    }
+
     #[cfg(test)]
     pub(super) async fn carry_through(&mut self, mut dialogue: impl MeterDialogue) -> Result<Answer, Interrupted> {
         self.drive(&mut dialogue).await.or_else(|stop| self.stopped(stop, dialogue))
@@ -208,7 +217,7 @@ impl<'a> LineDialogue<'a> {
                 _ => Answer::Lost(if self.has_heard { LineFault::Garbled } else { LineFault::Silent }),
             }),
             Stop::Interrupted(Interrupted::Denied { why, asked: true }) => {
-                let is_silent = why == Denied::TooLate && self.is_unanswered;
+                let is_silent = why == Denied::TooLate && self.longest_timeout.is_some();
                 // Without a lease the slot is still open, and the line's next owner reads all telegrams.
                 let is_best = |answer: &Answer| match answer {
                     Answer::Reading(reading) => why == Denied::TooLate && !reading.lacks_main_register,
@@ -245,7 +254,9 @@ impl<'a> LineDialogue<'a> {
                     }
                     Received::Gap => dialogue.handle_gap(),
                     Received::Nothing => {
-                        self.is_unanswered |= dialogue.is_listening();
+                        if dialogue.is_listening() {
+                            self.timed_out(wait);
+                        }
                         dialogue.handle_timeout();
                     }
                 },
@@ -282,7 +293,10 @@ impl<'a> LineDialogue<'a> {
                     }
                     // Several meters may answer at once: they are heard until the probe's time is over.
                     Received::Gap => {}
-                    Received::Nothing => scan.handle_timeout(),
+                    Received::Nothing => {
+                        self.timed_out(wait);
+                        scan.handle_timeout();
+                    }
                 },
             }
         }

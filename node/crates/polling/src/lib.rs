@@ -19,6 +19,7 @@ mod dialogue;
 mod exchanges;
 pub mod handover;
 mod history;
+mod late_replies;
 mod line;
 mod line_supervisor;
 mod line_update;

@@ -31,6 +31,7 @@ use super::listening::ListeningTask;
 use super::load_metrics::LoadMetrics;
 use super::release::Releases;
 use super::schedule::Schedule;
+use super::transport::{longest_answer, timing};
 use super::wake_ups::WakeUps;
 use super::{HeldLine, LineContext};
 
@@ -177,7 +178,9 @@ impl LineSupervisor {
         let (epoch, must_listen) = (ownership.epoch, !ownership.was_released);
         match ownership.phase {
             Phase::Held { node } if node == me && self.stop_by.is_none() => self.hold(line, epoch, must_listen, left),
-            Phase::Held { node } | Phase::Revoking { node, .. } if node == me => self.release(line, epoch, left),
+            Phase::Held { node } | Phase::Revoking { node, .. } if node == me => {
+                self.release(line, epoch, must_listen, left);
+            }
             _ => self.cancel(line, epoch),
         }
     }
@@ -190,16 +193,26 @@ impl LineSupervisor {
         }
     }
 
-    fn release(&mut self, line: LineId, epoch: Epoch, left: TaskResult) {
+    fn release(&mut self, line: LineId, epoch: Epoch, must_listen: bool, left: TaskResult) {
         match self.running.get(&line) {
             Some(running) if running.epoch == epoch => running.tell_to_end(),
             Some(running) => running.cancel.cancel(),
             None => {
-                // A line that has to go before its task began passes on what its owner before had read.
+                // A line that has to go before its task began may still carry a reply to its former owner, and passes on what
+                // that owner had read.
+                let delay = if must_listen && left.is_none() { self.longest_answer(line) } else { Duration::ZERO };
                 let schedule = left.or_else(|| self.handed_over(line, epoch));
-                self.releases.add(line, epoch, schedule.map(|schedule| schedule.progress()).unwrap_or_default());
+                let progress = schedule.map(|schedule| schedule.progress()).unwrap_or_default();
+                self.releases.add(line, epoch, progress, delay);
             }
         }
+    }
+
+    /// Zero for a listener, whose meters are not asked.
+    fn longest_answer(&self, line: LineId) -> Duration {
+        let spec = self.state.registry.lines.get(&line).map(|line| &line.spec);
+        let polled = spec.filter(|spec| spec.endpoint.listener().is_none());
+        polled.map_or(Duration::ZERO, |spec| longest_answer(&timing(spec)))
     }
 
     fn hold(&mut self, line: LineId, epoch: Epoch, must_listen: bool, left: TaskResult) {

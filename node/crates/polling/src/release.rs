@@ -44,11 +44,11 @@ impl Releases {
         Self { node, proposer, retry_pause, waiting: BTreeMap::new(), under_way: None }
     }
 
-    /// Releases `line`, whose channel is closed.
-    pub(super) fn add(&mut self, line: LineId, epoch: Epoch, progress: LineProgress) {
+    /// Releases `line`, whose channel is closed, after `delay`.
+    pub(super) fn add(&mut self, line: LineId, epoch: Epoch, progress: LineProgress, delay: Duration) {
         let is_known = self.waiting.get(&line).is_some_and(|pending| pending.epoch == epoch);
         if !is_known {
-            self.waiting.insert(line, PendingRelease { epoch, propose_at: Instant::now(), progress });
+            self.waiting.insert(line, PendingRelease { epoch, propose_at: Instant::now() + delay, progress });
         }
     }
 

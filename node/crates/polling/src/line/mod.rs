@@ -8,7 +8,7 @@
 //!
 //! What goes first: commands; then due polls in turns with the commands of batches and with reads of moving valves; then a scan; then
 //! freezes that the database lacks, if there is time for them before the next poll. Without a lease the line is silent. A running
-//! exchange is finished before the task ends.
+//! exchange is finished before the task ends, and late replies are waited for.
 
 mod read;
 mod scan;
@@ -36,6 +36,7 @@ use tokio::time::Instant;
 use super::command_queue::CommandQueue;
 use super::exchanges::Exchanges;
 use super::history::HistoryMatcher;
+use super::late_replies::LateReplies;
 use super::line_update::{LineUpdate, ScheduledMeter};
 use super::miss_evidence::MissEvidence;
 use super::missing_freezes::BackfillQueue;
@@ -98,6 +99,7 @@ pub(super) struct LineTask {
     condition: Reporter,
     /// How long the line has to be quiet before it is spoken on.
     listen_first: Option<Duration>,
+    late_replies: LateReplies,
     start_after: Duration,
     /// Whether a due poll goes next: the last task read a moving valve, or sent one command of many. And so do all due polls until
     /// they had as much time as that took.
@@ -120,6 +122,10 @@ impl LineTask {
         let timing = timing(&spec);
         let mut schedule = schedule.unwrap_or_else(|| Schedule::new(line, (&config.polling).into()));
         schedule.block(MissReason::NoOwner, "this node was taking the line over".to_owned());
+        let mut late_replies = LateReplies::new();
+        if must_listen {
+            late_replies.expect(longest_answer(&timing));
+        }
         Self {
             held,
             permit: Permit { lease, applied, held, margin },
@@ -143,6 +149,7 @@ impl LineTask {
             evidence: MissEvidence::default(),
             condition: context.conditions.add(line),
             listen_first: must_listen.then(|| longest_answer(&timing)),
+            late_replies,
             start_after,
             polls_are_next: false,
             polls_until: Instant::now(),
@@ -163,6 +170,7 @@ impl LineTask {
                 self.rest(wait).await;
             }
         }
+        Box::pin(self.wait_for_late_replies()).await;
         self.link.close();
         // A slot may have ended during the last exchange. Only this task knows why it was missed.
         self.close_slots().await;
@@ -172,6 +180,14 @@ impl LineTask {
         self.commands.wait_for_replies(self.context.config.commands.attempt_pause).await;
         let Self { schedule, .. } = *self;
         schedule
+    }
+
+    async fn wait_for_late_replies(&mut self) {
+        let trace = self.context.traces.of_line(self.held.line, Purpose::Listen);
+        // Each attempt of the last request may still get a reply.
+        let attempts = u32::from(self.timing.repeats) + 1;
+        let traffic_limit = longest_answer(&self.timing) * attempts;
+        self.late_replies.wait_for_quiet(self.link.channel(), traffic_limit, |bytes| trace.received(bytes)).await;
     }
 
     /// Whether the task was told to end, or nobody can tell it anything any more.

@@ -100,10 +100,16 @@ impl LineTask {
     async fn converse(&mut self, request: &MeterRequest, exchange: Exchange) -> Result<(Answer, Vec<u8>), Interrupted> {
         let MeterRequest { target, purpose, deadline, .. } = request;
         let mut exchange = self.exchanges.begin(exchange);
+        let mut timeout = None;
         let result = match self.begin_dialogue(*deadline, *purpose).await {
-            Ok((mut dialogue, commands)) => commands.go_on_beside(dialogue.ask(target, &mut exchange)).await,
+            Ok((mut dialogue, commands)) => {
+                let result = commands.go_on_beside(dialogue.ask(target, &mut exchange)).await;
+                timeout = dialogue.longest_timeout();
+                result
+            }
             Err(interrupted) => Err(interrupted),
         };
+        self.late_replies.dialogue_ended(timeout);
         self.exchanges.end(exchange);
         result
     }

@@ -157,12 +157,16 @@ impl LineTask {
     pub(super) async fn scan_turn(&mut self) {
         // Nothing else looks at the scan while the turn lasts.
         let Some(mut running) = self.scan.running.take() else { return };
+        let mut timeout = None;
         let result = match self.begin_dialogue(None, Purpose::Scan).await {
             Ok((mut dialogue, commands)) => {
-                commands.go_on_beside(async { dialogue.scan_turn(&mut running.scan).await }).await
+                let result = commands.go_on_beside(dialogue.scan_turn(&mut running.scan)).await;
+                timeout = dialogue.longest_timeout();
+                result
             }
             Err(interrupted) => Err(interrupted),
         };
+        self.late_replies.dialogue_ended(timeout);
         self.scan.running = Some(running);
         match result {
             Ok(goes_on) => self.scan.turn_ended(goes_on),

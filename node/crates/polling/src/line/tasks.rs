@@ -108,6 +108,7 @@ impl LineTask {
         deadline: Option<UnixMillis>,
         purpose: Purpose,
     ) -> Result<(LineDialogue<'_>, CommandUpdates<'_>), Interrupted> {
+        self.late_replies.dialogue_begins();
         let Self { link, permit, timing, commands, updates, context, held, .. } = self;
         let channel = link.open().await.map_err(|down| Interrupted::LineDown(io::Error::other(down.why)))?;
         let limit = EXCHANGE_LIMIT;
@@ -120,7 +121,11 @@ impl LineTask {
     pub(super) async fn dialogue_interrupted(&mut self, interrupted: &Interrupted) {
         tracing::debug!(line = %self.held.line, %interrupted, "a dialogue was interrupted");
         match interrupted {
-            Interrupted::LineDown(error) => self.link.failed(error),
+            Interrupted::LineDown(error) => {
+                self.link.failed(error);
+                // The meter behind a lost connection still replies.
+                self.late_replies.expect(longest_answer(&self.timing));
+            }
             // The time for an answer is over, as after any other dialogue.
             Interrupted::Denied { why: Denied::TooLate, .. } => {}
             // What was asked may still be answered: nothing else is asked before that is over.

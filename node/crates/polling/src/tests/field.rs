@@ -101,6 +101,10 @@ pub(super) struct Field {
     pub(super) connections: watch::Sender<usize>,
     /// While set, nothing is answered.
     pub(super) held: AtomicBool,
+    /// So many reads are answered only when the next request has come.
+    pub(super) late_reads: AtomicU32,
+    /// When the last reply was complete.
+    pub(super) last_reply: Mutex<Moment>,
     /// The speed of the line, bit/s; 0: bytes take no time.
     pub(super) baud: AtomicU32,
     /// Pieces of noise sent to whoever connects next.
@@ -125,6 +129,8 @@ impl Field {
             bytes: watch::channel(0).0,
             connections: watch::channel(0).0,
             held: AtomicBool::new(false),
+            late_reads: AtomicU32::new(0),
+            last_reply: Mutex::default(),
             baud: AtomicU32::new(0),
             noise: AtomicU32::new(0),
             last_noise: Mutex::default(),
@@ -201,16 +207,27 @@ impl Field {
     ) {
         let mut scanners = FrameScanners { mbus: Scanner::new(), cjt188: cjt188::frame::Scanner::new() };
         let mut piece = [0; 256];
+        let mut queued = Vec::new();
         while let Ok(count @ 1..) = reader.read(&mut piece) {
             self.bytes.send_modify(|bytes| *bytes += count);
-            for answer in answers(self, &mut scanners, &piece[..count]) {
+            queued.extend(answers(self, &mut scanners, &piece[..count]));
+            if self.is_reply_late() {
+                continue;
+            }
+            for answer in queued.drain(..) {
                 while self.held.load(Ordering::SeqCst) {
                     thread::sleep(Duration::from_millis(1));
                 }
                 thread::sleep(self.line_time(count + answer.len()));
+                *self.last_reply.lock().unwrap() = Moment::now();
                 let _ = writer.write_all(&answer);
             }
         }
+    }
+
+    fn is_reply_late(&self) -> bool {
+        let is_read = self.requests.borrow().last().is_some_and(|request| request.kind == RequestKind::Read);
+        is_read && self.late_reads.fetch_update(Ordering::SeqCst, Ordering::SeqCst, |left| left.checked_sub(1)).is_ok()
     }
 
     /// How long a request and its answer are on the line, with 33 bit times between.

@@ -14,11 +14,14 @@ use raft_store::state::registry::{Endpoint, LineSpec, Parity, StopBits};
 use raft_store::state::{Entry, UnixMillis};
 
 use super::field::{Field, RequestKind, SimMeter};
-use super::test_node::{ME, OTHER, TestNode, is_reading, is_release, reason, soon};
+use super::test_node::{ME, OTHER, TestNode, is_reading, is_release, reason, soon, until};
 use crate::dialin::ConnectedUnits;
 use crate::handover::{Handover, LineProgress};
 use crate::transport::Link;
 use crate::watchdog::{OpenChannels, Watchdog};
+
+/// 500 ms and 291 characters at 115200 bit/s.
+const LONGEST_REPLY: Duration = Duration::from_millis(520);
 
 #[tokio::test]
 async fn a_revoked_line_is_released_only_after_the_running_exchange() {
@@ -44,6 +47,69 @@ async fn a_revoked_line_is_released_only_after_the_running_exchange() {
     soon(connections.wait_for(|n| *n == 0)).await.unwrap();
     let owned = node.cluster.applied.borrow().state.assignment.lines[&line].clone();
     assert_eq!((owned.phase, owned.epoch, owned.was_released), (Phase::Held { node: OTHER }, Epoch(2), true));
+}
+
+#[tokio::test]
+async fn a_line_is_not_released_while_the_reply_to_a_retry_is_under_way() {
+    let mut node = TestNode::new(|_| {}).with_lease();
+    let field = Field::new([(1, SimMeter::new(10))]);
+    let line = node.cluster.add_line(field.serve_tcp(0), |spec| (spec.repeats, spec.extra_answer_ms) = (9, 500));
+    node.cluster.add_meter(line, Address::MbusPrimary(1), 3_600);
+    node.cluster.assign(line, ME);
+    field.late_reads.store(1, Ordering::SeqCst);
+    field.baud.store(4_800, Ordering::SeqCst);
+    node.start();
+    let mut requests = field.requests.subscribe();
+    soon(requests.wait_for(|all| !all.is_empty())).await.unwrap();
+
+    node.cluster.revoke(line, Some(OTHER));
+    node.cluster.proposed(is_release).await;
+    let released_at = Moment::now();
+    let mut connections = field.connections.subscribe();
+    soon(connections.wait_for(|n| *n == 0)).await.unwrap();
+    node.record(is_reading).await;
+    assert!(field.requests.borrow().iter().filter(|r| r.kind == RequestKind::Read).count() >= 2, "no retry");
+    assert!(*field.last_reply.lock().unwrap() < released_at, "released while the meter replied");
+}
+
+#[tokio::test]
+async fn a_line_whose_connection_is_lost_in_an_exchange_is_released_after_the_longest_reply() {
+    let mut node = TestNode::new(|_| {}).with_lease();
+    let field = Field::new([(1, SimMeter { mute: true, ..SimMeter::new(10) })]);
+    let endpoint = field.serve_tcp(0);
+    let Endpoint::Tcp { port, .. } = endpoint else { unreachable!() };
+    let line = node.cluster.add_line(endpoint, |spec| (spec.repeats, spec.extra_answer_ms) = (250, 0));
+    node.cluster.add_meter(line, Address::MbusPrimary(1), 3_600);
+    node.cluster.assign(line, ME);
+    node.start();
+    let mut requests = field.requests.subscribe();
+    soon(requests.wait_for(|all| !all.is_empty())).await.unwrap();
+
+    let lost_at = Moment::now();
+    field.die(port);
+    node.cluster.revoke(line, Some(OTHER));
+    node.cluster.proposed(is_release).await;
+    assert!(Moment::now().since(lost_at) >= LONGEST_REPLY);
+}
+
+#[tokio::test]
+async fn a_line_taken_from_a_dead_owner_is_released_only_after_the_longest_reply() {
+    for has_task in [false, true] {
+        let mut node = TestNode::new(|_| {}).with_lease();
+        let field = Field::new([(1, SimMeter::new(10))]);
+        let line = node.cluster.add_line(field.serve_tcp(0), |spec| spec.extra_answer_ms = 0);
+        node.cluster.add_meter(line, Address::MbusPrimary(1), 3_600);
+        node.cluster.assign(line, OTHER);
+        node.cluster.assign(line, ME);
+        let taken_at = Moment::now();
+        node.start();
+        if has_task {
+            until(|| !field.peers.lock().unwrap().is_empty()).await;
+        }
+        node.cluster.revoke(line, Some(OTHER));
+        node.cluster.proposed(is_release).await;
+        assert!(Moment::now().since(taken_at) >= LONGEST_REPLY, "with a task: {has_task}");
+    }
 }
 
 #[tokio::test]
@@ -206,8 +272,7 @@ async fn a_new_owner_of_an_unacknowledged_line_listens_until_it_is_quiet() {
     node.record(is_reading).await;
     let first = field.requests.borrow()[0].at;
     let quiet = first.since(*field.last_noise.lock().unwrap());
-    // 500 ms and 291 characters at 115200 bit/s.
-    assert!(quiet >= Duration::from_millis(520), "spoke {quiet:?} after somebody else");
+    assert!(quiet >= LONGEST_REPLY, "spoke {quiet:?} after somebody else");
 }
 
 #[tokio::test]

@@ -244,6 +244,11 @@ impl Link {
         self.is_down && self.is_of_unit()
     }
 
+    /// The channel, if it is open.
+    pub(crate) fn channel(&mut self) -> Option<&mut Channel> {
+        self.channel.as_deref_mut()
+    }
+
     pub(crate) const fn is_open(&self) -> bool {
         self.channel.is_some()
     }
