@@ -18,6 +18,7 @@
 //!          `hex` of both is what is on the line itself: without what a dial-in unit wraps around it
 //! said     at line kind hex                           bytes of no meter: echo, noise, heartbeat, registration
 //! valve    at meter line state cause                  a valve began to move, or arrived; `cause` is a request id
+//! stall    since at                                   the simulator did not run for over 300 ms
 //! stop     at                                         the field ended in good order; last entry
 //! ```
 //!
@@ -101,6 +102,13 @@ pub enum Event {
         state: ValveIs,
         /// The request that caused it.
         cause: u64,
+    },
+    /// The simulator did not run.
+    Stall {
+        /// When it last ran.
+        since: Stamp,
+        /// When it ran again.
+        at: Stamp,
     },
     /// The field ended in good order.
     Stop {

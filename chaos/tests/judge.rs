@@ -424,6 +424,25 @@ fn a_node_that_speaks_while_another_waits_for_a_silent_meter_overlaps() {
 }
 
 #[test]
+fn only_a_long_stall_of_the_simulator_at_that_time_excuses_an_overlap() {
+    for (since, until, overlaps) in [(21.5, 23.0, 1), (22.5, 23.99, 0), (23.5, 23.99, 1), (26.5, 28.0, 1)] {
+        let mut run = Run::clean();
+        run.events.push(Event::Stall { since: at(since), at: at(until) });
+        assert_eq!(run.speech(24.05, &tcp(3, 8), "b", None).judge(30.0).overlaps, overlaps, "{since} to {until}");
+    }
+}
+
+#[test]
+fn the_answer_to_a_request_that_a_stalled_simulator_saw_late_needs_no_row() {
+    for (until, missing) in [(3.0, 1), (3.99, 0)] {
+        let mut run = Run::new();
+        run.events.push(Event::Stall { since: at(until - 0.5), at: at(until) });
+        run.speech(4.0, &tcp(2, 7), "a", Some(values(1))).speech(5.0, &tcp(2, 7), "b", None);
+        assert_eq!(run.judge(9.0).missing, missing, "until {until}");
+    }
+}
+
+#[test]
 fn a_node_that_closed_the_line_no_longer_speaks() {
     let mut run = Run::clean();
     run.speech(34.0, &tcp(2, 7), "b", None).close(34.6, &tcp(2, 7));

@@ -29,6 +29,7 @@ pub mod physics;
 pub mod reply;
 pub mod request_scanner;
 pub mod responder;
+mod stalls;
 pub mod tcp;
 pub mod telnet;
 pub mod terminal;
@@ -81,6 +82,7 @@ impl Field {
         ledger.write(Event::Start { at: Stamp::now(), seed: config.seed });
         let (stop, tasks) = (CancellationToken::new(), TaskTracker::new());
         let shared = Shared { ledger: Arc::new(ledger), stop, tasks, muted: Arc::default(), host };
+        shared.spawn(stalls::watch(Arc::clone(&shared.ledger)));
         let mut field = Self { dir, endpoints: Vec::new(), ports: Vec::new(), lines: BTreeMap::new(), shared, file };
         field.open_lines(config).await?;
         import::write(config, &field.endpoints)?;

@@ -3,6 +3,8 @@
 //! The end of a field that was killed is its last entry.
 
 use std::collections::HashMap;
+use std::ops::Range;
+use std::time::Duration;
 
 use super::schedules::{Schedules, Slot};
 use crate::clock::Stamp;
@@ -10,6 +12,8 @@ use crate::ledger::{Event, LineFacts, MeterFacts};
 
 /// The most slots looked at for one meter: a ledger of years is a mistake in its clock.
 const MOST_SLOTS: usize = 1_000_000;
+/// How long after a stall the simulator still reads what has arrived during it.
+const CATCH_UP: Duration = Duration::from_millis(200);
 
 /// The field.
 #[derive(Debug, Clone, Default)]
@@ -20,6 +24,8 @@ pub struct Facts {
     pub meters: HashMap<String, MeterFacts>,
     /// When connections and periods of holding ended, by number.
     pub closed: HashMap<u64, Stamp>,
+    /// When the simulator did not run, and then read what had arrived meanwhile.
+    pub stalls: Vec<Range<Stamp>>,
     /// The last moment of the field.
     pub end: Stamp,
     /// When meters were due by the plant's schedules. Where these say nothing, the ledger's intervals count.
@@ -67,6 +73,11 @@ impl Facts {
         self.meters.get(meter).map_or(1000, |meter| i64::from(meter.interval_s.max(1)) * 1000)
     }
 
+    /// Whether what is stamped with this moment may have arrived much earlier.
+    pub fn is_in_stall(&self, moment_ms: i64) -> bool {
+        self.stalls.iter().any(|stall| (stall.start.wall..stall.end.wall).contains(&(moment_ms * 1000)))
+    }
+
     fn note(&mut self, event: &Event) {
         match event {
             Event::Line(line) => drop(self.lines.insert(line.line.clone(), line.clone())),
@@ -82,6 +93,7 @@ impl Facts {
             | Event::Stop { at } => {
                 self.end = self.end.max(*at);
             }
+            Event::Stall { since, at } => self.stalls.push(*since..at.after(CATCH_UP)),
             Event::Request(request) => self.end = self.end.max(request.at),
             Event::Answer(answer) => self.end = self.end.max(answer.at),
         }

@@ -12,19 +12,23 @@
 //! request with more than one running holder is an overlap by itself. Bytes whose speaker was gone before it could be
 //! seen accuse nobody.
 //!
-//! The stamps of a request are microseconds later, and those of an answer earlier, than the truth.
+//! The stamps of a request are microseconds later, and those of an answer earlier, than the truth. That does not hold while the
+//! simulator is stalled, so a speech that touches a long stall accuses nobody either.
 
 use std::collections::{BTreeSet, HashMap};
+use std::ops::Range;
 
 use super::Finding;
 use super::facts::Facts;
-use crate::clock::micros;
+use crate::clock::{Stamp, micros};
 use crate::ledger::{Answer, Event, Request};
 
 /// Speech without an answer lasts this many answer times.
 const ANSWER_TIMES: i64 = 2;
 /// The answer time of a line the ledger does not describe, µs.
 const DEFAULT_ANSWER_US: i64 = 1_000_000;
+/// The owner of a line has to wait for the replies that a shorter stall delays, µs.
+const LONG_STALL_US: i64 = 1_200_000;
 
 struct Speech<'a> {
     request: &'a Request,
@@ -36,11 +40,14 @@ struct Speech<'a> {
 /// All overlaps of the ledger.
 pub fn check(events: &[Event], facts: &Facts) -> Vec<Finding> {
     let answers = answers(events);
+    let long_stalls = Vec::from_iter(facts.stalls.iter().filter(|it| it.end.mono - it.start.mono > LONG_STALL_US));
     let mut lines: HashMap<&str, Vec<Speech<'_>>> = HashMap::new();
     for event in events {
         if let Event::Request(request) = event {
             let speech = Speech::of(request, answers.get(&request.id).copied(), facts);
-            lines.entry(&request.line).or_default().push(speech);
+            if !long_stalls.iter().any(|stall| speech.touches(stall)) {
+                lines.entry(&request.line).or_default().push(speech);
+            }
         }
     }
     let mut found: Vec<_> = lines.into_values().flat_map(check_line).collect();
@@ -87,6 +94,10 @@ impl<'a> Speech<'a> {
                 .fold(longest, i64::min),
         };
         Self { request, names: request.speaker.names(), from: request.first.mono, to: to.max(request.at.mono) }
+    }
+
+    fn touches(&self, stall: &Range<Stamp>) -> bool {
+        self.from <= stall.end.mono && stall.start.mono <= self.to
     }
 
     fn is_stranger_to(&self, other: &Self) -> bool {

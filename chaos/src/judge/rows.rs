@@ -212,7 +212,9 @@ pub fn unstored(given: &[Given], rows: &Matched, tables: &Tables, facts: &Facts)
         let slots = slots(one, facts);
         let has_row = slots.iter().any(|slot| taken.contains(&(one.meter.as_str(), *slot)));
         let is_held = rows.held.contains(&place) || was_repeated(one, &held, facts);
-        if one.fate != Fate::Accepted || is_held || has_row {
+        // The node may have given up on the request before the simulator saw it.
+        let may_be_late = one.asked_ms.iter().any(|asked| facts.is_in_stall(*asked));
+        if one.fate != Fate::Accepted || is_held || has_row || may_be_late {
             continue;
         }
         let asked = one.asked_ms.iter().map(|asked| facts.slot(&one.meter, *asked).begin);
