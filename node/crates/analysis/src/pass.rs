@@ -17,7 +17,7 @@ use mysql::heat_requests::{Request, Step};
 use mysql::{DatabaseError, PlantZone};
 use raft_store::state::{State, UnixMillis};
 
-use consumption::bills::PAGE_METERS;
+use consumption::bills::{PAGE_METERS, PeerSamples};
 
 /// No day is analysed that is longer ago, years.
 const YEARS_MAX: i16 = 10;
@@ -44,6 +44,7 @@ pub struct Analysis<'a> {
     zone: PlantZone,
     days: AnalysedDays,
     now: UnixMillis,
+    peer_samples: PeerSamples,
 }
 
 impl<'a> Analysis<'a> {
@@ -68,7 +69,7 @@ impl<'a> Analysis<'a> {
             store.set_analysed_days(&days).await?;
             store.commit().await?;
         }
-        Ok(Self { store, state, sanity, zone, days, now })
+        Ok(Self { store, state, sanity, zone, days, now, peer_samples: PeerSamples::default() })
     }
 
     pub async fn run(mut self) -> Result<(), DatabaseError> {

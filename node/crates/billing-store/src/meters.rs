@@ -170,25 +170,13 @@ impl BillingStore {
             .collect())
     }
 
-    /// At most `most` meters from all over `station`; from all over the plant if that has fewer than `least`. They do not depend on what a
-    /// bill selects.
-    pub async fn sample_of_station(
-        &mut self,
-        station: &str,
-        least: usize,
-        most: usize,
-    ) -> Result<Vec<u64>, DatabaseError> {
-        let sql = |circle| {
-            format!(
-                "SELECT meter_id FROM meter WHERE {circle} AND removed_at IS NULL ORDER BY CRC32(meter_id), meter_id LIMIT {most}"
-            )
-        };
-        let mut sample: Vec<u64> = self.select(&sql("station = ?"), vec![station.into()], only).await?;
-        if sample.len() < least {
-            sample = self.select(&sql("TRUE"), Vec::new(), only).await?;
-        }
-        sample.sort_unstable();
-        Ok(sample)
+    /// At most `most` meters from all over `station`, or with `None` from all over the plant, in a fixed pseudo-random order.
+    pub async fn sample_of_meters(&mut self, station: Option<&str>, most: usize) -> Result<Vec<u64>, DatabaseError> {
+        let of_station = if station.is_some() { "station = ? AND" } else { "" };
+        let sql = format!(
+            "SELECT meter_id FROM meter WHERE {of_station} removed_at IS NULL ORDER BY CRC32(meter_id), meter_id LIMIT {most}"
+        );
+        self.select(&sql, Vec::from_iter(station.map(Into::into)), only).await
     }
 
     /// What flowed through each meter in `days`, if the heat analysis has measured all of them: mL, and the joules that this gave

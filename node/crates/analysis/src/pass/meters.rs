@@ -112,6 +112,7 @@ impl Analysis<'_> {
     async fn devices(&mut self, ids: &[u64], period: Days) -> Result<Devices, DatabaseError> {
         let everything = Selector::from_iter([]);
         let calculator = Calculator::new(self.store, Arc::clone(&self.state), self.sanity, period, everything).await?;
+        let calculator = calculator.with_peer_samples(self.peer_samples.clone());
         let mut meters = calculator.meters(self.store, ids).await?;
         let sensors = Vec::from_iter(meters.extract_if(.., |meter| rooms::may_be_sensor(meter)));
         meters.retain(|meter| meter.has(Counter::Energy) && Device::branch(&meter.place.labels).is_none());

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use base::clock::cluster_now;
 use base::config::Sanity;
 use billing::{BUILDING, Days, Place};
+use consumption::bills::PeerSamples;
 use heat_store::{HeatStore, Places};
 use jiff::ToSpan as _;
 use mysql::derived::{Comparison, Entry, Scope};
@@ -25,7 +26,8 @@ impl<'a> Analysis<'a> {
     ) -> Result<Option<Self>, DatabaseError> {
         let zone = PlantZone::new(&state.plant.calendar.zone);
         let days = store.analysed_days().await?.filter(|days| days.zone == zone.name());
-        Ok(days.map(|days| Self { store, state, sanity, zone, days, now: cluster_now() }))
+        let peer_samples = PeerSamples::default();
+        Ok(days.map(|days| Self { store, state, sanity, zone, days, now: cluster_now(), peer_samples }))
     }
 
     /// Those of `days` that are analysed, but for so many of the newest.

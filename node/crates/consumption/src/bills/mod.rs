@@ -24,6 +24,7 @@ mod monthly;
 mod neighbours;
 mod outdated;
 mod peaks;
+mod peer_samples;
 mod references;
 mod remarks;
 mod rows;
@@ -47,6 +48,7 @@ pub(crate) use issued_runs::buildings_with;
 use jiff::civil::Date;
 pub use meters::Meter;
 use mysql::{DatabaseError, PlantZone};
+pub use peer_samples::PeerSamples;
 use raft_store::state::State;
 use raft_store::state::plant::Selector;
 use references::PeerGroups;
@@ -71,6 +73,7 @@ pub struct Calculator {
     weather: DegreeDays,
     /// The same temperatures, for the range of a row.
     season: Season,
+    peer_samples: PeerSamples,
     peer_groups: PeerGroups,
 }
 
@@ -116,9 +119,16 @@ impl Calculator {
             outdoor,
             weather,
             season,
+            peer_samples: PeerSamples::default(),
             peer_groups,
             zone,
         })
+    }
+
+    /// For a caller that makes a calculator for each page of meters.
+    #[must_use]
+    pub fn with_peer_samples(self, peer_samples: PeerSamples) -> Self {
+        Self { peer_samples, ..self }
     }
 
     pub(crate) const fn tariffs(&self) -> &Tariffs {

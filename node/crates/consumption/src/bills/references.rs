@@ -112,10 +112,12 @@ impl Calculator {
         if let Some(peer_group) = known().get(&key) {
             return Ok(Arc::clone(peer_group));
         }
+        let sample = self.peer_samples.of_station(store, station, PEERS).await?;
         let mut meters = Vec::new();
         // Most devices of a station may be allocators and water meters.
         for sampled in [PEERS, PAGE_METERS] {
-            let ids = store.sample_of_station(station, PEERS, sampled).await?;
+            let mut ids = Vec::from_iter(sample.iter().copied().take(sampled));
+            ids.sort_unstable();
             meters = self.of_all_meters().meters(store, &ids).await?;
             meters.retain(|meter| meter.has(counter));
             if 2 * meters.len() >= PEERS || ids.len() < sampled {
