@@ -76,8 +76,8 @@ test: ## installs what is missing; the tests of every crate, and real clusters o
 
 .PHONY: test-slow
 test-slow: ## what CI runs after `make test`: lints, all other node tests, simulation, faults, browser, MySQL, interop, fuzzing, licences; HEARTH_TEST_SKIP=mysql goes on without it
-	@LINTS=1 bash .ci/stages test-slow 'clippy | tools-slow fmt links lint' 'test-node | test-simulation console-check' \
-	    'test-chaos | conformance test-mysql' 'interop console-browser | in-idle-time' test-alone 'smoke | fuzz-short'
+	@LINTS=1 bash .ci/stages test-slow 'clippy | tools-slow' 'test-node | fmt links lint test-simulation console-check' \
+	    'test-chaos interop console-browser | conformance test-mysql in-idle-time' test-alone 'smoke | fuzz-short'
 
 .PHONY: check
 check: tools tools-slow fmt links lint clippy deny doc console-check tests conformance
