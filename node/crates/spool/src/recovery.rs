@@ -8,10 +8,14 @@
 //! The indexes in the file may be what is damaged, so they are not used. The file is read page by page, and every record whose
 //! checksum holds and that was not acknowledged is taken. Where the file no longer says what was acknowledged, the database may
 //! get some records once more, which changes nothing there.
+//!
+//! Free pages keep older versions of table `meta`, and the newest version may be the damaged one. So no record is left out for being
+//! newer than that table says.
 
 use std::collections::{BTreeMap, HashMap};
 use std::fs::{self, File};
 use std::io;
+use std::ops::Range;
 use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
 
@@ -40,7 +44,7 @@ const MAX_MISSED_SLOTS: usize = 100_000;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(super) struct RecoveryResult {
     pub(super) recovered: u64,
-    /// Records that were not acknowledged and are damaged; at least one for each file.
+    /// Records that were not acknowledged and are damaged. Where table `meta` is damaged, an estimate of at least one.
     pub(super) lost: u64,
 }
 
@@ -80,8 +84,9 @@ fn recover_damaged_files(dir: &Path, store: &mut Store) -> Result<RecoveryResult
         let file = File::open(&path).map_err(unusable)?;
         let mut recovery = Recovery {
             store,
-            unacknowledged: unacknowledged_sequences(&file).map_err(unusable)?,
+            backlog: newest_backlog(&file).map_err(unusable)?,
             found: SequenceSet::default(),
+            seen: None,
             damaged: BTreeMap::new(),
         };
         let RecoveryResult { recovered, lost } = recovery.read_file(&file).map_err(unusable)?;
@@ -116,22 +121,41 @@ fn recovered_name(path: &Path) -> PathBuf {
     path.with_file_name(name)
 }
 
-/// The first sequence that was not acknowledged, and the next one to give; by the newest page that says so.
-fn unacknowledged_sequences(file: &File) -> io::Result<Option<(u64, u64)>> {
+/// What the newest intact versions of table `meta` say. An acknowledgement raises `first` and a rewind lowers it, so versions with
+/// the same `next` cannot be put in order.
+#[derive(Debug, Clone, Copy, Default)]
+struct Backlog {
+    lowest_first: u64,
+    highest_first: u64,
+    next: u64,
+}
+
+/// All zero if no version is intact.
+fn newest_backlog(file: &File) -> io::Result<Backlog> {
     let length = file.metadata()?.len();
-    let (mut page, mut newest) = (Vec::new(), None);
+    let mut page = Vec::new();
+    let mut newest = Backlog::default();
     for at in (0..length).step_by(PAGE) {
         read_page(file, at, length, &mut page)?;
-        newest = newest.max(meta_of_page(&page).map(|meta| (meta.next, meta.first)));
+        let Some(Meta { first, next, .. }) = meta_of_page(&page) else { continue };
+        if next > newest.next {
+            newest = Backlog { lowest_first: first, highest_first: first, next };
+        } else if next == newest.next {
+            newest.lowest_first = newest.lowest_first.min(first);
+            newest.highest_first = newest.highest_first.max(first);
+        }
     }
-    Ok(newest.map(|(next, first)| (first, next)))
+    Ok(newest)
 }
 
 /// Reads one damaged file.
 struct Recovery<'s> {
     store: &'s mut Store,
-    unacknowledged: Option<(u64, u64)>,
+    backlog: Backlog,
+    /// Of the intact records.
     found: SequenceSet,
+    /// From the lowest to the highest sequence of the records whose head is intact.
+    seen: Option<Range<u64>>,
     damaged: BTreeMap<u64, RecordHead>,
 }
 
@@ -153,20 +177,34 @@ impl Recovery<'_> {
         let damaged = std::mem::take(&mut self.damaged).into_iter();
         let damaged = damaged.filter(|(sequence, _)| !self.found.contains(*sequence));
         let missed: Vec<_> = damaged.map(|(_, head)| replacement(Some(head), cluster_now().0).to_vec()).collect();
-        let missed = self.append(&missed)?;
-        let expected = match self.unacknowledged {
-            Some((first, next)) => next.saturating_sub(first),
-            None => recovered + missed.max(1),
-        };
-        Ok(RecoveryResult { recovered, lost: expected.saturating_sub(recovered) })
+        self.append(&missed)?;
+        let without_room = self.found.count_from(0) - recovered;
+        Ok(RecoveryResult { recovered, lost: self.not_found() + without_room })
+    }
+
+    /// How many records of the backlog were not found intact.
+    fn not_found(&self) -> u64 {
+        let Backlog { highest_first, next, .. } = self.backlog;
+        let lacking = |first: u64, next: u64| next.saturating_sub(first).saturating_sub(self.found.count_from(first));
+        match &self.seen {
+            // Table `meta` is outdated. Only the records say where the backlog began and ended, and the last one may be unreadable.
+            Some(seen) if seen.end > next => lacking(seen.start.max(highest_first), seen.end) + 1,
+            None if next == 0 => 1,
+            _ => lacking(highest_first, next),
+        }
     }
 
     /// The record, if it is intact, was not acknowledged and was not found before.
     fn new_intact_record(&mut self, sequence: u64, value: &[u8]) -> Option<Vec<u8>> {
-        if self.unacknowledged.is_some_and(|(first, next)| !(first..next).contains(&sequence)) {
+        if sequence < self.backlog.lowest_first {
             return None;
         }
-        match CheckedRecord::check(sequence, value) {
+        let checked = CheckedRecord::check(sequence, value);
+        if checked != CheckedRecord::Damaged(None) {
+            let seen = self.seen.get_or_insert(sequence..sequence);
+            *seen = seen.start.min(sequence)..seen.end.max(sequence + 1);
+        }
+        match checked {
             CheckedRecord::Intact(record) => self.found.insert(sequence).then(|| record.to_vec()),
             CheckedRecord::Damaged(Some(head)) if self.damaged.len() < MAX_MISSED_SLOTS => {
                 self.damaged.insert(sequence, head);
@@ -256,6 +294,15 @@ impl SequenceSet {
         let is_new = *bits & bit == 0;
         *bits |= bit;
         is_new
+    }
+
+    /// How many are at least `first`.
+    fn count_from(&self, first: u64) -> u64 {
+        let count = |(word, bits): (&u64, &u64)| {
+            let below_first = u32::try_from(first.saturating_sub(word * 64)).unwrap_or(u32::MAX);
+            u64::from(bits.checked_shr(below_first).unwrap_or(0).count_ones())
+        };
+        self.0.iter().map(count).sum()
     }
 
     fn contains(&self, sequence: u64) -> bool {

@@ -8,6 +8,7 @@ use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use proptest::test_runner::RngSeed;
 use redb::backends::InMemoryBackend;
 use redb::{Database, StorageBackend};
 
@@ -253,7 +254,8 @@ fn whichever_bit_is_flipped_no_wrong_reading_is_delivered_and_lost_ones_are_coun
     let places = pages.iter().flat_map(|(number, page)| (0..page.len()).map(move |place| number * 4096 + place));
     let places: Vec<usize> = places.collect();
     let flips = (any::<prop::sample::Index>(), 0_u8..8);
-    let mut runner = proptest::test_runner::TestRunner::new(ProptestConfig::with_cases(150));
+    let config = ProptestConfig { cases: 150, rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() };
+    let mut runner = proptest::test_runner::TestRunner::new(config);
     let outcome = runner.run(&flips, |(place, bit)| {
         let place = *place.get(&places);
         let folder = tempfile::tempdir().unwrap();
@@ -282,6 +284,56 @@ fn whichever_bit_is_flipped_no_wrong_reading_is_delivered_and_lost_ones_are_coun
         Ok(())
     });
     outcome.unwrap();
+}
+
+/// Where the numbers of each version of table `meta` begin.
+fn places_of_meta(bytes: &[u8]) -> Vec<usize> {
+    let last_names = b"spoolversion";
+    let places = (0..bytes.len()).filter(|at| bytes[*at..].starts_with(last_names));
+    places.map(|at| at + last_names.len()).collect()
+}
+
+#[tokio::test]
+async fn whichever_versions_of_the_table_meta_are_damaged_every_waiting_reading_is_delivered() {
+    let dir = tempfile::tempdir().unwrap();
+    let spool = open(dir.path());
+    let file = dir.path().join("spool.redb");
+    let new_file = std::fs::read(&file).unwrap();
+    for meter in 1..=60 {
+        spool.append(&reading(meter)).await.unwrap();
+    }
+    // A free page may keep the very first version for ever.
+    let first_page = places_of_meta(&new_file)[0] / 4096 * 4096;
+    let bytes = [&std::fs::read(&file).unwrap(), &new_file[first_page..][..4096]].concat();
+    let places = places_of_meta(&bytes);
+    assert!((2..=6).contains(&places.len()), "{places:?}");
+    for chosen in 1..1_u32 << places.len() {
+        let mut damaged_bytes = bytes.clone();
+        for (number, place) in places.iter().enumerate() {
+            damaged_bytes[*place] ^= u8::from(chosen >> number & 1 == 1);
+        }
+        let folder = tempfile::tempdir().unwrap();
+        std::fs::write(folder.path().join("spool-damaged-1.redb"), damaged_bytes).unwrap();
+        let (read, damaged, _) = drain(folder.path()).await;
+        assert_eq!(read, (1..=60).collect(), "versions {chosen:b}");
+        assert!(damaged <= 1, "versions {chosen:b}: {damaged} counted");
+    }
+}
+
+#[tokio::test]
+async fn rewound_readings_are_recovered_from_a_damaged_file() {
+    let dir = tempfile::tempdir().unwrap();
+    let config = config::Spool { replay_window: Duration::MAX, ..config::Spool::default() };
+    let spool = Spool::open(dir.path(), &config, Metrics::default()).unwrap();
+    for meter in 1..=9 {
+        spool.append(&reading(meter)).await.unwrap();
+    }
+    spool.acknowledge_and_keep(spool.id(), 9, Keep { generation: 1, agreed_time: Some(1) }).await.unwrap();
+    spool.rewind(0, 1).await.unwrap();
+    let folder = tempfile::tempdir().unwrap();
+    std::fs::copy(dir.path().join("spool.redb"), folder.path().join("spool-damaged-1.redb")).unwrap();
+    let (read, damaged, _) = drain(folder.path()).await;
+    assert_eq!((read, damaged), ((1..=9).collect(), 0));
 }
 
 #[tokio::test]
