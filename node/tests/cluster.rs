@@ -178,9 +178,14 @@ async fn a_voter_that_has_lost_entries_starts_only_on_a_persons_word() {
             .success()
     );
     nodes[back].start();
+    nodes[back].ready().await;
+    // Without the third node, the import is committed only once the leader has the acknowledgement of `back`.
+    let third = (leading + 2) % 3;
+    nodes[third].kill();
     import_lines(&nodes[leading], 3).await;
+    nodes[third].start();
     let has_lines = async |node: &Node| (node.status(true).await?.lines?.held == 3).then_some(());
-    eventually("it has newer entries", || has_lines(&nodes[back])).await;
+    eventually("the third node is back", || has_lines(&nodes[third])).await;
     nodes[back].kill();
     std::fs::remove_dir_all(&nodes[back].data_dir)
         .and_then(|()| std::fs::rename(&older, &nodes[back].data_dir))

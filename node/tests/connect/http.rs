@@ -56,8 +56,11 @@ async fn every_call_has_the_verdict_of_grpc_for_every_role() {
             };
             // Each wrong password counts towards a delay, so the second of two can be the first that is put off.
             let is_put_off = by_grpc == Code::Unauthenticated && status == 429 && json_call.name.starts_with("Access/");
+            // The node may renew its certificate between the two calls, which is the precondition of this one.
+            let is_renewed =
+                json_call.name == "Access/RemoveOldAuthorities" && by_grpc == Code::FailedPrecondition && status == 200;
             assert!(
-                is_put_off || by_http == format!("{by_grpc:?}").to_lowercase(),
+                is_put_off || is_renewed || by_http == format!("{by_grpc:?}").to_lowercase(),
                 "{}: {by_http}, {by_grpc:?}",
                 json_call.name
             );
