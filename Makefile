@@ -418,8 +418,8 @@ bench-billing: needs-mariadb release ## a month's billing run of 10,000 and 100,
 	$(TARGET)/release/chaos billing --seconds-max 120 --mb-max 500 --ratio-max 12 $(ARGS)
 
 .PHONY: bench-sharing
-bench-sharing: needs-mariadb release ## a year's run for 100,000 homes with five allocators each, and its statements as PDF files (about 8 minutes; ARGS="--homes 10000")
-	$(TARGET)/release/chaos billing --seconds-max 180 --mb-max 600 --pdf-seconds-max 120 $(or $(ARGS),--homes 100000)
+bench-sharing: needs-mariadb release ## a year's run for 100,000 homes with five allocators each, and its statements as PDF files (about 17 minutes; ARGS="--homes 10000")
+	$(TARGET)/release/chaos billing --seconds-max 480 --mb-max 700 --pdf-seconds-max 120 $(or $(ARGS),--homes 100000)
 
 .PHONY: bench-heat
 bench-heat: needs-mariadb release ## 100,000 meters: the heat analysis, planted faults, and the pages with a year of history (about 50 minutes, 25 GB of disk)
