@@ -170,9 +170,11 @@ impl LineTask {
                 self.rest(wait).await;
             }
         }
+        // A slot may have ended during the last exchange. Only this task knows why it was missed.
+        self.close_slots().await;
+        self.schedule.block(MissReason::NoOwner, "this node was handing the line over".to_owned());
         Box::pin(self.wait_for_late_replies()).await;
         self.link.close();
-        // A slot may have ended during the last exchange. Only this task knows why it was missed.
         self.close_slots().await;
         self.scan.release();
         self.context.traces.close(self.held.line);

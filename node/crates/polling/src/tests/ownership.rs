@@ -73,6 +73,21 @@ async fn a_line_is_not_released_while_the_reply_to_a_retry_is_under_way() {
 }
 
 #[tokio::test]
+async fn a_slot_that_passes_while_late_replies_are_awaited_is_missed_for_the_handover() {
+    let mut node = TestNode::new(|_| {}).with_lease();
+    let field = Field::new([(1, SimMeter { mute: true, ..SimMeter::new(10) })]);
+    let line = node.cluster.add_line(field.serve_tcp(0), |spec| (spec.repeats, spec.extra_answer_ms) = (0, 1_500));
+    node.cluster.add_meter(line, Address::MbusPrimary(1), 1);
+    node.cluster.assign(line, ME);
+    node.start();
+    let mut requests = field.requests.subscribe();
+    soon(requests.wait_for(|all| !all.is_empty())).await.unwrap();
+    let revoked_at = base::clock::cluster_now();
+    node.cluster.revoke(line, Some(OTHER));
+    node.record(|record| record.slot > revoked_at.0 && reason(record) == "no-owner").await;
+}
+
+#[tokio::test]
 async fn a_line_whose_connection_is_lost_in_an_exchange_is_released_after_the_longest_reply() {
     let mut node = TestNode::new(|_| {}).with_lease();
     let field = Field::new([(1, SimMeter { mute: true, ..SimMeter::new(10) })]);
