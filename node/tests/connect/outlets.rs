@@ -1,6 +1,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 
 use axum::body::Bytes;
@@ -20,6 +20,9 @@ const QUICK_ALARMS: &str = "[alarms]\nfailing_after = '2s'\nretry_max = '1s'\nop
 #[derive(Default)]
 struct Webhook {
     is_up: AtomicBool,
+    /// It takes the notice of a gap even while it is down.
+    takes_gaps: AtomicBool,
+    refusals: AtomicUsize,
     /// Signature and body.
     requests: Mutex<Vec<(String, Bytes)>>,
 }
@@ -42,7 +45,10 @@ impl Webhook {
     }
 
     fn answer(&self, headers: &HeaderMap, body: Bytes) -> (StatusCode, &'static str) {
-        if !self.is_up.load(Ordering::Acquire) {
+        let is_gap = !serde_json::from_slice::<Value>(&body).expect("JSON")["gap"].is_null();
+        let is_taken = self.is_up.load(Ordering::Acquire) || is_gap && self.takes_gaps.load(Ordering::Acquire);
+        if !is_taken {
+            self.refusals.fetch_add(1, Ordering::AcqRel);
             return (StatusCode::BAD_GATEWAY, "internal-detail");
         }
         let signature = headers["hearth-signature"].to_str().expect("text").to_owned();
@@ -128,12 +134,16 @@ async fn a_webhook_that_is_down_delays_no_folder_raises_an_alarm_and_gets_everyt
 
     // As the expiry of the feed leaves it for a receiver that was away too long.
     webhook.is_up.store(false, Ordering::Release);
-    let waits = async || {
-        json(&plant.run("outlet list -o json").await)["outlets"][0]["progress"]["failing_since"].as_u64() > Some(0)
+    let failing_since = async || {
+        let listed = json(&plant.run("outlet list -o json").await);
+        listed["outlets"][0]["progress"]["failing_since"].as_u64().filter(|since| *since > 0)
     };
-    eventually("a delivery waits", async || waits().await.then_some(())).await;
+    eventually("a delivery waits", async || failing_since().await).await;
     value(&server, "UPDATE feed_batch SET reading_keys = NULL");
-    webhook.is_up.store(true, Ordering::Release);
+    let at_expiry = readings(&server).len();
+    eventually("a reading follows the gap", async || (readings(&server).len() > at_expiry).then_some(())).await;
+    let before_notice = failing_since().await.expect("the webhook is down");
+    webhook.takes_gaps.store(true, Ordering::Release);
     let gap = eventually("the webhook is told", async || {
         webhook.deliveries(secret).into_iter().find(|it| !it["gap"].is_null())
     })
@@ -142,6 +152,12 @@ async fn a_webhook_that_is_down_delays_no_folder_raises_an_alarm_and_gets_everyt
     let from: u64 = gap["gap"]["parameters"]["from"].as_str().and_then(|from| from.parse().ok()).expect("a slot");
     let is_before = |key: &&String| key.split('\t').nth(1).and_then(|slot| slot.parse().ok()) < Some(from);
     assert!(readings(&server).iter().filter(is_before).all(|key| webhook.keys(secret).contains(key)));
+
+    // The notice alone does not make the outlet look as if it had caught up.
+    let refusals = || webhook.refusals.load(Ordering::Acquire);
+    let at_notice = refusals();
+    eventually("the next readings are refused", async || (refusals() > at_notice).then_some(())).await;
+    assert_eq!(failing_since().await, Some(before_notice));
 }
 
 #[tokio::test]

@@ -100,14 +100,7 @@ impl Sender {
         if is_first {
             self.pass_written_files(receiver).await?;
         }
-        let limit = receiver.readings_at_once();
-        let query =
-            FeedQuery { start: Start::After(&self.cursor), selectors: self.settings.selector.as_slice(), limit };
-        let page = match self.feed.page(query).await {
-            Ok(page) => page,
-            Err(FeedError::Gap(gap)) => return self.pass_gap(receiver, &gap).await.map(|()| Duration::ZERO),
-            Err(error) => return Err(error.to_string()),
-        };
+        let page = self.next_page(receiver).await?;
         self.progress.backlog = page.backlog;
         self.progress.waiting_since = page.waiting_since;
         self.report();
@@ -127,6 +120,20 @@ impl Sender {
         self.progress.waiting_since = 0;
         let interval = Duration::from_secs(self.settings.interval_s.into());
         Ok(if has_news { interval.max(POLL_EVERY) } else { POLL_EVERY })
+    }
+
+    /// Passes any gap before the page. A step that ended at a gap would clear the error before the backlog is known, and the
+    /// outlet would seem to have caught up.
+    async fn next_page(&mut self, receiver: &mut Receiver) -> Result<Page, String> {
+        loop {
+            let start = Start::After(&self.cursor);
+            let selectors = self.settings.selector.as_slice();
+            match self.feed.page(FeedQuery { start, selectors, limit: receiver.readings_at_once() }).await {
+                Ok(page) => return Ok(page),
+                Err(FeedError::Gap(gap)) => self.pass_gap(receiver, &gap).await?,
+                Err(error) => return Err(error.to_string()),
+            }
+        }
     }
 
     fn follow_state(&mut self) {
