@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, HashMap};
 
 use crate::judge::Options;
 use crate::judge::answers::{self, Given};
-use crate::judge::facts::Facts;
+use crate::judge::facts::{Facts, LostDuty};
 use crate::judge::pushed::Pushed;
 use crate::judge::rows::Matched;
 use crate::judge::schedules::Slot;
@@ -12,6 +12,7 @@ use crate::ledger::{Answer, AnswerKind, Event, Request, Speaker};
 use crate::radio::Delivery;
 use crate::suite::fault::Fault;
 use crate::suite::history::{History, Ms, Span};
+use crate::suite::plant::INTERVAL_MAX_S;
 use crate::suite::radio_plant::{self, RadioMeter};
 
 /// What a node knows of a line can be this old.
@@ -59,7 +60,8 @@ impl Exchange<'_> {
 
 impl<'a> Evidence<'a> {
     pub fn new(history: &'a History, ledger: &'a [Event]) -> Self {
-        let mut facts = Facts { schedules: history.tables.schedules.clone(), ..Facts::of(ledger) };
+        let schedules = history.tables.schedules.clone();
+        let mut facts = Facts { schedules, lost_duties: lost_duties(history), ..Facts::of(ledger) };
         let (mut answers, mut exchanges) = (HashMap::new(), BTreeMap::<_, Vec<_>>::new());
         for event in ledger {
             match event {
@@ -179,4 +181,20 @@ impl<'a> Evidence<'a> {
     pub fn time(&self, moment: Ms) -> String {
         format!("{:.3} s", (moment - self.history.span.from) as f64 / 1e3)
     }
+}
+
+/// A restore takes back the changes of schedule since its backup, but the rows of their slots stay.
+fn lost_duties(history: &History) -> Vec<LostDuty> {
+    let longest_slot_ms = Ms::from(INTERVAL_MAX_S) * 1_000;
+    let mut lost = Vec::new();
+    for injected in &history.faults {
+        let Some(reverted_at) = injected.reverted_at else { continue };
+        let reverted = Span::new(injected.span.from, reverted_at);
+        for import in history.imports.iter().filter(|import| import.span.meets(reverted)) {
+            // The meter is also read for the slot that is open when its schedule changes.
+            let slots = import.span.from - longest_slot_ms..reverted_at;
+            lost.push(LostDuty { meter: import.meter.clone(), slots, longest_slot_ms });
+        }
+    }
+    lost
 }

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::commands::sendings;
+use super::evidence::CLOCK_TOLERANCE;
 use super::{Evidence, Findings};
 use crate::suite::fault::Fault;
 use crate::suite::history::{Ms, Span};
@@ -22,6 +23,9 @@ pub fn restore(evidence: &Evidence, findings: &mut Findings) {
         .map(|(run, at)| (*run, format!("the draft of {}", evidence.time(*at)), *at))
         .collect();
     unique(findings, "run", drafts.iter().map(|(run, name, at)| (*run, name, *at)));
+    for restored_at in history.reversions() {
+        runs_above_lost_ones(evidence, findings, restored_at);
+    }
     for (call, at) in history.commands.iter().flat_map(|call| history.reversions().map(move |at| (call, at))) {
         // One that got no answer was retried, which makes a new command.
         if call.span.to < at && !call.ids.is_empty() {
@@ -36,6 +40,22 @@ pub fn restore(evidence: &Evidence, findings: &mut Findings) {
                 )
             });
         }
+    }
+}
+
+/// Many drafts get no answer, so two drafts that are known seldom have one number. But a lower number can be that of such a draft.
+fn runs_above_lost_ones(evidence: &Evidence, findings: &mut Findings, restored_at: Ms) {
+    let drafted = &evidence.history.bills.drafted;
+    let earlier = drafted.iter().filter(|(_, at)| *at < restored_at);
+    let Some(highest) = earlier.map(|(run, _)| *run).max() else { return };
+    // The last answer of the former cluster may be recorded a moment after its end.
+    for (run, at) in drafted.iter().filter(|(_, at)| *at > restored_at + CLOCK_TOLERANCE) {
+        findings.expect(*run >= highest, *at, || {
+            format!(
+                "run {run} was drafted after the restore at {}, and run {highest} before it",
+                evidence.time(restored_at)
+            )
+        });
     }
 }
 

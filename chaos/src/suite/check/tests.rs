@@ -7,7 +7,7 @@ use crate::clock::Stamp;
 use crate::judge::database::{Missed, SCHEDULED};
 use crate::ledger::{Event, MeterFacts, Request, Speaker};
 use crate::suite::fault::Fault;
-use crate::suite::history::{CommandCall, CommandEnd, History, Injected, PlayedEpisode, RegisterCall, Span};
+use crate::suite::history::{CommandCall, CommandEnd, History, Import, Injected, PlayedEpisode, RegisterCall, Span};
 
 pub(super) fn history(fault: Fault, from: Ms, to: Ms) -> History {
     let span = Span::new(from, to);
@@ -124,4 +124,28 @@ fn only_a_restore_may_bring_an_old_value_back() {
         violations("linearizable", &History { registers, ..history(fault, 150, 2_000) }, &[])
     };
     assert_eq!([Fault::Restore, Fault::PowerLossAll].map(after), [0, 1]);
+}
+
+#[test]
+fn a_run_after_a_restore_has_a_higher_number_than_every_run_before_it() {
+    let with_next = |run| {
+        let mut history = history(Fault::RestorePlant, 1_000, 9_000);
+        history.bills.drafted = vec![(21, 500), (34, 2_000), (run, 15_000)];
+        violations("restore", &history, &[])
+    };
+    assert_eq!([23, 34, 35].map(with_next), [1, 1, 0]);
+}
+
+#[test]
+fn a_slot_may_be_longer_than_the_tables_say_only_after_a_change_that_a_restore_took_back() {
+    let slot_ends = |fault, changed_at| {
+        let mut history = history(fault, 10_000, 30_000);
+        history.imports = vec![Import { meter: "m".to_owned(), span: Span::at(changed_at), id: Some(1) }];
+        let ledger = ledger(&[]);
+        let evidence = Evidence::new(&history, &ledger);
+        [12_000, 20_000, 32_000].map(|begin| evidence.facts.slot_end("m", begin))
+    };
+    assert_eq!(slot_ends(Fault::RestorePlant, 22_000), [14_000, 24_000, 34_000]);
+    assert_eq!(slot_ends(Fault::RestorePlant, 5_000), [14_000, 22_000, 34_000]);
+    assert_eq!(slot_ends(Fault::Kill, 22_000), [14_000, 22_000, 34_000]);
 }
