@@ -108,9 +108,13 @@ fn narrow_rights(state: &mut State, name: &str, rights: &str) {
         let term = (label.to_owned(), value.to_owned());
         terms.extend((!terms.contains(&term)).then_some(term));
     }
-    let area = (!terms.is_empty()).then(|| terms.into_iter().collect());
+    let joined: Option<Selector> = (!terms.is_empty()).then(|| terms.into_iter().collect());
+    // An area is stored as text, and a state with too many terms in one could not be read again.
+    let is_too_long = joined.as_ref().is_some_and(|area| area.to_string().parse::<Selector>().is_err());
+    let area = if is_too_long { user.area.clone() } else { joined };
     let change = AccessChange::SetUser { name: name.to_owned(), role, area, password: None };
-    if matches!(change_access(state, change), Reply::Refused(_)) {
+    let is_refused = matches!(change_access(state, change), Reply::Refused(_));
+    if is_refused || is_too_long {
         lock_out(state, name);
     }
 }
@@ -149,6 +153,19 @@ mod tests {
             assert_eq!(user.role, left);
             assert_eq!(user.area.as_ref().map(ToString::to_string).as_deref(), area);
         }
+    }
+
+    #[test]
+    fn a_user_whose_areas_do_not_fit_into_one_selector_is_locked_out_and_the_area_stays_readable() {
+        let mut state = state_with(&[("root", Role::Admin), ("li", Role::Clerk)]);
+        for station in 1..=20 {
+            repeat(&mut state, &format!("set user li: new -> clerk for station=S{station}"));
+            let user = state.access.users.get("li").expect("a user");
+            let area = user.area.as_ref().expect("an area");
+            assert_eq!(area.to_string().parse::<Selector>().ok().as_ref(), Some(area));
+            assert_eq!(user.password.0.is_empty(), station > 16, "after {station} areas");
+        }
+        assert!(state.access.tokens.values().all(|token| token.user != "li"));
     }
 
     #[test]
