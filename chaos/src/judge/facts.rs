@@ -17,7 +17,7 @@ const CATCH_UP: Duration = Duration::from_millis(200);
 
 /// A time in which a meter may have had a schedule that the tables no longer know.
 #[derive(Debug, Clone)]
-pub struct LostDuty {
+pub struct RevertedSchedule {
     pub meter: String,
     /// When its slots began, Unix ms.
     pub slots: Range<i64>,
@@ -39,8 +39,8 @@ pub struct Facts {
     pub end: Stamp,
     /// When meters were due by the plant's schedules. Where these say nothing, the ledger's intervals count.
     pub schedules: Schedules,
-    /// What a restore may have taken out of those.
-    pub lost_duties: Vec<LostDuty>,
+    /// The schedules that a restore may have removed from the tables.
+    pub reverted_schedules: Vec<RevertedSchedule>,
 }
 
 impl Facts {
@@ -66,8 +66,8 @@ impl Facts {
     /// When the slot that begins at `begin_ms` ends, at the latest.
     pub fn slot_end(&self, meter: &str, begin_ms: i64) -> i64 {
         let known = self.schedules.end_of(meter, begin_ms).unwrap_or_else(|| begin_ms + self.interval_ms(meter));
-        let lost = self.lost_duties.iter().filter(|duty| duty.meter == meter && duty.slots.contains(&begin_ms));
-        lost.map(|duty| begin_ms + duty.longest_slot_ms).fold(known, i64::max)
+        let reverted = self.reverted_schedules.iter().filter(|it| it.meter == meter && it.slots.contains(&begin_ms));
+        reverted.map(|schedule| begin_ms + schedule.longest_slot_ms).fold(known, i64::max)
     }
 
     /// The slots of a meter from `first` on that were over when the field ended.

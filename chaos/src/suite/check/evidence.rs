@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, HashMap};
 
 use crate::judge::Options;
 use crate::judge::answers::{self, Given};
-use crate::judge::facts::{Facts, LostDuty};
+use crate::judge::facts::{Facts, RevertedSchedule};
 use crate::judge::pushed::Pushed;
 use crate::judge::rows::Matched;
 use crate::judge::schedules::Slot;
@@ -61,7 +61,7 @@ impl Exchange<'_> {
 impl<'a> Evidence<'a> {
     pub fn new(history: &'a History, ledger: &'a [Event]) -> Self {
         let schedules = history.tables.schedules.clone();
-        let mut facts = Facts { schedules, lost_duties: lost_duties(history), ..Facts::of(ledger) };
+        let mut facts = Facts { schedules, reverted_schedules: reverted_schedules(history), ..Facts::of(ledger) };
         let (mut answers, mut exchanges) = (HashMap::new(), BTreeMap::<_, Vec<_>>::new());
         for event in ledger {
             match event {
@@ -184,7 +184,7 @@ impl<'a> Evidence<'a> {
 }
 
 /// A restore takes back the changes of schedule since its backup, but the rows of their slots stay.
-fn lost_duties(history: &History) -> Vec<LostDuty> {
+fn reverted_schedules(history: &History) -> Vec<RevertedSchedule> {
     let longest_slot_ms = Ms::from(INTERVAL_MAX_S) * 1_000;
     let mut lost = Vec::new();
     for injected in &history.faults {
@@ -193,7 +193,7 @@ fn lost_duties(history: &History) -> Vec<LostDuty> {
         for import in history.imports.iter().filter(|import| import.span.meets(reverted)) {
             // The meter is also read for the slot that is open when its schedule changes.
             let slots = import.span.from - longest_slot_ms..reverted_at;
-            lost.push(LostDuty { meter: import.meter.clone(), slots, longest_slot_ms });
+            lost.push(RevertedSchedule { meter: import.meter.clone(), slots, longest_slot_ms });
         }
     }
     lost

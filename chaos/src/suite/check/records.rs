@@ -43,7 +43,7 @@ pub fn restore(evidence: &Evidence, findings: &mut Findings) {
     }
 }
 
-/// Many drafts get no answer, so two drafts that are known seldom have one number. But a lower number can be that of such a draft.
+/// The history lacks the numbers of drafts that got no answer. So any lower number after a restore may have been given twice.
 fn runs_above_lost_ones(evidence: &Evidence, findings: &mut Findings, restored_at: Ms) {
     let drafted = &evidence.history.bills.drafted;
     let earlier = drafted.iter().filter(|(_, at)| *at < restored_at);
