@@ -8,6 +8,7 @@ use anyhow::{Context as _, Result};
 use test_support::wmbus::Record;
 
 use super::Client;
+use super::billing::accept_loss;
 use crate::radio::{Uplink, message};
 use crate::suite::history::{ComparedTables, DAY, Ms, now};
 use crate::suite::radio_plant::{BACKLOG_INTERVAL_S, BACKLOG_METER, EAST, backlog_transmitter};
@@ -93,6 +94,8 @@ pub async fn compare_counts(bed: &Testbed, past: Past) -> Result<()> {
     let day =
         bed.database.query::<String>(&format!("SELECT CAST(DATE({}) AS CHAR)", moment(past.from))).await?.concat();
     let verify = async || {
+        // Hearth verifies nothing while it misses data, and a run that ends here leaves the bills unjudged.
+        accept_loss(bed, 1).await;
         // The exit code is 1 if a table is wrong.
         let output = bed.api.hearth_output(&["database", "verify", "--from", &day, "-o", "json"]).await?;
         let complaint = || String::from_utf8_lossy(&output.stderr).into_owned();

@@ -177,7 +177,7 @@ fn amount(row: BillRow) -> BillAmount {
 }
 
 /// If the last so many statuses name one. What is given up is missing from the list of issued runs, and so is judged.
-async fn accept_loss(bed: &Testbed, statuses: usize) {
+pub(super) async fn accept_loss(bed: &Testbed, statuses: usize) {
     let is_lasting = bed.recorder.with(|history| {
         let newest = history.statuses.iter().rev().take(statuses);
         newest.filter(|status| status.problems.iter().any(|(code, _)| code == "data-missing")).count() == statuses
