@@ -1,6 +1,6 @@
 // The walks of docs/walks, each as its page describes it.
 import { beforeAll, describe, expect, test } from "vitest";
-import { answer, click, downloaded, fill, press, reads, type Visitor, visits } from "./visitor";
+import { answer, click, downloaded, fill, press, reads, send, type Visitor, visits } from "./visitor";
 import { PATIENCE_MS, townOf, Walk } from "./walk";
 
 const DAY = 86_400_000;
@@ -107,7 +107,9 @@ describe("in one town", () => {
     await walk.picture("billing-review");
     const counted = Number(json("billing", "rows", "1", "--status", "held").rows[0].row.used_in_unit);
     await walk.choose("Give an amount…");
-    await answer(page, { amount: String(counted + 300), reason: "agreed with the tenant" });
+    await send(page, { amount: "300", reason: "agreed with the tenant" });
+    await reads(page, "dialog [role=alert]", "300 kWh is far from the calculated");
+    await answer(page, { amount: String(counted + 300) });
     await reads(page, "main", "No row is held for review.");
 
     await walk.choose("Overview", ".billing-tabs");

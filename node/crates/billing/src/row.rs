@@ -71,12 +71,16 @@ impl Row {
         Place::of(&self.labels)
     }
 
-    /// Whether a typed `amount` may be a slip: it is not what a second calculation expects, and less than half or more than twice
-    /// the row's.
+    /// Whether a typed `amount` may be a slip: it is less than half or more than twice the row's. The expected range often
+    /// begins at zero, so it excuses such an amount only if the row's own is missing, zero or outside the range.
     pub fn is_far_from(&self, amount: i64) -> bool {
-        let is_expected = self.expected.as_ref().is_some_and(|(low, high, _)| (*low..=*high).contains(&amount));
-        let is_near = |used: i64| (used / 2..=used.saturating_mul(2)).contains(&amount);
-        !is_expected && self.used.map_or(self.expected.is_some(), |used| !is_near(used))
+        let is_expected = |value| self.expected.as_ref().is_some_and(|(low, high, _)| (*low..=*high).contains(&value));
+        let Some(used) = self.used else {
+            return self.expected.is_some() && !is_expected(amount);
+        };
+        let is_near = (used / 2..=used.saturating_mul(2)).contains(&amount);
+        let is_used_plausible = used > 0 && is_expected(used);
+        !is_near && (is_used_plausible || !is_expected(amount))
     }
 
     /// What it measures, if it is a heat meter between the main meter and the homes.

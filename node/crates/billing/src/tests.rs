@@ -257,3 +257,19 @@ fn a_stored_value_that_cannot_be_read_is_neither_zero_nor_a_default() {
         assert_eq!(RunRow::read(api::RunRow { row: Some(row), ..Default::default() }), None);
     }
 }
+
+#[test]
+fn a_wide_expected_range_does_not_excuse_a_slip_beside_a_plausible_amount() {
+    let far_amounts = |used: Option<i64>, range: Option<(i64, i64)>| {
+        let expected = range.map(|(low, high)| (low, high, "area".to_owned()));
+        let row = Row { used, expected, ..row() };
+        Vec::from_iter([300, 14_800, 90_000].into_iter().filter(|amount| row.is_far_from(*amount)))
+    };
+    assert_eq!(far_amounts(Some(14_500), Some((0, 40_000))), [300, 90_000]);
+    assert_eq!(far_amounts(Some(14_500), Some((8_000, i64::MAX))), [300, 90_000]);
+    assert_eq!(far_amounts(Some(14_500), None), [300, 90_000]);
+    assert_eq!(far_amounts(Some(14_500_000), Some((8_000, 23_000))), [300, 90_000]);
+    assert_eq!(far_amounts(Some(0), Some((0, 40_000))), [90_000]);
+    assert_eq!(far_amounts(None, Some((0, 40_000))), [90_000]);
+    assert_eq!(far_amounts(None, None), [0; 0]);
+}
