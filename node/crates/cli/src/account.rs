@@ -142,7 +142,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             let link =
                 delivery.create_link(api::AccountRequest { account }).await.map_err(Failure::of_change)?.into_inner();
             out.show(|| json::message(&link), || link.url.clone())?;
-            eprintln!("it is valid until {}, and is not shown again", utc_time(link.expires_at));
+            eprintln!("the link is valid until {}, and is not shown again", utc_time(link.expires_at));
             Ok(())
         }
         Command::Revoke(Which { account }) => {

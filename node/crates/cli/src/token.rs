@@ -63,12 +63,12 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             let request = api::CreateTokenRequest { user: whom.unwrap_or_default(), name, valid_ms };
             let reply = access.create_token(request).await.map_err(Failure::of_change)?.into_inner();
             eprintln!(
-                "it is not shown again. Programs send it as `authorization: Bearer TOKEN`, people use it with `hearth context add`"
+                "the token is not shown again. Programs send it as `authorization: Bearer TOKEN`, people use it with `hearth context add`"
             );
             let ends = reply.details.as_ref().map_or(0, |details| details.expires_at);
             // The time of a user who logs in with an account of the company is shorter than he may have asked for.
             if ends > 0 {
-                eprintln!("it is valid until {} UTC", utc_time(ends));
+                eprintln!("the token is valid until {} UTC", utc_time(ends));
             }
             out.show(|| json::message(&reply), || reply.token.clone())
         }

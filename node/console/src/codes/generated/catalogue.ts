@@ -1080,7 +1080,7 @@ export const REMARKS: Table = {
   "readings-voided": [{ en: "readings of {day|day} were voided", zh: "{day|day} 的读数已作废", de: "Ablesungen vom {day|day} wurden storniert" }],
   "settled": [{ zh: "用量由 {user} 核定：{reason}", de: "Verbrauch von {user} festgesetzt: {reason}" }],
   "begin-differs": [{ zh: "已出账批次 {run} 的期末值与此不同", de: "der ausgestellte Lauf {run} endete mit einem anderen Stand" }],
-  "no-tariff": [{ en: "no tariff covers {from|day} to {to|end}: set one", zh: "{from|day} 至 {to|end} 没有适用的价格：请设置", de: "kein Tarif gilt von {from|day} bis {to|end}: Legen Sie einen an" }],
+  "no-tariff": [{ en: "no tariff covers {from|day} to {to|end}: set one, or bill another period", zh: "{from|day} 至 {to|end} 没有适用的价格：请设置价格，或改用其他周期", de: "kein Tarif gilt von {from|day} bis {to|end}: Legen Sie einen an, oder rechnen Sie einen anderen Zeitraum ab" }],
   "area-unknown": [{ zh: "价格 {tariff} 需要采暖面积，但面积未知：请为住户设置", de: "die Wohnfläche ist unbekannt, und Tarif {tariff} braucht sie: Erfassen Sie sie bei der Nutzeinheit" }],
   "currencies-differ": [{ zh: "本周期的价格使用不同货币：请分别结算", de: "die Tarife dieses Zeitraums haben verschiedene Währungen: Rechnen Sie ihre Zeiträume getrennt ab" }],
   "building-meter-missing": [{ zh: "价格 {tariff} 按楼栋表分摊，但该楼栋没有总表：请添加一块只有楼栋位置、没有户号的热表", de: "Tarif {tariff} verteilt den Zähler des Gebäudes, aber es hat keinen: Legen Sie einen Zähler mit diesem Ort und ohne Wohnung an" }],

@@ -107,7 +107,7 @@ async fn token(command: TokenCommand, session: &Session, out: Out) -> Result<(),
             let reply = radio.create_delivery_token(api::CreateDeliveryTokenRequest { line, name }).await;
             let reply = reply.map_err(Failure::of_change)?.into_inner();
             eprintln!(
-                "it is not shown again. Post to https://NODE/push with `Authorization: Bearer TOKEN`, or with ?token=TOKEN"
+                "the token is not shown again. Post to https://NODE/push with `Authorization: Bearer TOKEN`, or with ?token=TOKEN"
             );
             out.show(|| json::message(&reply), || reply.token.clone())
         }

@@ -28,7 +28,7 @@ export const w = words({
   paid: ["Paid", "已缴", "Gezahlt"],
   wouldPay: ["Would pay", "试算金额", "Würde zahlen"],
   noHomes: ["It selects no home with a meter.", "未选中任何装表住户。", "Sie wählt keine Wohnung mit Zähler aus."],
-  hasList: ["and the charges of its price list", "以及价目表中的费用项", "und die Posten der Preisliste"],
+  hasList: ["Charges by a price list", "按价目表计费", "Posten nach Preisliste"],
 });
 
 const EXAMPLE = `name = "town"
