@@ -100,7 +100,7 @@ async fn archived_days_outlast_an_empty_mount_point_and_an_older_dump_and_a_dama
     let Some(office) = with_old_days(&format!("compare_every = '500ms'\n{ARCHIVE}url = {folder:?}\n")).await else {
         return;
     };
-    office.on_its_machine("database dump empty.dump").expect("it is dumped");
+    let dump = office.dump("empty.dump");
     eventually("the archive is marked", async || folder.join("hearth-cluster").exists().then_some(())).await;
     office.store(&[("good", daily(-15..=45, |day| 3_000 + 20 * day))]);
     let answers = || {
@@ -125,7 +125,7 @@ async fn archived_days_outlast_an_empty_mount_point_and_an_older_dump_and_a_dama
     std::fs::rename(&share, &folder).expect("it is mounted");
     office.until(&archived.replace("MIN(is_verified)", "SUM(readings * is_verified) = 61")).await;
 
-    office.on_its_machine("database restore empty.dump --yes").expect("it is restored");
+    office.roll_back(&dump).await;
     office.problem("database-rolled-back").await;
     assert_eq!(answers(), whole);
     office.roll_up().await;

@@ -37,6 +37,8 @@ async fn runs_are_numbered_without_gaps_and_outlast_a_change_of_server_and_an_ol
     database(&["dump"]);
     assert_eq!(issue("2025-10"), "2");
     let issued = clerk.json("billing show 2");
+    // Its audit row is stored with a checkpoint that the dump lacks.
+    galera.nodes[0].until("SELECT COUNT(*) FROM audit WHERE what LIKE 'issue billing run 2 %'", "1").await;
 
     galera.nodes[0].sql("SET GLOBAL wsrep_reject_queries = ALL").await;
     database(&["restore", "--yes"]);

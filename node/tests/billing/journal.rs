@@ -55,7 +55,7 @@ async fn a_change_is_on_a_second_node_before_it_is_answered() {
     eventually("a new node fetches the earlier changes", async || (files(&third) >= 6).then_some(())).await;
 
     let links = ["B", "C"].map(|account| office.link(account));
-    office.on_its_machine("database dump old.dump").expect("it is dumped");
+    let dump = office.dump("old.dump");
     let clerk = Clerk::admin(&office.admin.path(""), &third);
     clerk.run("billing draft --month 2025-11 --for household=1");
     clerk.run("billing issue 1 --yes");
@@ -63,7 +63,7 @@ async fn a_change_is_on_a_second_node_before_it_is_answered() {
     third.kill();
     std::fs::remove_dir_all(&third.data_dir).expect("it is there");
 
-    office.on_its_machine("database restore old.dump --yes").expect("it is restored");
+    office.roll_back(&dump).await;
     let remove = async || {
         office.admin.command("node remove n3 --accept-loss --yes").output().ok()?.status.success().then_some(())
     };
@@ -81,12 +81,12 @@ async fn what_a_change_took_away_is_taken_again_if_no_node_has_its_file() {
     let clerk = &office.admin;
     clerk.run(&format!("{HOME}=3 --account D"));
     let [revoked, misdirected, moved_out] = ["B", "C", "D"].map(|account| office.link(account));
-    office.on_its_machine("database dump old.dump").expect("it is dumped");
+    let dump = office.dump("old.dump");
     withdraw(clerk);
     clerk.run(&format!("{HOME}=3 --account E --name Eve --from 2026-01-01"));
     std::fs::remove_dir_all(office.node.data_dir.join("journal")).expect("it is there");
 
-    office.on_its_machine("database restore old.dump --yes").expect("it is restored");
+    office.roll_back(&dump).await;
     office.problem("database-rolled-back").await;
     let missing = office.problem("data-missing").await;
     assert!(missing.contains("account C") && missing.contains("account=E"), "{missing}");

@@ -161,6 +161,13 @@ pub struct Office {
     _dir: TempDir,
 }
 
+/// A dump in the administrator's folder.
+pub struct Dump {
+    file: &'static str,
+    /// The dump has no later checkpoint than the one with this number.
+    checkpoint: String,
+}
+
 impl Office {
     /// `meters` are rows of `name,community,building,household,labels`, on a line where nobody answers.
     pub async fn open(meters: &[String]) -> Option<Self> {
@@ -210,6 +217,17 @@ impl Office {
         let output = output.expect("hearth runs");
         let stdout = String::from_utf8_lossy(&output.stdout).into_owned();
         if output.status.success() { Ok(stdout) } else { Err(stdout + &complaint(&output)) }
+    }
+
+    pub fn dump(&self, file: &'static str) -> Dump {
+        self.on_its_machine(&format!("database dump {file}")).expect("it is dumped");
+        Dump { file, checkpoint: self.sql("SELECT number FROM aa_checkpoint") }
+    }
+
+    /// Waits for a checkpoint that `dump` lacks, since only that makes the restore a rollback, and restores `dump`.
+    pub async fn roll_back(&self, dump: &Dump) {
+        self.until(&format!("SELECT number > {} FROM aa_checkpoint", dump.checkpoint)).await;
+        self.on_its_machine(&format!("database restore {} --yes", dump.file)).expect("it is restored");
     }
 
     /// Takes a backup and a dump, as docs/operate/backup.md says.

@@ -23,7 +23,7 @@ async fn an_issued_run_and_every_entry_come_back_after_an_older_dump() {
     let Some(office) = office().await else { return };
     let clerk = &office.admin;
     clerk.run(&format!("billing draft {MONTH}"));
-    office.on_its_machine("database dump good.dump").expect("it is dumped");
+    let dump = office.dump("good.dump");
     clerk.run("tariff set all --from 2025-10-01 --currency EUR --heat-price 0.16");
     clerk.run("household set community=Elm,building=1,household=1 --name 'Ada'");
     clerk.run("account set A --email ada@example.com");
@@ -45,7 +45,7 @@ async fn an_issued_run_and_every_entry_come_back_after_an_older_dump() {
     assert!(office.on_its_machine("database restore half.dump --yes").is_err_and(|text| text.contains("damaged")));
     assert!(office.on_its_machine("database dump past.csv").is_err_and(|text| text.contains("is no dump")));
     office.sql("CREATE TABLE own (a INT)");
-    office.on_its_machine("database restore good.dump --yes").expect("it is restored");
+    office.roll_back(&dump).await;
     office.problem("database-rolled-back").await;
     assert_eq!((clerk.json("billing show 1"), office.sql(TABLES)), (issued, tables.clone()));
     assert_eq!(office.sql("SELECT COUNT(*) FROM own; SELECT COUNT(*) FROM meter_place"), "0\n1");
@@ -68,7 +68,7 @@ async fn what_cannot_be_put_back_is_named_and_its_days_are_billed_again_only_on_
     let Some(office) = office().await else { return };
     let clerk = &office.admin;
     clerk.run(&format!("billing draft {MONTH}"));
-    office.on_its_machine("database dump good.dump").expect("it is dumped");
+    let dump = office.dump("good.dump");
     clerk.run("tariff set all --from 2025-10-01 --currency EUR --heat-price 0.16");
     clerk.run("billing draft 1");
     clerk.run("billing issue 1 --yes");
@@ -76,7 +76,7 @@ async fn what_cannot_be_put_back_is_named_and_its_days_are_billed_again_only_on_
     clerk.run("household set community=Elm,building=1,household=1 --name 'Ada'");
     clerk.is_refused("database accept-loss --yes", "no loss to accept");
 
-    office.on_its_machine("database restore good.dump --yes").expect("it is restored");
+    office.roll_back(&dump).await;
     assert!(!office.problem("database-rolled-back").await.contains("no loss found"));
     let missing = office.problem("data-missing").await;
     assert!(

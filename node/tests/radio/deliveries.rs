@@ -225,6 +225,8 @@ async fn a_bill_takes_pushed_readings_and_leaves_out_what_measures_no_heat() {
     };
     assert_eq!(network.post(0, &(0..=8 * 24).flat_map(of_hour).collect::<Vec<_>>()).await, "386|0|0|0|0");
     network.expect("SELECT COUNT(*) FROM reading", &["386"]).await;
+    // Billing knows the sensor by its newest reading, and `reading_latest` is written after `reading`.
+    network.expect("SELECT COUNT(*) FROM reading_latest", &["2"]).await;
     let [from, to] = [8, 2].map(|days| time(today - days * 24 * HOUR)[..10].to_owned());
     admin.write("households.csv", "community,building,household,account,area\nPark,1,1,A-1,80\n");
     admin.run("billing import households households.csv");

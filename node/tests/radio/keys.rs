@@ -76,7 +76,8 @@ async fn a_meter_whose_key_a_restore_has_lost_refuses_clear_text_until_it_has_on
         network.post(0, &[heard(&later.mode5(&KEY, 1, &[Record::kwh(10)]), network.ago(4, 0), "roof")]).await,
         "1|0|0|0|0"
     );
-    network.expect_past("reading", later, KWH, &["4|10"]).await;
+    // A restore finds the telegram through `reading_latest`, which is written after `reading`.
+    network.expect("SELECT meter FROM reading_latest_kwh", &["2"]).await;
 
     network.nodes[0].kill();
     let said = network.nodes[0].restore(&network.admin.path("plain.backup"));
