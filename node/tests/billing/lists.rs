@@ -207,6 +207,8 @@ async fn edits_and_the_audit_log_are_sorted(office: &Office) {
     assert_eq!([edits("", 0).await, edits("entered", 0).await, edits("-author", 0).await], [[2, 1], [1, 2], [2, 1]]);
     assert_eq!(edits("what", 1).await, [1]);
 
+    // A refusal is recorded a few seconds later.
+    office.until("SELECT COUNT(*) FROM audit WHERE NOT is_done").await;
     let acts = async |sort: &str, offset, limit| {
         let request = api::ListActsRequest { sort: sort.to_owned(), offset, limit, ..Default::default() };
         AuditClient::new(office.node.channel()).list(request).await.map(|reply| reply.into_inner().acts)
