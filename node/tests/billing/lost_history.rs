@@ -62,10 +62,12 @@ async fn a_restored_plant_gives_no_number_again_and_asks_before_it_issues_mails_
     );
     let oak = pick(&clerk.json("billing draft --month 2025-11 --for community=Oak"), "id");
     clerk.run(&format!("billing issue {oak} --yes"));
+    // A script drafts more than one run a second.
+    let [.., last] = [ELM; 5].map(|draft| pick(&clerk.json(draft), "id"));
 
     restore_plant(&mut office).await;
     let again = pick(&office.admin.json(ELM), "id");
-    assert!(again.parse::<u64>().expect("a number") > oak.parse().expect("a number"), "{again} after {oak}");
+    assert!(again.parse::<u64>().expect("a number") > last.parse().expect("a number"), "{again} after {last}");
     office.admin.run("database acknowledge --revoke-links");
     assert_eq!([office.opens(&revoked).await, office.opens(&kept).await], [false, false]);
 }

@@ -1,5 +1,7 @@
 //! What is in doubt after the cluster or its database went back in time, until a person has decided (docs/operate/backup.md).
 
+use std::time::Duration;
+
 use super::level::FeatureLevel;
 use super::{State, UnixMillis};
 use crate::planted::Bug;
@@ -8,6 +10,8 @@ use crate::planted::Bug;
 const RUN_EPOCH: UnixMillis = UnixMillis(1_767_225_600_000);
 /// Numbers that a restore leaves out if the clock is behind the runs that it knows.
 const SKIPPED_RUNS: u64 = 1_000_000;
+/// A run number that is further ahead of the clock comes from a wrong clock, and is not waited for.
+const RUN_DELAY_MAX: Duration = Duration::from_secs(30);
 
 /// The part of the state about restores.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -113,11 +117,18 @@ impl State {
     }
 }
 
-/// A fixed gap would give the same numbers again if one backup is restored twice. No history has outrun the clock, unless it drafted
-/// more than a run a second since its own restore.
+/// How long a new run waits before it uses `number`. A number that is ahead of the clock could be given again by the next restore.
+pub fn run_delay(number: u64, now: UnixMillis) -> Duration {
+    let reached_at = RUN_EPOCH.plus(number.saturating_mul(1_000));
+    let delay = Duration::from_millis(reached_at.0.saturating_sub(now.0));
+    if delay <= RUN_DELAY_MAX { delay } else { Duration::ZERO }
+}
+
+/// A fixed gap would give the same numbers again if one backup is restored twice. [`run_delay`] keeps every history from outrunning
+/// the clock.
 fn run_above_lost_ones(last_known: u64, at: UnixMillis) -> u64 {
     let by_clock = at.0.saturating_sub(RUN_EPOCH.0) / 1_000;
-    if by_clock > last_known.max(SKIPPED_RUNS) { by_clock } else { last_known.saturating_add(SKIPPED_RUNS) }
+    if by_clock >= last_known.max(SKIPPED_RUNS) { by_clock } else { last_known.saturating_add(SKIPPED_RUNS) }
 }
 
 #[cfg(test)]
@@ -168,23 +179,33 @@ mod tests {
         assert_eq!(run_above_lost_ones(90_000_000, NOW), 91_000_000);
     }
 
+    #[test]
+    fn a_run_waits_only_for_a_number_that_is_just_ahead_of_the_clock() {
+        let by_clock = run_above_lost_ones(0, NOW);
+        let delay = |number| run_delay(number, NOW.plus(400)).as_millis();
+        assert_eq!([1, by_clock, by_clock + 1, by_clock + 3].map(delay), [0, 0, 600, 2_600]);
+        assert_eq!(delay(by_clock + SKIPPED_RUNS), 0);
+        assert_eq!(run_delay(1, UnixMillis(0)), Duration::ZERO);
+    }
+
     proptest! {
         #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..ProptestConfig::default() })]
 
         #[test]
-        fn no_run_number_is_given_twice_whichever_backups_are_restored(lives in prop::collection::vec((0_usize..40, 0_u64..6), 1..12)) {
+        fn no_run_number_is_given_twice_whichever_backups_are_restored(lives in prop::collection::vec((0_usize..40, 0_u64..6, 0_u64..1_500), 1..12)) {
             let mut backups = vec![newest()];
             let mut given = BTreeSet::new();
             let mut now = NOW;
-            for (backup, runs) in lives {
+            for (backup, runs, pause_ms) in lives {
                 let mut state = backups.iter().cycle().nth(backup).cloned().unwrap_or_default();
                 state.assume_lost_history(UnixMillis(1), now);
                 for _ in 0..runs {
                     state.change_inventory(&InventoryChange::NumberRun { above: 0 })?;
+                    now = now.plus(u64::try_from(run_delay(state.inventory.last_run, now).as_millis())?);
                     prop_assert!(given.insert(state.inventory.last_run));
                     backups.push(state.clone());
                 }
-                now = now.plus(1_000 * (runs + 1));
+                now = now.plus(pause_ms);
             }
         }
     }

@@ -9,6 +9,7 @@ use protocol::coded;
 use protocol::codes::{Message, act};
 use raft_store::state::inventory::{InventoryChange, IssuedRun, JournalEntry};
 use raft_store::state::level::FeatureLevel;
+use raft_store::state::restores::run_delay;
 use raft_store::state::{Entry, Reply};
 use tonic::Status;
 
@@ -30,10 +31,12 @@ impl Admin {
             return Ok(None);
         }
         let change = InventoryChange::NumberRun { above: store.last_run().await.map_err(failed)? };
-        match self.propose(Entry::ChangeInventory { term: None, change }).await? {
-            Reply::Applied(number) => Ok(Some(number.into())),
-            other => Err(unexpected_reply(&other)),
-        }
+        let number = match self.propose(Entry::ChangeInventory { term: None, change }).await? {
+            Reply::Applied(number) => u64::from(number),
+            other => return Err(unexpected_reply(&other)),
+        };
+        tokio::time::sleep(run_delay(number, cluster_now())).await;
+        Ok(Some(number))
     }
 
     /// Ends the transaction in which `act` was done.
