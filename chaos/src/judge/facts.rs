@@ -70,6 +70,14 @@ impl Facts {
         reverted.map(|schedule| begin_ms + schedule.longest_slot_ms).fold(known, i64::max)
     }
 
+    /// Whether the slot of `begin_ms` began before a restore took the meter's schedule back, and may still be open at `asked_ms`,
+    /// after that restore.
+    pub fn may_span_restore(&self, meter: &str, begin_ms: i64, asked_ms: i64) -> bool {
+        let mut reverted =
+            self.reverted_schedules.iter().filter(|it| it.meter == meter && it.slots.contains(&begin_ms));
+        reverted.any(|schedule| (schedule.slots.end..begin_ms + schedule.longest_slot_ms).contains(&asked_ms))
+    }
+
     /// The slots of a meter from `first` on that were over when the field ended.
     pub fn due(&self, meter: &str, first: i64) -> Vec<i64> {
         let end = self.end.wall / 1000;
@@ -110,5 +118,21 @@ impl Facts {
             Event::Request(request) => self.end = self.end.max(request.at),
             Event::Answer(answer) => self.end = self.end.max(answer.at),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_slot_that_was_open_at_a_restore_spans_it() {
+        let reverted = RevertedSchedule { meter: "a".to_owned(), slots: 0..13_300, longest_slot_ms: 4_000 };
+        let facts = Facts { reverted_schedules: vec![reverted], ..Facts::default() };
+        assert!(facts.may_span_restore("a", 12_000, 15_400));
+        assert!(!facts.may_span_restore("a", 12_000, 13_000), "asked before the restore");
+        assert!(!facts.may_span_restore("a", 12_000, 16_000), "asked after the longest slot");
+        assert!(!facts.may_span_restore("a", 14_000, 15_400), "begun after the restore");
+        assert!(!facts.may_span_restore("b", 12_000, 15_400), "its schedule was not taken back");
     }
 }

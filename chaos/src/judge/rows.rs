@@ -214,7 +214,12 @@ pub fn unstored(given: &[Given], rows: &Matched, tables: &Tables, facts: &Facts)
         let is_held = rows.held.contains(&place) || was_repeated(one, &held, facts);
         // The node may have given up on the request before the simulator saw it.
         let may_be_late = one.asked_ms.iter().any(|asked| facts.is_in_stall(*asked));
-        if one.fate != Fate::Accepted || is_held || has_row || may_be_late {
+        if one.fate != Fate::Accepted
+            || is_held
+            || has_row
+            || may_be_late
+            || is_stored_before_restore(one, tables, facts)
+        {
             continue;
         }
         let asked = one.asked_ms.iter().map(|asked| facts.slot(&one.meter, *asked).begin);
@@ -229,6 +234,13 @@ pub fn unstored(given: &[Given], rows: &Matched, tables: &Tables, facts: &Facts)
         }
     }
     unstored
+}
+
+/// A restored node polls the open slot of the schedule that it knows. The tables have another schedule for that time, and the first
+/// row of a slot wins.
+fn is_stored_before_restore(one: &Given, tables: &Tables, facts: &Facts) -> bool {
+    let mut rows = tables.rows.iter().filter(|row| row.meter == one.meter);
+    rows.any(|row| one.asked_ms.iter().any(|asked| facts.may_span_restore(&one.meter, row.slot_ms, *asked)))
 }
 
 fn slots(one: &Given, facts: &Facts) -> BTreeSet<i64> {
