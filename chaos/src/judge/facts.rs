@@ -70,8 +70,7 @@ impl Facts {
         reverted.map(|schedule| begin_ms + schedule.longest_slot_ms).fold(known, i64::max)
     }
 
-    /// Whether the slot of `begin_ms` began before a restore took the meter's schedule back, and may still be open at `asked_ms`,
-    /// after that restore.
+    /// Whether a restore took the meter's schedule back between `begin_ms` and `asked_ms`, and the two can lie in one slot.
     pub fn may_span_restore(&self, meter: &str, begin_ms: i64, asked_ms: i64) -> bool {
         let mut reverted =
             self.reverted_schedules.iter().filter(|it| it.meter == meter && it.slots.contains(&begin_ms));
