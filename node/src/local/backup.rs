@@ -218,6 +218,7 @@ pub async fn restore(args: &Restore, reason: &str, out: Out) -> Result<(), Failu
         "a restore needs an empty data directory; --database-only restores just the built-in database of a node",
     )?;
     Identity::refuse_taken(&config.node.data_dir).map_err(anyhow::Error::from)?;
+    args.approval.check_clock(backup.created_at)?;
     match (database.is_some(), config.mysql.builtin) {
         (true, false) => {
             eprintln!("warning: the database in the backup is not restored, because mysql.builtin is not set");

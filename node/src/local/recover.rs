@@ -56,11 +56,12 @@ pub async fn run(args: &Args, reason: &str, out: Out) -> Result<(), Failure> {
         loaded => loaded.map_err(anyhow::Error::from)?.node_id(),
     };
     let mut saved = restore::read_own(&config).map_err(anyhow::Error::from)?;
+    let saved_at = saved.state.database.checkpoint.at;
+    args.approval.check_clock(saved_at.max(saved.state.membership.created_at))?;
     if !args.approval.ask(&saved, None, &config, Some(node), out).await? {
         return Ok(());
     }
     let original = restore::keep_original(&config).map_err(anyhow::Error::from)?;
-    let saved_at = saved.state.database.checkpoint.at;
     let redo = lost_history::assume(&config, &mut saved.state, saved_at).await;
     let act = saved_state::act(&config, coded!(act::ClusterRecovered { node }), reason);
     restore::install(&config, &saved, Some(node), act).map_err(anyhow::Error::from)?;
@@ -75,6 +76,7 @@ async fn from_database(args: &Args, config: &Config, reason: &str, out: Out) -> 
     restore::refuse_existing_store(config).context("--from-database needs an empty data directory")?;
     Identity::refuse_taken(&config.node.data_dir).map_err(anyhow::Error::from)?;
     let (owner, inventory) = examine(config).await?;
+    args.approval.check_clock(inventory.checkpoint_at)?;
     let Inventory { lines, meters, plant, .. } = &inventory;
     let (zone, schedules) = (&plant.calendar.zone, plant.policies.len() as u64);
     let contents =

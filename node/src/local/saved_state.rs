@@ -1,5 +1,6 @@
 //! How a saved state is shown, and how an operator approves that a cluster continues from it.
 
+use base::clock::wall_now;
 use base::config::Config;
 use client::confirm::confirm;
 use client::failure::Failure;
@@ -10,6 +11,7 @@ use control::backup::restore;
 use mysql::dump::Contents;
 use protocol::codes::{Message, counted};
 use protocol::meter::NodeId;
+use raft_store::state::UnixMillis;
 use raft_store::state::record::Act;
 use serde_json::json;
 
@@ -24,9 +26,27 @@ pub struct Approval {
     /// Do it without asking
     #[arg(long)]
     yes: bool,
+    /// Go on although this machine's clock is behind the saved state, because the cluster's time was wrong when it was saved
+    #[arg(long)]
+    accept_clock: bool,
 }
 
 impl Approval {
+    /// Refuses a clock that is behind `saved_at`, since ids continue from the clock.
+    pub fn check_clock(&self, saved_at: UnixMillis) -> Result<(), Failure> {
+        let now = wall_now();
+        if now >= saved_at || self.accept_clock {
+            return Ok(());
+        }
+        Err(Failure::Refused(format!(
+            "this machine's clock shows {} UTC, but the state was saved later, at {} UTC. Ids continue from the clock, and could be \
+             given twice: set the clock, and run the command again. If the clock is right and the cluster's time was ahead, add \
+             --accept-clock",
+            utc_time(now.0),
+            utc_time(saved_at.0)
+        )))
+    }
+
     /// Returns whether to go on.
     pub fn confirm(&self, subject: &str, effect: &str) -> Result<bool, Failure> {
         if self.dry_run {

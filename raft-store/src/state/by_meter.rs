@@ -3,7 +3,7 @@
 //! A clone shares all pages, and a change copies one.
 
 use std::fmt;
-use std::ops::RangeInclusive;
+use std::ops::{Range, RangeInclusive};
 use std::sync::Arc;
 
 use imbl::OrdMap;
@@ -87,6 +87,17 @@ impl<T> ByMeter<T> {
     /// The meters that have a value.
     pub fn keys(&self) -> impl DoubleEndedIterator<Item = MeterId> {
         self.iter().map(|(id, _)| id)
+    }
+
+    /// Cuts the ids from 0 to the highest into ranges of at most `most` meters. A gap between ids, as a restore leaves it, costs no range.
+    pub fn id_ranges(&self, most: u64) -> Vec<Range<u64>> {
+        let mut ranges = Vec::new();
+        let mut start = 0;
+        while let Some((first, _)) = self.range(MeterId(start)..=MeterId(u64::MAX)).next() {
+            ranges.push(start..first.0 + most);
+            start = first.0 + most;
+        }
+        ranges
     }
 
     /// Their values.

@@ -2,8 +2,9 @@
 
 use protocol::meter::NodeId;
 
+use super::level::FeatureLevel;
 use super::membership::Membership;
-use super::{Refused, Reply, UnixMillis};
+use super::{Refused, Reply, State, UnixMillis};
 
 /// A user's word to resume lapses after this: it must not apply to a later restore.
 const RESUME_VALID_MS: u64 = 60_000;
@@ -130,6 +131,14 @@ impl Rollback {
     /// The members whose replay has not ended.
     pub fn awaited(&self, membership: &Membership) -> impl Iterator<Item = NodeId> {
         self.not_replayed.iter().copied().filter(|node| membership.members.contains_key(node))
+    }
+}
+
+impl State {
+    /// Returns the lowest checkpoint with which a database may be read. Before its first one the tables are still being created. 0: the
+    /// feature level has no checkpoints.
+    pub fn readable_checkpoint(&self) -> u64 {
+        self.database.checkpoint.number.max(u64::from(self.level >= FeatureLevel::RECOVERY))
     }
 }
 

@@ -49,6 +49,7 @@ pub mod membership;
 mod meter_index;
 mod meter_labels;
 pub mod numbered_queue;
+pub mod numbering;
 pub mod outlets;
 pub mod plant;
 pub mod presence;

@@ -14,6 +14,7 @@ mod restore;
 use protocol::meter::{Action, CommandId, MeterId};
 
 use super::command::{Command, Outcome};
+use super::numbering::skip_commands;
 use super::{Entry, LogPosition, Reply, State, UnixMillis};
 
 /// How the state relates to the database.
@@ -147,7 +148,8 @@ impl State {
     pub(super) fn skip_unverified_command_ids(&mut self, at: UnixMillis) {
         if let Some(unverified) = self.recovery.unverified {
             let age_ms = at.0.saturating_sub(self.membership.created_at.0);
-            self.commands.next_command = self.commands.next_command.max(unverified.last_command.saturating_add(age_ms));
+            let skipped = skip_commands(unverified.last_command, age_ms, at);
+            self.commands.next_command = self.commands.next_command.max(skipped);
         }
     }
 
@@ -178,13 +180,18 @@ impl State {
     fn advance(&mut self, at: UnixMillis, ids: LastIds, renumber_acts_from: u64) {
         let old = self.recovery.unverified.map_or(self.commands.next_command, |unverified| unverified.last_command);
         self.end_commands_upto(at, CommandId(old));
+        self.raise_ids(ids);
+        self.record.renumber_from(renumber_acts_from);
+    }
+
+    /// Lets each counter continue above `ids`, unless it is higher.
+    fn raise_ids(&mut self, ids: LastIds) {
         let LastIds { node, line, meter, command, act, alarm, alarm_event } = self.last_ids().max(ids);
         self.membership.next_node = node.saturating_add(1);
         (self.registry.next_line, self.registry.next_meter) = (line, meter);
         self.commands.next_command = command;
         (self.alarms.last_number, self.alarms.last_event) = (alarm, alarm_event);
         self.record.next = act;
-        self.record.renumber_from(renumber_acts_from);
     }
 
     fn end_commands_upto(&mut self, at: UnixMillis, last: CommandId) {

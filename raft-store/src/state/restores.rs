@@ -1,17 +1,9 @@
 //! What is in doubt after the cluster or its database went back in time, until a person has decided (docs/operate/backup.md).
 
-use std::time::Duration;
-
 use super::level::FeatureLevel;
+use super::numbering::LostTime;
 use super::{State, UnixMillis};
 use crate::planted::Bug;
-
-/// 2026-01-01. After a restore, the numbers of runs continue from the seconds since then.
-const RUN_EPOCH: UnixMillis = UnixMillis(1_767_225_600_000);
-/// Numbers that a restore leaves out if the clock is behind the runs that it knows.
-const SKIPPED_RUNS: u64 = 1_000_000;
-/// A run number that is further ahead of the clock comes from a wrong clock, and is not waited for.
-const RUN_DELAY_MAX: Duration = Duration::from_secs(30);
 
 /// The part of the state about restores.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -92,6 +84,12 @@ impl Restores {
         self.last.as_ref().filter(|restore| begin < restore.at && !(restore.is_acknowledged && restore.has_mailed))
     }
 
+    /// Returns the time from the state that was last restored until `now`, or until that restore if a clock was ahead then.
+    pub fn lost_time(&self, now: UnixMillis) -> LostTime {
+        let restore = self.last.unwrap_or_default();
+        LostTime { from: restore.saved_at, to: now.max(restore.at) }
+    }
+
     pub(super) fn update(&mut self, change: impl FnOnce(&mut Restore)) {
         if let Some(restore) = &mut self.last {
             change(restore);
@@ -104,7 +102,7 @@ impl State {
     pub fn assume_lost_history(&mut self, saved_at: UnixMillis, at: UnixMillis) {
         let skips_runs = self.level >= FeatureLevel::INVENTORY && !Bug::RestoreReusesRuns.is_planted();
         if skips_runs {
-            self.inventory.last_run = run_above_lost_ones(self.inventory.last_run, at);
+            self.inventory.last_run = LostTime { from: saved_at, to: at }.last_run(self.inventory.last_run);
         }
         if self.level < FeatureLevel::RESTORES {
             return;
@@ -117,29 +115,9 @@ impl State {
     }
 }
 
-/// How long a new run waits before it uses `number`. A number that is ahead of the clock could be given again by the next restore.
-pub fn run_delay(number: u64, now: UnixMillis) -> Duration {
-    let reached_at = RUN_EPOCH.plus(number.saturating_mul(1_000));
-    let delay = Duration::from_millis(reached_at.0.saturating_sub(now.0));
-    if delay <= RUN_DELAY_MAX { delay } else { Duration::ZERO }
-}
-
-/// A fixed gap would give the same numbers again if one backup is restored twice. [`run_delay`] keeps every history from outrunning
-/// the clock.
-fn run_above_lost_ones(last_known: u64, at: UnixMillis) -> u64 {
-    let by_clock = at.0.saturating_sub(RUN_EPOCH.0) / 1_000;
-    if by_clock >= last_known.max(SKIPPED_RUNS) { by_clock } else { last_known.saturating_add(SKIPPED_RUNS) }
-}
-
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeSet;
-
-    use proptest::prelude::*;
-    use proptest::test_runner::RngSeed;
-
     use super::*;
-    use crate::state::inventory::InventoryChange;
 
     const NOW: UnixMillis = UnixMillis(1_800_000_000_000);
 
@@ -171,42 +149,5 @@ mod tests {
         let before = UnixMillis(1);
         assert!(hides(false, false, before) && hides(true, false, before) && hides(false, true, before));
         assert!(!hides(true, true, before) && !hides(false, false, NOW));
-    }
-
-    #[test]
-    fn a_clock_that_is_behind_still_skips_runs() {
-        assert_eq!(run_above_lost_ones(5, UnixMillis(0)), 1_000_005);
-        assert_eq!(run_above_lost_ones(90_000_000, NOW), 91_000_000);
-    }
-
-    #[test]
-    fn a_run_waits_only_for_a_number_that_is_just_ahead_of_the_clock() {
-        let by_clock = run_above_lost_ones(0, NOW);
-        let delay = |number| run_delay(number, NOW.plus(400)).as_millis();
-        assert_eq!([1, by_clock, by_clock + 1, by_clock + 3].map(delay), [0, 0, 600, 2_600]);
-        assert_eq!(delay(by_clock + SKIPPED_RUNS), 0);
-        assert_eq!(run_delay(1, UnixMillis(0)), Duration::ZERO);
-    }
-
-    proptest! {
-        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..ProptestConfig::default() })]
-
-        #[test]
-        fn no_run_number_is_given_twice_whichever_backups_are_restored(lives in prop::collection::vec((0_usize..40, 0_u64..6, 0_u64..1_500), 1..12)) {
-            let mut backups = vec![newest()];
-            let mut given = BTreeSet::new();
-            let mut now = NOW;
-            for (backup, runs, pause_ms) in lives {
-                let mut state = backups.iter().cycle().nth(backup).cloned().unwrap_or_default();
-                state.assume_lost_history(UnixMillis(1), now);
-                for _ in 0..runs {
-                    state.change_inventory(&InventoryChange::NumberRun { above: 0 })?;
-                    now = now.plus(u64::try_from(run_delay(state.inventory.last_run, now).as_millis())?);
-                    prop_assert!(given.insert(state.inventory.last_run));
-                    backups.push(state.clone());
-                }
-                now = now.plus(pause_ms);
-            }
-        }
     }
 }

@@ -18,7 +18,7 @@ use base::clock::cluster_now;
 use base::config::{self, Config};
 use cluster::ticks::Ticks;
 use cluster::{Applied, Cluster};
-use mysql::{DatabaseError, MarkedMeters};
+use mysql::MarkedMeters;
 use protocol::api::admin as api;
 use protocol::api::peer::HeardNode;
 use raft_store::state::Entry;
@@ -85,18 +85,12 @@ impl AlarmUpdater {
     /// Learns from the database which meters had marks before this leadership.
     async fn load_marks(&self) {
         if !self.config.mysql.endpoints.is_empty() {
-            let (marked, mut first) = (MarkedMeters::new(&self.config.mysql), 0);
-            while self.cluster.state().state.registry.meters.keys().next_back().is_some_and(|last| last.0 >= first) {
-                let found: Result<_, DatabaseError> = marked.among(first..first + METERS_AT_ONCE, WATCHED).await;
-                match found {
-                    Ok(found) => {
-                        self.marks.load(found);
-                        first += METERS_AT_ONCE;
-                    }
-                    Err(error) => {
-                        tracing::debug!(%error, "what meters reported is asked again");
-                        tokio::time::sleep(self.config.mysql.retry_max).await;
-                    }
+            let marked = MarkedMeters::new(&self.config.mysql);
+            let ranges = self.cluster.state().state.registry.meters.id_ranges(METERS_AT_ONCE);
+            for meters in ranges {
+                while let Err(error) = marked.among(meters.clone(), WATCHED).await.map(|found| self.marks.load(found)) {
+                    tracing::debug!(%error, "what meters reported is asked again");
+                    tokio::time::sleep(self.config.mysql.retry_max).await;
                 }
             }
         }

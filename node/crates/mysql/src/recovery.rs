@@ -14,6 +14,7 @@ use raft_store::state::plant::duty::Duties;
 use raft_store::state::recovery::LastIds;
 use raft_store::state::{State, UnixMillis};
 pub use registry::{StoredRow, lines_after, meters_after};
+use sql::connection::checkpoint::inspect;
 use sql::connection::{DatabaseError, Session, cell, millis, only, table_names};
 
 /// The leader writes the marks at least this often.
@@ -94,14 +95,15 @@ pub async fn begin_generation(session: &mut Session, generation: u64) -> Result<
         .await
 }
 
-/// The times of the audit rows with these numbers.
+/// The times of `count` audit rows, from number `first` on.
 pub async fn act_times(
     session: &mut Session,
     first: u64,
-    last: u64,
+    count: usize,
 ) -> Result<BTreeMap<u64, UnixMillis>, DatabaseError> {
-    let sql = format!("SELECT act_id AS id, {} AS at_ms FROM audit WHERE act_id BETWEEN ? AND ?", millis("at"));
-    Ok(session.select(&sql, vec![first.into(), last.into()], id_and_time).await?.into_iter().collect())
+    let at = millis("at");
+    let sql = format!("SELECT act_id AS id, {at} AS at_ms FROM audit WHERE act_id >= ? ORDER BY act_id LIMIT {count}");
+    Ok(session.select(&sql, vec![first.into()], id_and_time).await?.into_iter().collect())
 }
 
 /// The next acts after number `after` that were done, with their numbers and texts.
@@ -163,6 +165,8 @@ pub struct Inventory {
     pub meters: u64,
     pub plant: Plant,
     pub last_node: u64,
+    /// When the last checkpoint was written; 0: it has none.
+    pub checkpoint_at: UnixMillis,
     /// Since a leader last wrote its marks. `None`: none ever did, and of the plant only the time zone is known.
     pub idle: Option<Duration>,
 }
@@ -177,7 +181,8 @@ pub async fn inventory(session: &mut Session) -> Result<Inventory, DatabaseError
     let (lines, meters, zone): (u64, u64, Option<String>) = row.ok_or_else(|| session.unexpected("table", "meter"))?;
     let mut plant = Plant::default();
     plant.calendar.zone = zone.unwrap_or(plant.calendar.zone);
-    let unmarked = Inventory { lines, meters, plant, last_node: 0, idle: None };
+    let checkpoint_at = UnixMillis(inspect(session).await?.checkpoint.at);
+    let unmarked = Inventory { lines, meters, plant, last_node: 0, checkpoint_at, idle: None };
     if !table_names(session).await?.iter().any(|table| table == "cluster_progress") {
         return Ok(unmarked);
     }

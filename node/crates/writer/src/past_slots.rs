@@ -66,13 +66,11 @@ async fn read_hour(
     ledger: &LedgerQuery,
     (from, to): (u64, u64),
 ) -> Result<(), DatabaseError> {
-    let last = cluster.state().state.registry.meters.keys().next_back().map_or(0, |meter| meter.0);
-    let mut meter = 0;
-    while meter <= last {
+    let ranges = cluster.state().state.registry.meters.id_ranges(METERS);
+    for meters in ranges {
         let began = Instant::now();
-        let ended = ledger.ended_slots((from, to), (meter, meter + METERS)).await?;
+        let ended = ledger.ended_slots((from, to), (meters.start, meters.end)).await?;
         leader_status.recent_slots().add(ended.iter().filter_map(ended_slot), cluster_now().0);
-        meter += METERS;
         sleep(began.elapsed() * REST).await;
     }
     Ok(())

@@ -18,14 +18,13 @@ use protocol::codes::{Message, counted};
 use protocol::meter::{LineId, MeterId};
 use raft_store::planted::Bug;
 use raft_store::state::level::FeatureLevel;
+use raft_store::state::numbering::LostTime;
 use raft_store::state::record::{Act, RecordedAct};
 use raft_store::state::recovery::{LastIds, RecoveryChange};
 use raft_store::state::{Entry, State, UnixMillis};
 use status::leader_status::LeaderStatus;
 use tokio::time::timeout;
 
-/// Ids that a restore leaves out. Some may have been given while the database was away, and still be in the spool of a former member.
-const SKIPPED_IDS: u64 = 1_000_000;
 /// For the feature level to rise after the first start of a new release.
 const LEVEL_WAIT: Duration = Duration::from_secs(3);
 /// Rows that are named in the audit log as not adopted; the node's log names all.
@@ -131,20 +130,14 @@ fn next_generation(state: &State, stored: u64) -> u64 {
     if is_restored(state) { state.recovery.generation.max(stored) + 1 } else { state.recovery.generation }
 }
 
+/// Skips the ids that the database has, and those that were given while it was away or that went back with it.
 fn next_ids(state: &State, stored: LastIds) -> LastIds {
     if Bug::RestoreReusesIds.is_planted() {
         return state.last_ids();
     }
-    let (ids, gap) = (state.last_ids().max(stored), if is_restored(state) { SKIPPED_IDS } else { 0 });
-    LastIds {
-        node: ids.node,
-        line: ids.line + gap,
-        meter: ids.meter + gap,
-        command: ids.command + gap,
-        act: ids.act + gap,
-        alarm: ids.alarm + gap,
-        alarm_event: ids.alarm_event + gap,
-    }
+    let now = cluster_now();
+    let lost_time = if is_restored(state) { state.restores.lost_time(now) } else { LostTime { from: now, to: now } };
+    lost_time.last_ids(state.last_ids().max(stored))
 }
 
 async fn await_level(cluster: &Cluster, session: &mut Session, level: FeatureLevel) -> Result<(), DatabaseError> {
@@ -237,7 +230,7 @@ async fn restart_duties(cluster: &Cluster, session: &mut Session, applied: &Appl
 /// Acts that waited when the state was saved have been stored since. Those after them have numbers that may be taken.
 async fn first_unstored_act(state: &State, session: &mut Session) -> Result<u64, DatabaseError> {
     let (acts, next) = (&state.record.acts, state.record.next + 1);
-    let stored = recovery::act_times(session, acts.keys().next().copied().unwrap_or(next), next).await?;
+    let stored = recovery::act_times(session, acts.keys().next().copied().unwrap_or(next), acts.len()).await?;
     Ok(acts.iter().find(|(number, act)| stored.get(number) != Some(&act.at)).map_or(next, |(number, _)| *number))
 }
 

@@ -2,21 +2,21 @@
 
 use protocol::meter::{CommandId, NodeId};
 
-use super::Unverified;
+use super::{LastIds, Unverified};
+use crate::planted::Bug;
 use crate::state::level::FeatureLevel;
 use crate::state::membership::{Member, NewNode};
 use crate::state::presence::Presence;
 use crate::state::record::{Act, RecordedAct};
 use crate::state::{State, UnixMillis};
 
-/// Node ids that a restore leaves out. Nodes that joined after the state was saved have them, and so count as removed.
-const SKIPPED_NODE_IDS: u64 = 100;
-
 impl State {
     /// Makes `node` the only member, and returns its id: that of the `survivor`, or else a new one. Open commands end, all lines lose
     /// their owners, and `act` goes into the audit log. `index` is the first log index of the new cluster.
     pub fn restore(&mut self, at: UnixMillis, index: u64, survivor: Option<NodeId>, node: NewNode, act: Act) -> NodeId {
-        let new_id = self.membership.next_node + SKIPPED_NODE_IDS;
+        let last_command = self.commands.next_command;
+        self.skip_lost_ids(at);
+        let new_id = self.membership.next_node;
         let id = survivor.unwrap_or(NodeId(new_id));
         self.forget_machines_except(if survivor.is_some() { &node.name } else { "" });
         let NewNode { name, address, labels } = node;
@@ -32,12 +32,19 @@ impl State {
         }
         self.presence = Presence::default();
         self.assignment.orphan_all(at, "the cluster was restored");
-        let last_command = self.commands.next_command;
         self.end_commands_upto(at, CommandId(last_command));
         self.level = self.level.max(FeatureLevel::RECOVERY);
         let from_index = self.recovery.unverified.map_or(index, |earlier| earlier.from_index);
         self.recovery.unverified = Some(Unverified { from_index, last_command, is_restored: true });
         self.add_act(RecordedAct::done(at, act, protocol::coded!(result::NodeAdded { node: id })));
         id
+    }
+
+    /// Leaves out the ids that may have been given since the state was saved. Nodes with such ids count as removed. Lines and meters
+    /// are first adopted from the database with their ids, so the leader skips theirs, and none is added until then.
+    fn skip_lost_ids(&mut self, at: UnixMillis) {
+        let lost = self.restores.lost_time(at).last_ids(self.last_ids());
+        let skipped = if Bug::RestoreReusesIds.is_planted() { LastIds::default() } else { lost };
+        self.raise_ids(LastIds { node: lost.node, line: 0, meter: 0, ..skipped });
     }
 }

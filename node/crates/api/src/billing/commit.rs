@@ -9,7 +9,7 @@ use protocol::coded;
 use protocol::codes::{Message, act};
 use raft_store::state::inventory::{InventoryChange, IssuedRun, JournalEntry};
 use raft_store::state::level::FeatureLevel;
-use raft_store::state::restores::run_delay;
+use raft_store::state::numbering::run_delay;
 use raft_store::state::{Entry, Reply};
 use tonic::Status;
 

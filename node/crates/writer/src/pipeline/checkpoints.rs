@@ -8,6 +8,7 @@
 //!
 //! A checkpoint goes to the database first and to the log afterwards, so a sound database is never behind the log.
 
+use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -35,6 +36,9 @@ use super::replay::{Generation, Generations};
 const GENERATION_STEP: u64 = 1_000_000_000;
 /// While readings are written, one checkpoint in this time goes to the log. An idle cluster logs none.
 const LOG_EVERY: Duration = Duration::from_secs(10);
+/// Ids of nodes that a rollback lists for the time since its checkpoint. A restore skips billions, and one node that has left is enough
+/// to show that records may be lost.
+const JOINED_NODES_MAX: usize = 100;
 
 pub(super) struct Checkpoints {
     log: DatabaseLog,
@@ -187,6 +191,14 @@ impl Checkpoints {
         Ok(())
     }
 
+    /// Logs the last checkpoint now, if it covers readings that no logged one does.
+    pub(super) async fn log_written_rows(&mut self, session: &mut Session) -> Result<(), DatabaseError> {
+        if !self.has_unlogged_rows {
+            return Ok(());
+        }
+        self.log_last().await.map_err(|error| not_logged(session, &error))
+    }
+
     async fn log_last(&mut self) -> Result<(), ProposeError> {
         let logged = self.log.propose(DatabaseChange::Checkpoint(summary(&self.last))).await;
         self.logged_at = Instant::now();
@@ -215,13 +227,13 @@ fn of_members(mut checkpoint: StoredCheckpoint, membership: &Membership) -> Stor
     checkpoint
 }
 
-/// All nodes but those that had left before `found` was written.
+/// Returns the nodes of `found`, the present members, and the newest ids that were given in between.
 fn may_have_delivered_since(found: &StoredCheckpoint, membership: &Membership) -> Vec<NodeId> {
-    let next_node = found.next_node.max(found.spools.keys().next_back().map_or(0, |newest| newest + 1));
-    let may_have = |node: &NodeId| {
-        node.0 >= next_node || found.spools.contains_key(&node.0) || membership.members.contains_key(node)
-    };
-    (1..membership.next_node).map(NodeId).filter(may_have).collect()
+    let next_node = found.next_node.max(found.spools.keys().next_back().map_or(1, |newest| newest + 1));
+    let joined_since = (next_node..membership.next_node).rev().take(JOINED_NODES_MAX);
+    let mut nodes: BTreeSet<NodeId> = joined_since.chain(found.spools.keys().copied()).map(NodeId).collect();
+    nodes.extend(membership.members.keys());
+    nodes.into_iter().collect()
 }
 
 const fn summary(stored: &StoredCheckpoint) -> Checkpoint {
