@@ -70,6 +70,7 @@ use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
+use writer::flush::FlushService;
 
 /// For the leader to empty the spool of a stopping node.
 const DRAIN_LIMIT: Duration = Duration::from_secs(5);
@@ -173,6 +174,7 @@ struct Shared {
     leader_status: LeaderStatus,
     spool: Spool,
     intake: Intake,
+    flushes: FlushService,
     profiles: Catalogue,
     traces: Traces,
     scan_requests: ScanRequests,
@@ -260,6 +262,7 @@ impl Node {
         let shared = Shared {
             intake: Intake::new(node, applied, spool.clone(), profiles.clone(), Arc::clone(&config), metrics.clone()),
             leader_status: LeaderStatus::new(&config),
+            flushes: FlushService::new(cluster.clone()),
             spool,
             profiles,
             traces: Traces::new(&config.trace),
@@ -334,7 +337,8 @@ impl Node {
         let (first, data_dir) = (NewNode { name, address, labels }, config.node.data_dir.clone());
         background.push(tokio::spawn(found(cluster.clone(), identity, first, data_dir, stop.clone())));
         let (leader_status, intake) = (shared.leader_status.clone(), shared.intake.clone());
-        let leader = Leader { cluster, leader_status, config, metrics, status, intake };
+        let leader =
+            Leader { cluster, leader_status, config, metrics, status, intake, flushes: shared.flushes.clone() };
         Self {
             leader: start_part(|stop| leader.run(stop)),
             polling: start_part(|stop| polling(shared.clone()).run(stop)),

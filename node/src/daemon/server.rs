@@ -30,6 +30,7 @@ use polling::trace::TraceService;
 use protocol::api::DESCRIPTORS;
 use protocol::api::peer::cluster_server::ClusterServer;
 use protocol::api::peer::conditions_server::ConditionsServer;
+use protocol::api::peer::flusher_server::FlusherServer;
 use protocol::api::peer::handover_server::HandoverServer;
 use protocol::api::peer::history_server::HistoryServer;
 use protocol::api::peer::journal_server::JournalServer;
@@ -186,6 +187,7 @@ fn add_node_services(routes: Routes, identity: &Identity, shared: &Shared) -> Ro
         .add_service(HistoryServer::new(missing_freezes))
         .add_service(ReceptionServer::new(shared.intake.clone()))
         .add_service(JournalServer::new(journal))
+        .add_service(FlusherServer::new(shared.flushes.clone()))
         .add_service(handovers)
 }
 

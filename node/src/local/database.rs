@@ -14,6 +14,11 @@ use super::{builtin, database_dump, database_move};
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Command {
+    /// Wait until the database has all that the cluster has accepted so far; exit code 3 if it does not
+    ///
+    /// Readings, lines, meters and audit entries are written at once. A script runs this before it queries or exports what it has just
+    /// sent. Backups, dumps and drafts do it by themselves.
+    Flush(cli::database_flush::Args),
     /// Write the whole database to a file, while the cluster runs
     ///
     /// An earlier dump of that name is replaced only when the new one is whole. The file has names and consumption, and is not encrypted.
@@ -51,6 +56,9 @@ pub struct TakeOver {
 
 pub fn run(command: Command, global: &client::Global, out: client::output::Out) -> Result<(), Failure> {
     match command {
+        Command::Flush(args) => {
+            client::with_session(global, async |session| cli::database_flush::run(args, session, out).await)
+        }
         Command::Dump(args) => client::with_runtime(database_dump::dump(args, out)),
         Command::Restore(args) => client::with_runtime(database_dump::restore(args, out)),
         Command::Move(args) => client::with_runtime(database_move::run(&args, out)),

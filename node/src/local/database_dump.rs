@@ -3,6 +3,7 @@
 use std::fs::File;
 use std::io::{BufReader, BufWriter};
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use anyhow::Context as _;
 use base::config::Config;
@@ -13,12 +14,16 @@ use client::output::Out;
 use mysql::dump::{self, Contents, Dump, DumpError};
 use protocol::codes::counted;
 use serde_json::json;
+use tokio::time::{Instant, sleep};
 
 use super::database_failure::refused;
 use super::database_move::{rows_progress, warn_of_own_objects};
-use super::{builtin, config_file};
+use super::{builtin, config_file, serve};
 
 const ATTEMPTS: u32 = 5;
+/// For a node's process to open its port.
+const START_LIMIT: Duration = Duration::from_secs(30);
+const START_LOOK_EVERY: Duration = Duration::from_millis(100);
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
@@ -75,6 +80,9 @@ pub async fn dump(args: Args, out: Out) -> Result<(), Failure> {
             args.file.display()
         )));
     }
+    if let Err(error) = flush(&config).await {
+        eprintln!("warning: the dump may lack the newest readings and audit entries: {error}");
+    }
     let _database = builtin::ensure_running(&config)?;
     let mut attempts = 1..ATTEMPTS;
     let written = loop {
@@ -86,6 +94,22 @@ pub async fn dump(args: Args, out: Out) -> Result<(), Failure> {
     };
     let contents = written.with_context(|| format!("{} is left as it was", args.file.display()))?;
     args.show(&contents, "dumped to", out)
+}
+
+/// Has this machine's node flush the cluster. A node that is just starting is waited for.
+async fn flush(config: &Config) -> Result<(), Failure> {
+    let is_running = || serve::lock_identity(&config.node.data_dir).is_ok_and(|lock| lock.is_none());
+    let began = Instant::now();
+    loop {
+        match cli::login::node_session(config, &config.local_address()).await {
+            Ok(session) => return cli::database_flush::once(&session).await,
+            Err(Failure::Unreachable(_)) if !is_running() => {
+                return Err(Failure::Unreachable("this machine's node does not run".to_owned()));
+            }
+            Err(Failure::Unreachable(_)) if began.elapsed() < START_LIMIT => sleep(START_LOOK_EVERY).await,
+            Err(failure) => return Err(failure),
+        }
+    }
 }
 
 /// As when the leader has changed the partitions of a table meanwhile.

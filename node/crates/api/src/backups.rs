@@ -27,6 +27,7 @@ impl Backups for Admin {
         }
         // No key leaves the cluster without an entry in the audit log.
         self.record(coded!(act::BackupCreated), None).await?;
+        self.cluster.try_flush().await;
         let backup = Backup::of(&self.read().await?, cluster_now()).for_file(request.get_ref().is_encrypted);
         let (config, runtime) = (Arc::clone(&self.config), Handle::current());
         Ok(Response::new(self.stream(None, PARTS_QUEUED, self.config.admin.export_patience, move |sender| {

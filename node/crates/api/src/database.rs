@@ -25,10 +25,22 @@ impl Database for Admin {
         acknowledge_rollback(api::AcknowledgeRollbackRequest) -> api::AcknowledgeRollbackReply = acknowledge_rollback;
         approve_deletion(api::ApproveDeletionRequest) -> api::ApproveDeletionReply = approve_deletion;
         accept_loss(api::AcceptLossRequest) -> api::AcceptLossReply = accept_loss;
+        flush(api::FlushDatabaseRequest) -> api::FlushDatabaseReply = flush_database;
     }
 }
 
 impl Admin {
+    async fn flush_database(&self, _: api::FlushDatabaseRequest) -> Result<api::FlushDatabaseReply, Status> {
+        if self.config.mysql.endpoints.is_empty() {
+            return Err(coded!(error::NoDatabase).failed_precondition());
+        }
+        match self.cluster.flush().await.map_err(Message::unavailable)?.first() {
+            Some(node) => Err(coded!(error::FlushNodeDown { node }).unavailable()),
+            // This node then knows of the checkpoint, too.
+            None => self.read().await.map(|_| api::FlushDatabaseReply {}),
+        }
+    }
+
     async fn resume_database(&self, _: api::ResumeDatabaseRequest) -> Result<api::ResumeDatabaseReply, Status> {
         self.change_database(DatabaseChange::Resume).await
     }

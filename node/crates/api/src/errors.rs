@@ -62,7 +62,7 @@ pub fn node_stopping() -> Status {
 pub fn database_error(error: DatabaseError) -> Status {
     let message = coded!(error::DatabaseFailed { error });
     match error {
-        DatabaseError::Refused { .. } => message.failed_precondition(),
+        DatabaseError::Refused { .. } if !error.is_missing_table() => message.failed_precondition(),
         _ => message.unavailable(),
     }
 }

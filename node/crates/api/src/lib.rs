@@ -171,7 +171,7 @@ impl Admin {
         stop: CancellationToken,
     ) -> Self {
         let applied = cluster.applied();
-        let expected = ExpectedCheckpoint(Arc::new(move || applied.borrow().state.database.checkpoint.number));
+        let expected = ExpectedCheckpoint(Arc::new(move || applied.borrow().state.readable_checkpoint()));
         Self {
             caller: Caller::default(),
             areas: Areas::default(),

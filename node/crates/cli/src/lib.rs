@@ -14,6 +14,7 @@ pub mod context;
 mod context_add;
 pub mod cost;
 pub mod database;
+pub mod database_flush;
 pub mod database_verify;
 pub mod decode;
 pub mod demo;

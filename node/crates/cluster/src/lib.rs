@@ -16,6 +16,7 @@ pub mod cold_start;
 pub mod consensus;
 mod discovery;
 mod early_snapshots;
+mod flush;
 pub mod founding;
 pub mod heartbeat_sender;
 pub mod heartbeat_table;

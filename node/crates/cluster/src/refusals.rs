@@ -27,6 +27,8 @@ const OTHERS: &str = "many other things";
 pub struct Refusals {
     /// By user, address, and the two texts.
     waiting: Arc<Mutex<HashMap<[String; 4], RecordedAct>>>,
+    /// Held while some are on their way into the log.
+    recording: Arc<tokio::sync::Mutex<()>>,
 }
 
 impl Refusals {
@@ -56,15 +58,30 @@ impl Refusals {
     /// Writes them into the log until `stop`.
     pub async fn record(self, cluster: Cluster, stop: CancellationToken) {
         while stop.run_until_cancelled(tokio::time::sleep(WRITTEN_EVERY)).await.is_some() {
-            let waiting = std::mem::take(&mut *self.waiting.lock().unwrap_or_else(PoisonError::into_inner));
-            if waiting.is_empty() {
-                continue;
-            }
-            if let Err(error) = cluster.propose(Entry::RecordActs { acts: waiting.values().cloned().collect() }).await {
+            if let Err(error) = self.record_now(&cluster).await {
                 tracing::debug!(%error, "refusals are not recorded yet");
-                if !matches!(error, ProposeError::Refused(_)) {
-                    waiting.into_values().for_each(|refusal| self.count(refusal));
-                }
+            }
+        }
+    }
+
+    /// Returns once all that were counted so far are in the log.
+    pub async fn record_now(&self, cluster: &Cluster) -> Result<(), ProposeError> {
+        // In a task of its own, so that a caller who gives up loses none of them.
+        let task = tokio::spawn(self.clone().propose_waiting(cluster.clone()));
+        task.await.map_err(|error| ProposeError::Unknown(error.to_string()))?
+    }
+
+    async fn propose_waiting(self, cluster: Cluster) -> Result<(), ProposeError> {
+        let _turn = self.recording.lock().await;
+        let waiting = std::mem::take(&mut *self.waiting.lock().unwrap_or_else(PoisonError::into_inner));
+        if waiting.is_empty() {
+            return Ok(());
+        }
+        match cluster.propose(Entry::RecordActs { acts: waiting.values().cloned().collect() }).await {
+            Ok(_) | Err(ProposeError::Refused(_)) => Ok(()),
+            Err(error) => {
+                waiting.into_values().for_each(|refusal| self.count(refusal));
+                Err(error)
             }
         }
     }

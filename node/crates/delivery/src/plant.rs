@@ -61,7 +61,7 @@ impl Plant {
             Some(store) => store,
             None => mysql::connect(&self.config.mysql, SessionPurpose::Write).await?.into(),
         };
-        store.require_checkpoint(state.database.checkpoint.number).await?;
+        store.require_checkpoint(state.readable_checkpoint()).await?;
         let expected = state.inventory.last_change;
         ensure!(store.last_change(expected).await? >= expected, "the database lacks changes of billing data");
         Ok(store)

@@ -100,7 +100,7 @@ struct Taken {
 impl Feed {
     pub fn new(cluster: Cluster, config: &Config) -> Self {
         let applied = cluster.applied();
-        let expected = ExpectedCheckpoint(Arc::new(move || applied.borrow().state.database.checkpoint.number));
+        let expected = ExpectedCheckpoint(Arc::new(move || applied.borrow().state.readable_checkpoint()));
         let reader = Reader::new(config.mysql.clone()).expecting(expected);
         Self { cluster, reader, has_database: !config.mysql.endpoints.is_empty() }
     }

@@ -19,29 +19,32 @@ const COPIED_AT_ONCE: usize = 5_000;
 const KEPT: u64 = 10_000;
 
 pub(super) async fn run(cluster: Cluster, history: History, stop: CancellationToken) {
-    Ticks::every(LOOK_EVERY).run(&stop, || move_acts(&cluster, &history)).await;
+    let mut ticks = Ticks::every(LOOK_EVERY);
+    while ticks.next(&stop).await {
+        if let Some(Err(error)) = stop.run_until_cancelled(move_acts(&cluster, &history)).await {
+            tracing::debug!(%error, "the record stays in the replicated state until it is stored");
+        }
+    }
 }
 
-async fn move_acts(cluster: &Cluster, history: &History) {
+/// Moves the oldest acts to the database.
+pub(super) async fn move_acts(cluster: &Cluster, history: &History) -> Result<(), HistoryError> {
     let state = cluster.state().state;
     // A restored state may have given numbers that the database has already: they are corrected first.
     if !cluster.cold_start().is_over() || state.recovery.unverified.is_some() {
-        return;
+        return Err(HistoryError::Unavailable("the cluster is not compared with its database yet".to_owned()));
     }
     let record = &state.record;
     let rows: Vec<ActRow> =
         record.acts.iter().take(COPIED_AT_ONCE).map(|(number, act)| ActRow::of(*number, act)).collect();
-    let Some(last) = rows.last().map(|row| row.number) else { return };
+    let Some(last) = rows.last().map(|row| row.number) else { return Ok(()) };
     let upto = match history.store(HistoryRows::Acts(rows)).await {
         Ok(()) => last,
         Err(HistoryError::NoDatabase) => record.next.saturating_sub(KEPT),
-        Err(error) => return tracing::debug!(%error, "the record stays in the replicated state until it is stored"),
+        Err(error) => return Err(error),
     };
-    let is_kept = record.acts.keys().next().is_none_or(|first| *first > upto);
-    if is_kept {
-        return;
+    if record.acts.range(..=upto).next().is_some() {
+        cluster.propose(Entry::ForgetActs { upto }).await?;
     }
-    if let Err(error) = cluster.propose(Entry::ForgetActs { upto }).await {
-        tracing::debug!(%error, "recorded acts are not removed from the replicated state yet");
-    }
+    Ok(())
 }

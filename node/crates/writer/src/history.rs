@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use base::config;
+use cluster::ProposeError;
 use mysql::{ActRow, CheckpointRows, CommandRow, DatabaseError};
 use raft_store::planted::Bug;
 use tokio::sync::{mpsc, oneshot};
@@ -16,8 +17,22 @@ pub(super) enum HistoryError {
     #[error("no database is configured in mysql.endpoints")]
     NoDatabase,
     /// The database did not take them now.
-    #[error("archive: {0}")]
+    #[error("{0}")]
     Unavailable(String),
+    #[error("lines and meters are still being copied to the database")]
+    RegistryBehind,
+}
+
+impl From<ProposeError> for HistoryError {
+    fn from(error: ProposeError) -> Self {
+        Self::Unavailable(error.to_string())
+    }
+}
+
+impl From<&DatabaseError> for HistoryError {
+    fn from(error: &DatabaseError) -> Self {
+        Self::Unavailable(error.to_string())
+    }
 }
 
 /// What is copied.
@@ -27,6 +42,8 @@ pub(super) enum HistoryRows {
     Commands(Vec<CommandRow>),
     /// What users did, for the table `audit`.
     Acts(Vec<ActRow>),
+    /// What ends a flush: changed lines and meters, `reading_latest`, a logged checkpoint, and the high-water marks.
+    Checkpoint,
 }
 
 /// Rows for the leader's connection.
@@ -37,17 +54,23 @@ pub(super) struct HistoryJob {
 }
 
 impl HistoryJob {
-    /// `None` if nobody waits for them any more: they will be sent again.
-    pub(super) fn rows(&self) -> Option<CheckpointRows<'_>> {
-        (!self.done.is_closed()).then(|| match &self.rows {
-            HistoryRows::Commands(commands) => CheckpointRows::Commands(commands),
-            HistoryRows::Acts(acts) => CheckpointRows::Acts(acts),
-        })
+    /// Whether nobody waits for it any more. Its rows will be sent again.
+    pub(super) fn is_abandoned(&self) -> bool {
+        self.done.is_closed()
     }
 
-    pub(super) fn answer(self, stored: Result<(), &DatabaseError>) {
+    /// `None` for [`HistoryRows::Checkpoint`].
+    pub(super) fn rows(&self) -> Option<CheckpointRows<'_>> {
+        match &self.rows {
+            HistoryRows::Commands(commands) => Some(CheckpointRows::Commands(commands)),
+            HistoryRows::Acts(acts) => Some(CheckpointRows::Acts(acts)),
+            HistoryRows::Checkpoint => None,
+        }
+    }
+
+    pub(super) fn answer(self, stored: Result<(), HistoryError>) {
         // Who asked may have stopped waiting, and will ask again.
-        let _ = self.done.send(stored.map_err(|error| HistoryError::Unavailable(error.to_string())));
+        let _ = self.done.send(stored);
     }
 }
 

@@ -9,6 +9,7 @@
 //!   old readings     database --> Parquet files                              reading_archiver
 //!   recent slots     database --> memory: how the last two days went         past_slots
 //!   restores         highest ids --> database --> a state that is behind     progress_marks, reconcile
+//!   a flush          readings, audit log and marks, all at once              flush
 //! ```
 //!
 //! `missing_freezes` answers the other nodes, and `redecode` corrects stored readings when a user asks.
@@ -17,6 +18,7 @@
 mod audit_log;
 pub mod change_marks;
 mod ended_commands;
+pub mod flush;
 mod history;
 pub mod missing_freezes;
 mod packer;
@@ -35,6 +37,7 @@ use base::clock::cluster_now;
 use base::config::Config;
 use base::metrics::Metrics;
 use cluster::Cluster;
+use flush::FlushService;
 use status::leader_status::LeaderStatus;
 use status::meter_marks::MeterMarks;
 use tokio::sync::Notify;
@@ -42,7 +45,7 @@ use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
 /// For one term of leadership.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct Writer {
     pub cluster: Cluster,
     pub status: LeaderStatus,
@@ -52,7 +55,14 @@ pub struct Writer {
 
 impl Writer {
     /// `archived` is notified whenever the archive has been looked after.
-    pub fn start(&self, tasks: &mut JoinSet<()>, metrics: Metrics, marks: MeterMarks, archived: Arc<Notify>) {
+    pub fn start(
+        &self,
+        tasks: &mut JoinSet<()>,
+        metrics: Metrics,
+        marks: MeterMarks,
+        archived: Arc<Notify>,
+        flushes: &FlushService,
+    ) {
         let (cluster, status) = (|| self.cluster.clone(), || self.status.clone());
         let (config, stop) = (|| Arc::clone(&self.config), || self.stop.clone());
         if let Some(query) = past_slots::query(&self.config) {
@@ -62,7 +72,9 @@ impl Writer {
         }
         let ((history, jobs), keep_ended) =
             (history::History::new(&self.config.mysql), self.config.commands.keep_ended);
-        tasks.spawn(pipeline::run(cluster(), status(), config(), metrics, jobs, marks, stop()));
+        let pipeline = pipeline::Pipeline::new(self.clone());
+        flushes.begin_term(pipeline.flusher(history.clone()));
+        tasks.spawn(pipeline.run(metrics, jobs, marks));
         tasks.spawn(ended_commands::run(cluster(), history.clone(), keep_ended, stop()));
         tasks.spawn(audit_log::run(cluster(), history, stop()));
         tasks.spawn(slot_ledger::LedgerUpdater::new(cluster(), status(), config()).run(stop()));

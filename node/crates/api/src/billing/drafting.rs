@@ -41,6 +41,7 @@ impl Admin {
         request: api::DraftRunRequest,
     ) -> Result<ClientStream<api::DraftProgress>, Status> {
         let permit = self.export_permit()?;
+        self.cluster.try_flush().await;
         self.require_whole_database()?;
         let mut store = self.billing_store().await?;
         let id = self.run_to_draft(&mut store, &request).await?;

@@ -46,6 +46,9 @@ pub async fn run(cluster: Cluster, config: Arc<Config>, metrics: Metrics) {
     let mut copied = None;
     loop {
         let is_in_touch = !cluster.lease().remaining().is_zero();
+        if is_in_touch && config.mysql.uses_builtin() && folder.is_due_now().await {
+            cluster.try_flush().await;
+        }
         let backup = Backup::of(&cluster.state(), cluster_now()).for_file(config.backup.passphrase.get().is_some());
         let is_just_restored = backup.state.recovery.unverified.is_some_and(|unverified| unverified.is_restored);
         let awaits_database = config.mysql.uses_builtin()
@@ -172,9 +175,19 @@ impl Folder {
         drafts.try_for_each(|draft| fs::remove_file(draft.path()))
     }
 
+    fn is_due(&self, now: u64) -> bool {
+        self.newest(now).is_none_or(|newest| Duration::from_millis(now - newest) >= self.settings.every)
+    }
+
+    /// Looks on another thread, since the folder may be a slow network share.
+    async fn is_due_now(self: &Arc<Self>) -> bool {
+        let folder = Arc::clone(self);
+        spawn_blocking(move || folder.is_due(cluster_now().0)).await.unwrap_or(false)
+    }
+
     fn add_if_due(&self, backup: &Backup) -> Result<(), BackupError> {
         let now = backup.created_at.0;
-        if self.newest(now).is_some_and(|newest| Duration::from_millis(now - newest) < self.settings.every) {
+        if !self.is_due(now) {
             return Ok(());
         }
         DirBuilder::new().recursive(true).mode(0o700).create(&self.dir)?;

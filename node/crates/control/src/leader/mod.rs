@@ -57,6 +57,7 @@ pub struct Leader {
     pub metrics: Metrics,
     pub status: StatusSource,
     pub intake: intake::Intake,
+    pub flushes: writer::flush::FlushService,
 }
 
 impl Leader {
@@ -112,7 +113,7 @@ impl Leader {
         let mut tasks = JoinSet::new();
         let (marks, archived) = (MeterMarks::begin(), Arc::new(tokio::sync::Notify::new()));
         let writer = writer::Writer { cluster: cluster(), status: status(), config: config(), stop: stop() };
-        writer.start(&mut tasks, self.metrics.clone(), marks.clone(), Arc::clone(&archived));
+        writer.start(&mut tasks, self.metrics.clone(), marks.clone(), Arc::clone(&archived), &self.flushes);
         let (leader_status, source) = (status(), self.status.clone());
         tasks.spawn(
             AlarmUpdater { cluster: cluster(), leader_status, config: config(), status: source, marks }.run(stop()),

@@ -59,7 +59,7 @@ pub struct Inspection {
     pub flaw: Option<&'static str>,
 }
 
-const EMPTY: &str = "it has no checkpoint: it is empty, or from a dump without one";
+const EMPTY: &str = "it has no checkpoint: its tables are not created yet, or are from a dump without one";
 const PARTLY_RESTORED: &str = "its first and last table differ: a dump is being loaded, or was loaded in part";
 const READINGS_MISSING: &str = "the table reading lacks a row that its checkpoint names: it was restored or emptied";
 

@@ -16,6 +16,7 @@ use base::clock::cluster_now;
 use base::config;
 use base::metrics::Metrics;
 use cluster::Applied;
+use mysql::recovery::raise_marks;
 use mysql::{Clocks, DatabaseError, RecordWriter, Session};
 use raft_store::planted::Bug;
 use raft_store::state::level::FeatureLevel;
@@ -29,7 +30,7 @@ use super::preparation::{self, Preparation};
 use super::registry_sync::RegistrySync;
 use super::retries::tolerate_refused_rows;
 use super::write_loop::WriteLoop;
-use crate::history::HistoryJob;
+use crate::history::{HistoryError, HistoryJob};
 
 /// How often the database's checkpoint and clock are looked at, also while nothing is written.
 const CHECK_EVERY: Duration = Duration::from_secs(5);
@@ -107,7 +108,7 @@ impl Connection {
                 has_batches = self.readings.receive() => if !has_batches {
                     return Ok(());
                 },
-                Some(job) = self.archive.recv() => self.store(&mut writer.session, job).await?,
+                Some(job) = self.archive.recv() => self.store(&mut writer, job).await?,
                 Ok(()) = self.applied.changed() => self.follow_state(&mut writer).await?,
                 () = ready(()), if self.registry.has_more() => self.follow_state(&mut writer).await?,
                 () = sleep_until(check_at) => {
@@ -146,12 +147,32 @@ impl Connection {
         self.readings.repair_latest(session, clocks).await
     }
 
-    async fn store(&mut self, session: &mut Session, job: HistoryJob) -> Result<(), DatabaseError> {
-        let Some(rows) = job.rows() else { return Ok(()) };
+    async fn store(&mut self, writer: &mut RecordWriter, job: HistoryJob) -> Result<(), DatabaseError> {
+        if job.is_abandoned() {
+            return Ok(());
+        }
         self.report.write_begins();
-        let stored = commit(&mut self.checkpoints, session, rows).await;
-        job.answer(stored.as_ref().copied());
+        let stored = if let Some(rows) = job.rows() {
+            commit(&mut self.checkpoints, &mut writer.session, rows).await
+        } else {
+            self.follow_state(writer).await?;
+            if self.registry.has_changes() {
+                job.answer(Err(HistoryError::RegistryBehind));
+                return Ok(());
+            }
+            self.end_flush(&mut writer.session).await
+        };
+        job.answer(stored.as_ref().copied().map_err(HistoryError::from));
         tolerate_refused_rows(stored).map(drop)
+    }
+
+    async fn end_flush(&mut self, session: &mut Session) -> Result<(), DatabaseError> {
+        self.readings.update_latest(session, &mut self.checkpoints).await?;
+        if let Some(checkpoints) = &mut self.checkpoints {
+            checkpoints.log_written_rows(session).await?;
+        }
+        let applied = self.applied.borrow().clone();
+        raise_marks(session, &applied).await.map(drop)
     }
 
     async fn follow_state(&mut self, writer: &mut RecordWriter) -> Result<(), DatabaseError> {

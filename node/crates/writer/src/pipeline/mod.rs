@@ -35,49 +35,71 @@ mod write_loop;
 
 use std::sync::Arc;
 
-use base::config::Config;
 use base::metrics::Metrics;
 use batch_queue::batch_queue;
 use checkpoints::Checkpoints;
-use cluster::Cluster;
 use connection::Connection;
 use database_log::DatabaseLog;
 use database_report::DatabaseReport;
 use preparation::Preparation;
 use protocol::api::admin::DatabaseStatus;
 use protocol::api::admin::database_status::State as DatabaseState;
+pub(super) use replay::{Generation, Generations};
 use spool_puller::{SpoolPullers, WaitingRecords};
-use status::leader_status::LeaderStatus;
 use status::meter_marks::MeterMarks;
-use tokio::sync::mpsc;
-use tokio_util::sync::CancellationToken;
+use tokio::sync::{mpsc, watch};
 use write_loop::WriteLoop;
 
-use crate::history::HistoryJob;
+use crate::Writer;
+use crate::flush::Flusher;
+use crate::history::{History, HistoryJob};
 
-/// Writes until `stop`, also what comes for the `archive`. `marks` is told those of each newest reading.
-pub(super) async fn run(
-    cluster: Cluster,
-    leader_status: LeaderStatus,
-    config: Arc<Config>,
-    metrics: Metrics,
-    archive: mpsc::Receiver<HistoryJob>,
-    marks: MeterMarks,
-    stop: CancellationToken,
-) {
-    if config.mysql.endpoints.is_empty() {
-        leader_status.set_database(DatabaseStatus { state: DatabaseState::None.into(), ..DatabaseStatus::default() });
-        return stop.cancelled().await;
+/// The pipeline of one term, before it runs.
+pub(super) struct Pipeline {
+    writer: Writer,
+    checkpoints: Checkpoints,
+    generations: Generations,
+    pull_now: watch::Sender<()>,
+}
+
+impl Pipeline {
+    pub(super) fn new(writer: Writer) -> Self {
+        let (checkpoints, generations) = Checkpoints::new(DatabaseLog::new(writer.cluster.clone()));
+        Self { writer, checkpoints, generations, pull_now: watch::Sender::new(()) }
     }
-    let waiting = WaitingRecords::default();
-    let (senders, batches) = batch_queue(&config.mysql);
-    let (checkpoints, generations) = Checkpoints::new(DatabaseLog::new(cluster.clone()));
-    let pullers = SpoolPullers::new(Arc::clone(&config), senders, waiting.clone()).with_generations(generations);
-    let report = DatabaseReport::new(leader_status.clone(), waiting);
-    let readings = WriteLoop::new(&config, metrics.clone(), batches, cluster.applied()).with_marks(marks);
-    let preparation = Preparation { cluster: cluster.clone(), leader_status, metrics: metrics.clone() };
-    let connection = Connection::new(&config.mysql, report, metrics, readings, archive, cluster.applied());
-    let connection = connection.with_cluster(preparation, checkpoints);
-    let connect = |node| cluster.peer(node).map_err(|error| error.to_string());
-    tokio::join!(pullers.run(cluster.applied(), connect, stop.clone()), connection.run(stop));
+
+    /// Returns what flushes this pipeline, whose connection takes the jobs of `history`.
+    pub(super) fn flusher(&self, history: History) -> Flusher {
+        let Writer { cluster, status, stop, .. } = self.writer.clone();
+        Flusher {
+            cluster,
+            status,
+            history,
+            generations: self.generations.clone(),
+            pull_now: self.pull_now.clone(),
+            stop,
+        }
+    }
+
+    /// Writes until the term ends, also what comes for the `archive`. `marks` is told those of each newest reading.
+    pub(super) async fn run(self, metrics: Metrics, archive: mpsc::Receiver<HistoryJob>, marks: MeterMarks) {
+        let Self { writer, checkpoints, generations, pull_now } = self;
+        let Writer { cluster, status: leader_status, config, stop } = writer;
+        if config.mysql.endpoints.is_empty() {
+            leader_status
+                .set_database(DatabaseStatus { state: DatabaseState::None.into(), ..DatabaseStatus::default() });
+            return stop.cancelled().await;
+        }
+        let waiting = WaitingRecords::default();
+        let (senders, batches) = batch_queue(&config.mysql);
+        let pullers = SpoolPullers::new(Arc::clone(&config), senders, waiting.clone());
+        let pullers = pullers.with_generations(generations).with_pull_now(pull_now.subscribe());
+        let report = DatabaseReport::new(leader_status.clone(), waiting);
+        let readings = WriteLoop::new(&config, metrics.clone(), batches, cluster.applied()).with_marks(marks);
+        let preparation = Preparation { cluster: cluster.clone(), leader_status, metrics: metrics.clone() };
+        let connection = Connection::new(&config.mysql, report, metrics, readings, archive, cluster.applied());
+        let connection = connection.with_cluster(preparation, checkpoints);
+        let connect = |node| cluster.peer(node).map_err(|error| error.to_string());
+        tokio::join!(pullers.run(cluster.applied(), connect, stop.clone()), connection.run(stop));
+    }
 }

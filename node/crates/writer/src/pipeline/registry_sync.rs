@@ -173,6 +173,11 @@ impl RegistrySync {
         self.backlog.as_ref().is_some_and(|backlog| !backlog.is_empty())
     }
 
+    /// Whether the tables are known to lack a change.
+    pub(super) fn has_changes(&self) -> bool {
+        self.backlog.as_ref().is_some_and(|backlog| !backlog.changed.is_empty())
+    }
+
     /// Has everything copied again. It has to be called after `copy` failed, whose portion is lost then.
     pub(super) fn forget(&mut self) {
         self.backlog = None;

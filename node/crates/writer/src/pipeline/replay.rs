@@ -23,11 +23,11 @@ use tonic::Status;
 use super::database_log::DatabaseLog;
 
 /// `None` until the first checkpoint, and below feature level 3.
-pub(super) type Generations = watch::Receiver<Option<Arc<Generation>>>;
+pub(crate) type Generations = watch::Receiver<Option<Arc<Generation>>>;
 
 /// What the pullers share with one connection of the write loop.
 #[derive(Debug)]
-pub(super) struct Generation {
+pub(crate) struct Generation {
     /// The number of its first checkpoint.
     pub(super) number: u64,
     pub(super) log: DatabaseLog,
@@ -40,7 +40,7 @@ pub(super) struct Generation {
 }
 
 impl Generation {
-    pub(super) fn positions(&self) -> MutexGuard<'_, BTreeMap<u64, SpoolPosition>> {
+    pub(crate) fn positions(&self) -> MutexGuard<'_, BTreeMap<u64, SpoolPosition>> {
         self.positions.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

@@ -69,15 +69,29 @@ pub(super) struct SpoolPullers {
     running: BTreeMap<NodeId, (String, CancellationToken)>,
     tasks: JoinSet<()>,
     generations: Option<Generations>,
+    pull_now: Option<watch::Receiver<()>>,
 }
 
 impl SpoolPullers {
     pub(super) fn new(config: Arc<Config>, batches: BatchSenders, waiting: WaitingRecords) -> Self {
-        Self { config, batches, waiting, running: BTreeMap::new(), tasks: JoinSet::new(), generations: None }
+        Self {
+            config,
+            batches,
+            waiting,
+            running: BTreeMap::new(),
+            tasks: JoinSet::new(),
+            generations: None,
+            pull_now: None,
+        }
     }
 
     pub(super) fn with_generations(self, generations: Generations) -> Self {
         Self { generations: Some(generations), ..self }
+    }
+
+    /// Lets each change of `pull_now` end the pause between two pulls.
+    pub(super) fn with_pull_now(self, pull_now: watch::Receiver<()>) -> Self {
+        Self { pull_now: Some(pull_now), ..self }
     }
 
     /// Runs until `stop`; `connect` makes the channel to a node.
@@ -135,6 +149,7 @@ impl SpoolPullers {
         let running = CancellationToken::new();
         let puller =
             SpoolPuller::new(node, peer, Arc::clone(&self.config), self.batches.for_node(), self.waiting.clone());
+        let puller = SpoolPuller { pull_now: self.pull_now.clone(), ..puller };
         let until = running.clone();
         let pulling = puller.run(self.generations.clone());
         self.tasks.spawn(async move { until.run_until_cancelled(pulling).await.unwrap_or_default() });
@@ -150,6 +165,7 @@ pub(super) struct SpoolPuller {
     waiting: WaitingRecords,
     cursors: SpoolCursors,
     replay: Option<SpoolReplay>,
+    pull_now: Option<watch::Receiver<()>>,
 }
 
 enum PullError {
@@ -180,7 +196,7 @@ impl SpoolPuller {
         let message_bytes = usize::try_from(config.raft.message_bytes.as_u64()).unwrap_or(usize::MAX);
         let client = SpoolClient::new(peer).max_decoding_message_size(message_bytes);
         let cursors = SpoolCursors::new(CursorLimits::new(&config));
-        Self { node, client, config, batches, waiting, cursors, replay: None }
+        Self { node, client, config, batches, waiting, cursors, replay: None, pull_now: None }
     }
 
     /// Pulls until the write loop is gone, and starts over with each generation.
@@ -260,9 +276,19 @@ impl SpoolPuller {
         };
         self.cursors.answered(pull, answer, Instant::now());
         if has_all && pull.kind == PullKind::InOrder {
-            sleep(pause_after_pull(self.config.mysql.pull_pause, self.waiting.nodes())).await;
+            self.pause().await;
         }
         Ok(count)
+    }
+
+    /// Lets records gather in an emptied spool, unless a flush waits for them.
+    async fn pause(&mut self) {
+        let pause = pause_after_pull(self.config.mysql.pull_pause, self.waiting.nodes());
+        let flush = async { self.pull_now.as_mut()?.changed().await.ok() };
+        tokio::select! {
+            () = sleep(pause) => {}
+            Some(()) = flush => {}
+        }
     }
 
     /// Records that cannot be decoded go to the table `rejected`: they would hold up everything behind them. Where a record is
