@@ -1,9 +1,11 @@
 //! Prepares a saved state for the time that it does not know, and tells the operator what to redo.
 
+use std::fmt::Display;
+
 use base::clock::wall_now;
 use base::config::Config;
 use client::format::utc_time;
-use control::backup::later_history;
+use control::backup::later_history::{self, LaterActs};
 use mysql::{DatabaseError, SessionPurpose};
 use protocol::codes::counted;
 use raft_store::state::level::FeatureLevel;
@@ -11,7 +13,7 @@ use raft_store::state::{State, UnixMillis};
 
 use super::builtin;
 
-/// Repeated acts that are printed.
+/// Acts of one kind that are printed.
 const NAMED: usize = 20;
 
 /// What a person has to do after a restore, one sentence each.
@@ -29,7 +31,7 @@ pub async fn assume(config: &Config, state: &mut State, saved_at: UnixMillis) ->
     let mut steps = Vec::new();
     if state.level >= FeatureLevel::RESTORES {
         match ask_database(config, state).await {
-            Ok(repeated) => say_repeated(&repeated),
+            Ok(later) => say_later_acts(&later),
             Err(error) => eprintln!("warning: removals since then are not repeated from the audit log: {error:#}"),
         }
     }
@@ -55,26 +57,36 @@ pub async fn assume(config: &Config, state: &mut State, saved_at: UnixMillis) ->
     RedoList { saved_at, steps }
 }
 
-async fn ask_database(config: &Config, state: &mut State) -> anyhow::Result<Vec<String>> {
+async fn ask_database(config: &Config, state: &mut State) -> anyhow::Result<LaterActs> {
     if config.mysql.endpoints.is_empty() || config.mysql.builtin && !config.builtin_dir().exists() {
-        return Ok(Vec::new());
+        return Ok(LaterActs::default());
     }
     let _server = builtin::ensure_running(config)?;
     let mut session = mysql::connect(&config.mysql, SessionPurpose::Write).await?;
     if mysql::owner(&mut session).await?.is_none_or(|owner| owner.cluster != state.membership.cluster_id) {
-        return Ok(Vec::new());
+        return Ok(LaterActs::default());
     }
     let asked: Result<_, DatabaseError> = async {
-        let repeated = later_history::repeat_withdrawals(state, &mut session).await?;
-        later_history::find_lost_keys(state, &mut session).await.map(|()| repeated)
+        let later = later_history::repeat_withdrawals(state, &mut session).await?;
+        later_history::find_lost_keys(state, &mut session).await?;
+        later_history::lose_added_keys(state, &later.added_keys);
+        Ok(later)
     }
     .await;
     Ok(asked?)
 }
 
-fn say_repeated(acts: &[String]) {
+fn say_later_acts(later: &LaterActs) {
+    say_acts(
+        "what these later changes took away stays removed; a changed password has to be set again",
+        &later.withdrawals,
+    );
+    say_acts("these later radio keys are lost, and have to be added again", &later.added_keys);
+}
+
+fn say_acts(heading: &str, acts: &[impl Display]) {
     if !acts.is_empty() {
-        eprintln!("what these later changes took away stays removed; a changed password has to be set again:");
+        eprintln!("{heading}:");
     }
     acts.iter().take(NAMED).for_each(|act| eprintln!("  {act}"));
     if let more @ 1.. = acts.len().saturating_sub(NAMED) {

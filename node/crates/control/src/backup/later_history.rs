@@ -5,24 +5,70 @@ use mysql::{DatabaseError, Session, recovery};
 use protocol::MissReason;
 use protocol::codes::{Message, act};
 use protocol::mbus::compact::Formats;
+use protocol::mbus::header::manufacturer;
 use protocol::meter::Dialect;
 use protocol::pushed;
 use protocol::wmbus::Access;
 use raft_store::state::access::{AccessChange, Role, Secret};
 use raft_store::state::plant::Selector;
-use raft_store::state::radio::KeyScope;
+use raft_store::state::radio::{ANY_MANUFACTURER, KeyScope};
 use raft_store::state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
 
-/// Repeats the removals of users, rights, tokens and keys in the audit log since `state`. Returns their texts.
-pub async fn repeat_withdrawals(state: &mut State, session: &mut Session) -> Result<Vec<String>, DatabaseError> {
-    let mut repeated = Vec::new();
+/// What the audit log has of the time since a state.
+#[derive(Debug, Default)]
+pub struct LaterActs {
+    /// The texts of the removals that were repeated.
+    pub withdrawals: Vec<String>,
+    /// The additions of radio keys, which the state has lost.
+    pub added_keys: Vec<Message>,
+}
+
+/// Repeats the removals of users, rights, tokens and keys in the audit log since `state`.
+pub async fn repeat_withdrawals(state: &mut State, session: &mut Session) -> Result<LaterActs, DatabaseError> {
+    let mut later = LaterActs::default();
     let mut after = state.record.next;
     while let acts @ [.., (last, _)] = recovery::acts_after(session, after).await?.as_slice() {
         after = *last;
-        let texts = acts.iter().map(|(_, text)| text);
-        repeated.extend(texts.filter(|text| repeat(state, text)).cloned());
+        for (_, text) in acts {
+            let act = Message::recovered(text.clone(), &[act::ALL]);
+            if act.code == act::KeysAdded::CODE {
+                later.added_keys.push(act);
+            } else if repeat(state, text) {
+                later.withdrawals.push(text.clone());
+            }
+        }
     }
-    Ok(repeated)
+    Ok(later)
+}
+
+/// Marks the scopes that `added_keys` name as lost, unless they have an older key or are marked already.
+pub fn lose_added_keys(state: &mut State, added_keys: &[Message]) {
+    let texts = added_keys.iter().filter_map(|act| act.parameter("scopes")).flat_map(|scopes| scopes.split(", "));
+    for text in texts {
+        let Some(scope) = named_scope(state, text.trim_end_matches(" ..")) else { continue };
+        let is_same_meter = |lost: &KeyScope| match (*lost, scope) {
+            (KeyScope::Meter { id, .. }, KeyScope::Meter { id: added, .. }) => id == added,
+            _ => false,
+        };
+        if !state.radio.keys.contains_key(&scope) && !state.radio.lost_keys.iter().any(is_same_meter) {
+            state.radio.lose_keys(scope);
+        }
+    }
+}
+
+/// Reads what [`KeyScope::text`] writes.
+fn named_scope(state: &State, text: &str) -> Option<KeyScope> {
+    let code = |letters: &str| letters.as_bytes().try_into().ok().map(manufacturer);
+    match text.split_once(' ')? {
+        ("line", name) => state.registry.line_named(name).map(|line| KeyScope::Source(line.id)),
+        ("manufacturer", letters) => code(letters).map(KeyScope::Manufacturer),
+        ("meter", meter) => {
+            let id = u32::from_str_radix(meter.get(..8)?, 16).ok()?;
+            let manufacturer = meter.split_once(" of ").map_or(Some(ANY_MANUFACTURER), |(_, letters)| code(letters))?;
+            Some(KeyScope::Meter { id, manufacturer })
+        }
+        _ => None,
+    }
 }
 
 /// A meter whose last stored telegram is encrypted had a key, whether or not `state` knows of it.
@@ -138,6 +184,16 @@ mod tests {
             state.access.tokens.insert(id, token);
         }
         state
+    }
+
+    #[test]
+    fn the_scope_of_a_key_is_read_back_from_the_audit_log() {
+        let state = State::default();
+        let maker = manufacturer(*b"KAM");
+        let meter = |manufacturer| KeyScope::Meter { id: 0x0012_3456, manufacturer };
+        for scope in [KeyScope::Manufacturer(maker), meter(maker), meter(ANY_MANUFACTURER)] {
+            assert_eq!(named_scope(&state, &scope.text(&state.registry)), Some(scope));
+        }
     }
 
     #[test]
