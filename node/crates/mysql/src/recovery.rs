@@ -1,6 +1,7 @@
 //! The high-water marks in `cluster_progress`: how far the cluster had come. A restored cluster compares its state with them.
 
 mod registry;
+pub mod shared_ids;
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -162,6 +162,7 @@ pub fn leader_view() -> LeaderViewReply {
         outbox_failure: None,
         information_failure: None,
         outlets: Default::default(),
+        shared_ids: Vec::new(),
     }
 }
 

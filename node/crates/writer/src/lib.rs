@@ -9,6 +9,7 @@
 //!   old readings     database --> Parquet files                              reading_archiver
 //!   recent slots     database --> memory: how the last two days went         past_slots
 //!   restores         highest ids --> database --> a state that is behind     progress_marks, reconcile
+//!   shared ids       database --> status: two devices under one id           shared_ids
 //!   a flush          readings, audit log and marks, all at once              flush
 //! ```
 //!
@@ -28,6 +29,7 @@ mod progress_marks;
 pub mod reading_archiver;
 mod reconcile;
 pub mod redecode;
+mod shared_ids;
 mod slot_ledger;
 mod table_maintenance;
 
@@ -75,6 +77,7 @@ impl Writer {
         let pipeline = pipeline::Pipeline::new(self.clone());
         flushes.begin_term(pipeline.flusher(history.clone()));
         tasks.spawn(pipeline.run(metrics, jobs, marks));
+        tasks.spawn(shared_ids::run(cluster(), status(), config(), stop()));
         tasks.spawn(ended_commands::run(cluster(), history.clone(), keep_ended, stop()));
         tasks.spawn(audit_log::run(cluster(), history, stop()));
         tasks.spawn(slot_ledger::LedgerUpdater::new(cluster(), status(), config()).run(stop()));

@@ -19,7 +19,9 @@ use commit_watchers::{CommitWatcher, CommitWatchers};
 use protocol::api::admin::{
     AlarmChannel, DatabaseStatus, Event, FleetStatus, LedgerStatus, OutletProgress, RetentionStatus,
 };
-use protocol::api::peer::{GatewayReport, LeaderViewReply, MailFailure, RecentSlotsReply, SpoolRecord, UnreadMeters};
+use protocol::api::peer::{
+    GatewayReport, LeaderViewReply, MailFailure, RecentSlotsReply, SharedId, SpoolRecord, UnreadMeters,
+};
 use protocol::codes::Coded;
 use protocol::meter::MeterId;
 use raft_store::state::State;
@@ -57,6 +59,7 @@ struct StatusValues {
     reception_faults: ReceptionFaults,
     outbox_failure: Option<MailFailure>,
     information_failure: Option<MailFailure>,
+    shared_ids: Vec<SharedId>,
 }
 
 /// What keeps meters that push from being read, as `LeaderViewReply` describes it.
@@ -182,6 +185,11 @@ impl LeaderStatus {
         self.with(|status| set_failure(&mut status.information_failure, error));
     }
 
+    /// Sets the meters that share their id with another device.
+    pub fn set_shared_ids(&self, meters: Vec<SharedId>) {
+        self.with(|status| status.shared_ids = meters);
+    }
+
     /// The database has committed these records.
     pub fn committed<'r>(&self, records: impl Iterator<Item = &'r SpoolRecord> + Clone, state: &State) {
         let ended = self.slot_outcomes.lock().unwrap_or_else(PoisonError::into_inner).of(records.clone(), state);
@@ -209,6 +217,7 @@ impl LeaderAnswers for LeaderStatus {
             faulty_gateways: self.with(|status| status.reception_faults.faulty_gateways.clone()),
             outbox_failure: self.with(|status| status.outbox_failure.clone()),
             information_failure: self.with(|status| status.information_failure.clone()),
+            shared_ids: self.with(|status| status.shared_ids.clone()),
             ..LeaderViewReply::default()
         }
     }

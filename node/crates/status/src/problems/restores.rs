@@ -1,19 +1,44 @@
 //! What a person has to redo after a restore, and backups that no restore would find (docs/operate/backup.md).
 
 use protocol::api::admin::{Problem, StatusReply};
+use protocol::api::peer::SharedId;
 use protocol::coded;
 use protocol::codes::counted;
+use protocol::meter::MeterId;
 use raft_store::state::State;
 use raft_store::state::restores::Restores;
 
-use super::warning;
+use super::{critical, warning};
 use crate::ClusterView;
 use crate::names::utc_text;
+
+/// Meters with a shared id that the problem names.
+const SHARED_IDS_NAMED: usize = 10;
 
 pub(super) fn find(view: &ClusterView<'_>, reply: &StatusReply) -> impl Iterator<Item = Problem> {
     let state = &view.applied.state;
     let of_restore = restored(&state.restores).or_else(|| links_suspended(&state.restores));
-    [of_restore, keys_lost(state).filter(|_| !view.has_area), backups_on_own_disk(reply)].into_iter().flatten()
+    let keys_lost = keys_lost(state).filter(|_| !view.has_area);
+    [of_restore, keys_lost, ids_shared(view), backups_on_own_disk(reply)].into_iter().flatten()
+}
+
+fn ids_shared(view: &ClusterView<'_>) -> Option<Problem> {
+    let registry = &view.applied.state.registry;
+    let named = |SharedId { meter, other }: &SharedId| {
+        Some(format!("{} (id {meter}, also {other})", registry.meter(MeterId(*meter))?.name))
+    };
+    let all: Vec<String> = view.leader_view?.shared_ids.iter().filter_map(named).collect();
+    let examples = all.chunks(SHARED_IDS_NAMED).next()?.join(", ");
+    let meters = all.len() as u64;
+    Some(critical(
+        coded!(problem::MeterIdShared { meters, examples }),
+        format!(
+            "a restore by an earlier release gave {} the id of another device, whose readings are now mixed in: {examples}",
+            counted(meters, "meter")
+        ),
+        "remove each meter and add it again, which gives it a new id. Then void the other device's readings, and check bills and \
+         receivers of the feed (docs/operate/backup.md)",
+    ))
 }
 
 fn restored(restores: &Restores) -> Option<Problem> {

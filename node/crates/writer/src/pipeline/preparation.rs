@@ -12,7 +12,7 @@ use raft_store::state::level::FeatureLevel;
 use status::leader_status::LeaderStatus;
 
 use super::checkpoints::Checkpoints;
-use crate::reconcile;
+use crate::{reconcile, shared_ids};
 
 /// What preparing needs of the cluster. Tests of the writer have none.
 pub(super) struct Preparation {
@@ -38,6 +38,7 @@ impl Preparation {
         mysql::migrate_for(session, level).await?;
         mysql::withdraw_retired_sums(session, level).await?;
         reconcile::with_database(&self.cluster, &self.leader_status, session).await?;
+        shared_ids::record_other_names(&self.cluster, session).await?;
         let is_new_generation = found.is_some();
         if let Some(found) = found {
             checkpoints.begin(session, found).await?;
