@@ -110,7 +110,6 @@ async fn a_stopping_leader_hands_over_and_its_lines_move_without_waiting_for_its
     assert!(nodes[stopping].stop().success());
     let log = std::fs::read_to_string(nodes[stopping].log()).expect("its log");
     assert!(!log.contains("ERROR"), "a stop on request is no error: {log}");
-    let began = std::time::Instant::now();
     let alive = (stopping + 1) % 3;
     let moved = || async {
         let status = nodes[alive].status(false).await?;
@@ -118,7 +117,10 @@ async fn a_stopping_leader_hands_over_and_its_lines_move_without_waiting_for_its
         (gone.lines_held == 0 && status.lines.as_ref()?.held == 6).then_some(())
     };
     eventually("the others hold every line", moved).await;
-    assert!(began.elapsed().as_secs_f64() < 4.0, "the lease of the stopped node was waited for");
+    let listed = run(&["line", "list", "-o", "json", "--at", &nodes[alive].address()]);
+    let lines: serde_json::Value = serde_json::from_slice(&listed.stdout).expect("JSON");
+    let causes = Vec::from_iter(lines["lines"].as_array().expect("a list").iter().map(|line| line["why"].to_string()));
+    assert!(causes.len() == 6 && !causes.concat().contains("is dead"), "a lease was waited for: {causes:?}");
 
     let status = nodes[alive].ready().await;
     let leader = leader(&status, &nodes);

@@ -27,8 +27,10 @@ use crate::harness::{Node, access, cluster, complaint, eventually};
 
 /// Where strangers call from.
 const STRANGER: [u8; 4] = [127, 0, 0, 9];
-/// A node answers everybody else within this, also on a busy machine.
-const QUICK: Duration = Duration::from_secs(3);
+/// The most CPU time that a node spends before it answers anybody else.
+const CPU_OF_ANSWER: Duration = Duration::from_secs(3);
+/// How long a stranger guesses passwords.
+const GUESSING: Duration = Duration::from_secs(3);
 /// What a node may need more while strangers do their worst, bytes.
 const MEMORY: u64 = 100 << 20;
 /// The same while they guess passwords: a thread that has checked one keeps its 19 MiB for the next.
@@ -62,10 +64,12 @@ async fn recorded(node: &Node, what: &str) {
     eventually("the refusals are on record", listed).await;
 }
 
-async fn answers_quickly(node: &Node) {
-    let began = Instant::now();
+/// The node has no backlog of work ahead of the answer.
+async fn answers_cheaply(node: &Node) {
+    let before = node.cpu_time();
     let status = ClusterClient::new(node.channel()).status(StatusRequest::default()).await;
-    assert!(status.is_ok() && began.elapsed() < QUICK, "{status:?} after {:?}", began.elapsed());
+    let spent = node.cpu_time() - before;
+    assert!(status.is_ok() && spent < CPU_OF_ANSWER, "{status:?} after {spent:?} of CPU time");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -80,11 +84,11 @@ async fn calls_that_are_given_up_at_once_by_the_thousand_cost_a_node_little() {
     let frames: Vec<u8> = (0..10_000).flat_map(|_| [flood.call("/healthz", "", &[]), flood.reset()].concat()).collect();
     // The rest of it may not be taken any more.
     let _ = flood.send(&frames).await;
-    tokio::time::timeout(QUICK, flood.closed()).await.expect("the node goes on serving it");
+    tokio::time::timeout(crate::harness::PATIENCE, flood.closed()).await.expect("the node goes on serving it");
     // One after the other, each when the node has begun to look at the password.
     let login = LoginRequest { user: "li".to_owned(), password: "wrong".to_owned() }.encode_to_vec();
     let mut guesser = connect().await;
-    let until = Instant::now() + QUICK;
+    let until = Instant::now() + GUESSING;
     while Instant::now() < until {
         let call = guesser.call("/hearth.admin.v1.Access/Login", "", &login);
         let sent = guesser.send(&call).await;
@@ -94,11 +98,12 @@ async fn calls_that_are_given_up_at_once_by_the_thousand_cost_a_node_little() {
             guesser = connect().await;
         }
     }
-    answers_quickly(&nodes[0]).await;
+    answers_cheaply(&nodes[0]).await;
     let right = LoginRequest { user: "li".to_owned(), password: PASSWORD.to_owned() };
-    let began = Instant::now();
+    let cpu_before = nodes[0].cpu_time();
     AccessClient::new(nodes[0].console_with("")).login(right).await.expect("li can log in");
-    assert!(began.elapsed() < QUICK, "a login took {:?}", began.elapsed());
+    let spent = nodes[0].cpu_time() - cpu_before;
+    assert!(spent < CPU_OF_ANSWER, "a login came after {spent:?} of CPU time");
     let grown = nodes[0].resident_bytes().saturating_sub(before);
     assert!(grown < MEMORY_OF_LOGINS, "{} MiB more", grown >> 20);
     assert!(counted(&nodes[0], "hearth_connections_refused_total{reason=\"http\"}").await > Some(0));
@@ -132,7 +137,7 @@ async fn answers_that_nobody_reads_take_a_bounded_memory_and_no_place_for_long()
         connection.send(&calls).await.expect("sent");
         open.push(connection);
     }
-    answers_quickly(&nodes[0]).await;
+    answers_cheaply(&nodes[0]).await;
     let grown = nodes[0].resident_bytes().saturating_sub(before);
     assert!(grown < MEMORY, "{} MiB more", grown >> 20);
     for connection in open {

@@ -117,7 +117,7 @@ async fn after_saving(setup: &Setup, site: &Site) -> Result<()> {
     ] {
         hearth(setup, site, line).await?;
     }
-    until_true(site, "SELECT COUNT(*) FROM audit WHERE what LIKE 'set user lost%'").await?;
+    hearth(setup, site, "database flush").await?;
     until_true(site, "SELECT COUNT(*) FROM duty WHERE due_until IS NOT NULL").await?;
     until_read(site, 8).await
 }
@@ -141,7 +141,7 @@ async fn check_restored(setup: &Setup, site: Site, checks: &mut Checks) -> Resul
     until_read(&site, 12).await?;
     let state = first_command(setup, &site).await?;
     checks.add("the old valve command has ended", state == "unknown", state);
-    until_true(&site, "SELECT COUNT(*) FROM audit WHERE what LIKE 'set user later%'").await?;
+    hearth(setup, &site, "database flush").await?;
     until_true(&site, "SELECT COUNT(DISTINCT meter_id) = 13 FROM duty WHERE due_until IS NULL").await?;
     for (claim, sql, expected) in [
         ("every meter has an id of its own", "SELECT COUNT(*) FROM meter WHERE removed_at IS NULL", 13),

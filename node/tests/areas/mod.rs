@@ -2,7 +2,7 @@
 
 mod accounts;
 mod every_call;
-mod requests;
+pub mod requests;
 
 use crate::billing::office::{Office, daily};
 

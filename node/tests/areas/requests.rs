@@ -39,6 +39,11 @@ impl Api {
         api
     }
 
+    /// The paths of all calls.
+    pub fn calls(&self) -> impl Iterator<Item = &str> {
+        self.inputs.keys().map(String::as_str)
+    }
+
     /// `value` gives the value of a field by its path and whether it is a text. That of a map is `name=value,name=value`.
     pub fn request(&self, call: &str, value: &dyn Fn(&str, bool) -> Option<String>) -> Vec<u8> {
         self.message(&self.messages[&self.inputs[call]], "", value)

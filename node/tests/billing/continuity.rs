@@ -265,6 +265,6 @@ fn one_device_is_not_billed_by_two_runs(office: &Office, first: &Case<'_>, secon
 async fn an_added_label_outdates_an_issued_run(office: &Office, case: &Case<'_>) {
     let run = case.issue("2025-11");
     case.clerk.run("meter set unplaced household=1 --yes");
-    office.until("SELECT COUNT(*) FROM meter WHERE name = 'unplaced' AND household = '1'").await;
+    office.node.flush().await;
     case.clerk.says(&format!("billing show {run}"), &["out of date (1 statement, 149.94 EUR too little)"]);
 }

@@ -110,7 +110,7 @@ async fn enter(office: &Office, month: Date) {
     clerk.run("tariff set all --from 2020-01-01 --currency EUR --heat-price 0.1 --tax 19");
     clerk.is_refused("account set A --email 'a@example.com, b@example.com'", "one address");
     clerk.is_refused(&format!("account advance G --day {month} --amount 5 --currency EUR"), "a day of its tenancy");
-    office.until("SELECT COUNT(*) FROM audit WHERE what LIKE '%Fiona%'").await;
+    office.node.flush().await;
 }
 
 fn require_programs() -> Option<()> {

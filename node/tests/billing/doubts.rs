@@ -88,7 +88,7 @@ async fn the_costs_and_devices_of_a_building_are_held_against_each_other_and_the
     clerk.run("meter assign 3-a household=4 --to 2023-02-01 --reason 'it was moved'");
     clerk.run("meter assign 3-a rating_factor=1.17 --also-from-today --reason typo");
     clerk.says("billing edits 3-a", &["household=4, rating_factor=1.17", "household=3, rating_factor=1.17"]);
-    office.until("SELECT COUNT(*) FROM meter WHERE name = '3-a' AND labels LIKE '%1.17%'").await;
+    office.node.flush().await;
     clerk.write("file.csv", "community,building,household,area\nElm,3,8,75\n");
     clerk.run("billing import households file.csv");
     clerk.run(&format!("cost remove supplier {BUILDING} --from 2025-03-01 --yes"));

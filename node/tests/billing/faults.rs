@@ -160,7 +160,7 @@ async fn every_faulty_history_is_billed_rightly_or_held_with_its_reason_and_can_
     for change in ["remove removed --yes", "remove removed-early --yes", "disable disabled"] {
         clerk.run(&format!("meter {change}"));
     }
-    office.until("SELECT COUNT(*) = 3 FROM meter WHERE removed_at IS NOT NULL OR NOT enabled").await;
+    office.node.flush().await;
 
     let expected: Vec<_> = cases.iter().map(|(name, _, expected)| (*name, *expected)).collect();
     assert_billed(clerk, NOVEMBER, &expected);
@@ -234,7 +234,7 @@ async fn labels_and_accounts_have_dates(office: &Office) {
     let clerk = &office.admin;
     clerk.run("meter set moved household=999 --yes");
     clerk.run("meter set tenant labels=tenant=Ben --yes");
-    office.until("SELECT COUNT(*) = 2 FROM meter WHERE household = '999' OR labels LIKE '%Ben%'").await;
+    office.node.flush().await;
     let groups = |meter: &str, by: &str| {
         clerk.list(&format!("report bill {NOVEMBER} --for name={meter} --by {by}"), "groups", "name used_in_unit")
     };

@@ -208,7 +208,7 @@ async fn edits_and_the_audit_log_are_sorted(office: &Office) {
     assert_eq!(edits("what", 1).await, [1]);
 
     // A refusal is recorded a few seconds later.
-    office.until("SELECT COUNT(*) FROM audit WHERE NOT is_done").await;
+    office.node.flush().await;
     let acts = async |sort: &str, offset, limit| {
         let request = api::ListActsRequest { sort: sort.to_owned(), offset, limit, ..Default::default() };
         AuditClient::new(office.node.channel()).list(request).await.map(|reply| reply.into_inner().acts)

@@ -80,7 +80,7 @@ async fn users_rights_and_tokens_that_were_removed_after_a_backup_stay_removed_i
     office.admin.run("user remove gone --yes");
     office.admin.run("user set demoted --role viewer");
     office.admin.run(&format!("token remove {}", pick(&robbed.json("token list"), "tokens/0/id")));
-    office.until("SELECT COUNT(*) FROM audit WHERE what LIKE 'remove token%'").await;
+    office.node.flush().await;
 
     let said = office.restore_backup("old").await;
     assert!(said.contains("remove user gone"), "{said}");

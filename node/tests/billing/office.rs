@@ -164,8 +164,6 @@ pub struct Office {
 /// A dump in the administrator's folder.
 pub struct Dump {
     file: &'static str,
-    /// The dump has no later checkpoint than the one with this number.
-    checkpoint: String,
 }
 
 impl Office {
@@ -196,10 +194,8 @@ impl Office {
         admin.write("meters.csv", &(header.to_owned() + &rows.collect::<String>()));
         admin.run("meter import meters.csv");
         let office = Self { admin, node, server, _dir: dir };
-        office.until_writing().await;
-        office
-            .until(&format!("SELECT COUNT(DISTINCT meter_id) = {} FROM meter JOIN duty USING (meter_id)", meters.len()))
-            .await;
+        office.node.flush().await;
+        office.until(&format!("SELECT COUNT(DISTINCT meter_id) = {} FROM duty", meters.len())).await;
         Some(office)
     }
 
@@ -221,12 +217,12 @@ impl Office {
 
     pub fn dump(&self, file: &'static str) -> Dump {
         self.on_its_machine(&format!("database dump {file}")).expect("it is dumped");
-        Dump { file, checkpoint: self.sql("SELECT number FROM aa_checkpoint") }
+        Dump { file }
     }
 
-    /// Waits for a checkpoint that `dump` lacks, since only that makes the restore a rollback, and restores `dump`.
+    /// Logs a checkpoint that `dump` lacks, since only that makes the restore a rollback, and restores `dump`.
     pub async fn roll_back(&self, dump: &Dump) {
-        self.until(&format!("SELECT number > {} FROM aa_checkpoint", dump.checkpoint)).await;
+        self.node.flush().await;
         self.on_its_machine(&format!("database restore {} --yes", dump.file)).expect("it is restored");
     }
 

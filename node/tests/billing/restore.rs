@@ -94,7 +94,8 @@ async fn what_cannot_be_put_back_is_named_and_its_days_are_billed_again_only_on_
 
     clerk.is_refused("database accept-loss", "--yes");
     clerk.run("database accept-loss --yes");
-    office.until("SELECT COUNT(*) FROM audit WHERE what LIKE 'accept the loss of the issued run 1 %'").await;
+    office.node.flush().await;
+    assert_eq!(office.sql("SELECT COUNT(*) FROM audit WHERE what LIKE 'accept the loss of the issued run 1 %'"), "1");
     office.until_gone("data-missing").await;
     clerk.is_refused("billing issue 1 --yes --bill-again", "was issued before");
     assert_eq!(pick(&clerk.json(&format!("billing draft {MONTH}")), "id"), "2");

@@ -98,7 +98,7 @@ async fn a_buildings_costs_are_shared_to_the_cent() {
     for meter in ["a-2", "b-1", "c-1"] {
         clerk.run(&format!("meter set {meter} labels.due_date=12-31"));
     }
-    office.until("SELECT COUNT(*) = 3 FROM meter WHERE labels LIKE '%due_date%'").await;
+    office.node.flush().await;
     clerk.run("billing draft 1");
     clerk.run(&format!("cost set power community=Elm building=3 {YEAR} --amount 120 --currency EUR"));
     assert_eq!(clerk.list("cost list Elm", "costs", "name amount"), ["<b>Wartung|480.00", "power|120.00"]);
@@ -126,7 +126,7 @@ async fn a_buildings_costs_are_shared_to_the_cent() {
     failed_devices_are_estimated(clerk);
     clerk.run("billing draft 1");
     clerk.run("meter set b-1 labels.rating_factor=1");
-    office.until("SELECT COUNT(*) FROM meter WHERE name = 'b-1' AND labels LIKE '%rating_factor%'").await;
+    office.node.flush().await;
     clerk.is_refused("billing issue 1 --yes", "draft it again");
     clerk.run("billing draft 1");
     clerk.run("billing issue 1 --yes");

@@ -37,7 +37,6 @@ impl Plant {
         let urls: Vec<_> = servers.iter().map(|server| server.url().replace("root@", "hearth@")).collect();
         let settings = format!("[mysql]\nendpoints = {urls:?}\n{TIMING}{SPOOL}{settings}");
         let plant = Self { nodes: cluster(dir, nodes, &settings).await };
-        until(servers[0], "SELECT COUNT(*) FROM zz_checkpoint").await;
         for number in 0..nodes {
             plant.add_meter(&format!("M{number}"), servers[0]).await;
         }
@@ -56,7 +55,7 @@ impl Plant {
         let request = ImportMetersRequest { meters, ..Default::default() };
         MetersClient::new(self.nodes[0].channel()).import(request).await.expect("imported");
         until(server, &format!("SELECT COUNT(*) FROM reading_latest_kwh WHERE meter = '{name}'")).await;
-        until(server, &format!("SELECT COUNT(*) = 2 FROM audit WHERE what LIKE 'import%{name}%'")).await;
+        self.nodes[0].flush().await;
     }
 
     pub fn try_run(&self, command: &str) -> Output {

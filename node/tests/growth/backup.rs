@@ -91,7 +91,7 @@ async fn a_broken_database_is_restored_alone_and_the_spool_brings_back_the_later
     plant.admin.is_refused(restore, "stop it first");
     // Its audit row is stored with a checkpoint that the backup lacks.
     plant.admin.run("user set ada --role viewer");
-    database.until("SELECT COUNT(*) FROM audit WHERE what LIKE '%ada%viewer%'").await;
+    plant.node.flush().await;
     let later = async || Some(database.readings().await).filter(|readings| readings.len() > earlier + 2);
     let readings = eventually("readings after the backup", later).await;
 

@@ -10,10 +10,13 @@ use std::time::{Duration, Instant};
 
 use protocol::api::admin::cluster_client::ClusterClient;
 use protocol::api::admin::commands_client::CommandsClient;
+use protocol::api::admin::database_client::DatabaseClient;
+use protocol::api::admin::database_status::State as DatabaseState;
 use protocol::api::admin::lines_client::LinesClient;
 use protocol::api::admin::meters_client::MetersClient;
 use protocol::api::admin::{
-    ImportLinesRequest, ImportMetersRequest, LineSpec, MeterSpec, NodeRole, StatusReply, StatusRequest,
+    FlushDatabaseRequest, ImportLinesRequest, ImportMetersRequest, LineSpec, MeterSpec, NodeRole, StatusReply,
+    StatusRequest,
 };
 
 use access::Console;
@@ -159,6 +162,20 @@ impl Node {
         complaint(&output)
     }
 
+    /// Like [`Node::restore`], and carries the spool over, as docs/operate/backup.md says.
+    pub fn restore_with_spool(&self, backup: &Path) -> String {
+        let former = tempfile::tempdir_in(self.config.parent().expect("a folder")).expect("a scratch directory");
+        let move_spool = |from: &Path, to: &Path| {
+            for name in ["spool.redb", "spool.replay"].into_iter().filter(|name| from.join(name).exists()) {
+                std::fs::rename(from.join(name), to.join(name)).expect("it is moved");
+            }
+        };
+        move_spool(&self.data_dir, former.path());
+        let said = self.restore(backup);
+        move_spool(former.path(), &self.data_dir);
+        said
+    }
+
     pub fn start(&mut self) {
         self.start_with(&[]);
     }
@@ -261,6 +278,24 @@ impl Node {
         CommandsClient::new(self.channel())
     }
 
+    /// Waits until the database has all that the cluster has accepted. The database and all members have to run.
+    pub async fn flush(&self) {
+        let flushed = async || {
+            let flushed = DatabaseClient::new(self.channel()).flush(FlushDatabaseRequest {}).await;
+            flushed.inspect_err(|status| println!("flush: {}", status.message())).ok()
+        };
+        eventually("the flush ends", flushed).await;
+    }
+
+    /// The CPU time that its process has used.
+    pub fn cpu_time(&self) -> Duration {
+        let process = self.process.as_ref().expect("it runs").id();
+        let stat = std::fs::read_to_string(format!("/proc/{process}/stat")).expect("it runs");
+        let fields = stat.rsplit(") ").next().expect("its fields").split(' ');
+        let ticks: u64 = fields.skip(11).take(2).map(|ticks| ticks.parse::<u64>().expect("a number")).sum();
+        Duration::from_millis(ticks * 1_000 / rustix::param::clock_ticks_per_second())
+    }
+
     /// Waits until this node answers for the cluster.
     pub async fn ready(&self) -> StatusReply {
         eventually(&format!("{} answers", self.name), || self.status(false)).await
@@ -278,7 +313,7 @@ impl Drop for Node {
     }
 }
 
-/// `count` nodes that run, and vote if they are at least three.
+/// `count` nodes that run, and vote if they are at least three. A database that answers has its tables.
 pub async fn cluster(root: &Path, count: usize, extra: &str) -> Vec<Node> {
     cluster_of(root, &vec![extra.to_owned(); count]).await
 }
@@ -297,7 +332,11 @@ pub async fn cluster_of(root: &Path, extras: &[String]) -> Vec<Node> {
         nodes[n].start();
     }
     let voters = if count < 3 { 1 } else { count };
-    eventually("all nodes vote", || voting(&nodes[0], voters)).await;
+    let is_ready = async || {
+        let database = voting(&nodes[0], voters).await?.database?.state();
+        (!matches!(database, DatabaseState::Unspecified | DatabaseState::Connecting)).then_some(())
+    };
+    eventually("all nodes vote, and the leader has made its tables or failed to", is_ready).await;
     nodes
 }
 

@@ -19,7 +19,7 @@ async fn the_heat_of_a_label_follows_readings_areas_moves_and_labels() {
         let rows = String::from_iter(meters.iter().map(|meter| format!("{meter},R,pilot={value}\n")));
         town.import("meter import", &format!("name,region,labels\n{rows}"));
     }
-    town.until("SELECT COUNT(*) = 8 FROM meter WHERE region = 'R'").await;
+    town.nodes[0].flush().await;
     // Station S then has a whole building and a meter outside of any, and the region has a main meter.
     for (meter, place) in [("b2", "building= household="), ("a5", "station= building= household=")] {
         town.run(&format!("meter assign {meter} {place} --from {} --reason wrong", town.day(DAYS + 100)));
@@ -41,7 +41,7 @@ async fn the_heat_of_a_label_follows_readings_areas_moves_and_labels() {
     town.run(&format!("meter assign a3 station=T --from {} --reason moved", town.day(4)));
     town.run(&format!("meter set a2 {PROFILE}"));
     town.run("meter set a4 labels.pilot=yes");
-    town.until("SELECT COUNT(*) FROM meter WHERE name = 'a4' AND labels LIKE '%yes%'").await;
+    town.nodes[0].flush().await;
     assert_eq!(total(&town).await, "1205 N=885 S=200 T=120");
     assert_eq!(kwh(&heat(&town.heat(), PROFILE).await), "305 R=305");
     assert_eq!(kwh(&heat(&town.heat(), "pilot=yes").await), "1205 R=1205");

@@ -25,7 +25,7 @@ async fn the_heat_of_a_common_name_follows_readings_areas_and_moves() {
     let row = |n| format!("h{n},T,{n},A,left,nowhere,mbus,{},daily 00:00\n", 10 + n);
     let rows: String = (1..=BUILDINGS).map(row).collect();
     town.import("meter import", &format!("name,station,building,unit,household,line,dialect,address,schedule\n{rows}"));
-    town.until(&format!("SELECT COUNT(*) = {BUILDINGS} FROM meter WHERE unit = 'A'")).await;
+    town.nodes[0].flush().await;
     // Each home takes 10 kWh a day. The last reading of h2 comes later.
     let days =
         (0..=DAYS).map(|day| format!("SELECT '{}' AS slot, {} AS joules", town.midnight(day), (100 + day) * 10 * KWH));
@@ -66,6 +66,6 @@ async fn the_heat_of_a_common_name_follows_readings_areas_and_moves() {
         town.run(&format!("meter set h{meter} household=right"));
         town.run(&format!("meter assign h{meter} household=right --from {} --reason wrong", town.day(DAYS + 100)));
     }
-    town.until("SELECT COUNT(*) FROM meter WHERE name = 'h7' AND household = 'right'").await;
+    town.nodes[0].flush().await;
     assert_eq!(total(&town, "household=left").await, (19_765.0, None, 0));
 }

@@ -20,7 +20,7 @@ async fn add_sensors(town: &Town) {
     let row = |(address, (name, place, _))| format!("{name},{place},nowhere,mbus,{address},daily 00:00\n");
     let rows: String = (20..).zip(SENSORS).map(row).collect();
     town.import("meter import", &format!("name,station,building,household,line,dialect,address,schedule\n{rows}"));
-    town.until("SELECT COUNT(*) = 14 FROM meter").await;
+    town.nodes[0].flush().await;
     let noon = |ago: i64| format!("SELECT '{}' AS slot", town.midnight(DAYS - ago) + 12.hours());
     let noons = Vec::from_iter((1..=DAYS).map(noon)).join(" UNION ");
     let of_sensor = |(name, _, extra)| {

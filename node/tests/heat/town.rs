@@ -58,7 +58,7 @@ impl Town {
         let row = |(address, (name, place, _))| format!("{name},{place},nowhere,mbus,{address},daily 00:00\n");
         let rows: String = (1..).zip(METERS).map(row).collect();
         town.import("meter import", &format!("name,station,building,household,line,dialect,address,schedule\n{rows}"));
-        town.until("SELECT COUNT(*) = 8 FROM meter").await;
+        town.nodes[0].flush().await;
         town.until(&format!("SELECT COUNT(*) FROM heat_analysis WHERE zone = 'Etc/GMT{:+}'", -hours_ahead)).await;
         Some(town)
     }

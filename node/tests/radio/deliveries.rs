@@ -29,7 +29,7 @@ async fn a_backlog_lands_in_its_slots_and_each_keeps_its_earliest_telegram_which
     };
     // A node doubts the first counter that it hears, and so writes one more telegram of that slot.
     assert_eq!(network.post(0, &week(&[40, 20, 21], "north")).await, "169|335|0|0|0");
-    network.expect("SELECT COUNT(*) FROM reading", &["168"]).await;
+    network.assert_stored("SELECT COUNT(*) FROM reading", &["168"]).await;
     let (earlier, again) = (week(&[5, 20], "far-south"), week(&[20], "north"));
     assert_eq!(network.post(1, &earlier).await, "169|167|0|0|0");
     // What was acknowledged survives.
@@ -38,13 +38,13 @@ async fn a_backlog_lands_in_its_slots_and_each_keeps_its_earliest_telegram_which
     assert_eq!(network.post(2, &again).await, "168|0|0|0|0");
     let rows: Vec<_> = (1..=168).rev().map(|hours| format!("{hours}|{}|5|1", counted(hours, 5))).collect();
     let columns = format!("{KWH}, MINUTE(read_at), JSON_EXTRACT(extra, '$.arrived_at') >= {}", network.hour);
-    network.expect_past("reading", meter, &columns, &rows).await;
+    network.assert_past("reading", meter, &columns, &rows).await;
 
     // A node that has heard nothing of the meter takes an old telegram for new; the leader knows better.
     let replay = heard(&meter.mode7(&KEY, counted(9, 0), &[Record::kwh(counted(9, 0))]), network.hour, "north");
     assert_eq!(network.post(0, std::slice::from_ref(&replay)).await, "0|0|0|0|1 replayed");
     assert_eq!(network.post(1, &[replay]).await, "1|0|0|0|0");
-    network.expect("SELECT reason FROM missed WHERE node_id > 0", &["replayed"]).await;
+    network.assert_stored("SELECT reason FROM missed WHERE node_id > 0", &["replayed"]).await;
     let fresh = meter.mode7(&KEY, 20_000, &[Record::kwh(20_000)]);
     let mut forged = fresh.clone();
     forged[20] ^= 1;
@@ -113,7 +113,7 @@ async fn a_delivery_token_only_delivers_and_bad_deliveries_are_refused_with_the_
     let lines = format!("\u{FEFF}nonsense\r\nT1;1;1;{local};90;20;00000007;0x{}\r\n", hex(&telegram));
     let (status, receipt) = network.request(0, &format!("/push?token={token}&gateway=attic"), "", &lines).await;
     assert_eq!((status, pick(&receipt, "stored refused")), (200, "1|1".to_owned()));
-    network.expect_past("reading", meter, KWH, &["3|5"]).await;
+    network.assert_past("reading", meter, KWH, &["3|5"]).await;
 
     admin.is_refused("meter add wired town 5", "dialect wmbus");
     admin.is_refused("scan town", "only listens");
@@ -224,9 +224,9 @@ async fn a_bill_takes_pushed_readings_and_leaves_out_what_measures_no_heat() {
         ]
     };
     assert_eq!(network.post(0, &(0..=8 * 24).flat_map(of_hour).collect::<Vec<_>>()).await, "386|0|0|0|0");
-    network.expect("SELECT COUNT(*) FROM reading", &["386"]).await;
+    network.assert_stored("SELECT COUNT(*) FROM reading", &["386"]).await;
     // Billing knows the sensor by its newest reading, and `reading_latest` is written after `reading`.
-    network.expect("SELECT COUNT(*) FROM reading_latest", &["2"]).await;
+    network.assert_stored("SELECT COUNT(*) FROM reading_latest", &["2"]).await;
     let [from, to] = [8, 2].map(|days| time(today - days * 24 * HOUR)[..10].to_owned());
     admin.write("households.csv", "community,building,household,account,area\nPark,1,1,A-1,80\n");
     admin.run("billing import households households.csv");
@@ -268,7 +268,7 @@ async fn a_backlog_waits_before_it_fills_the_spool_and_what_is_sent_again_is_sto
             .map(|hours| heard(&meter.clear(&padded(9_000 - hours as u32)), network.ago(hours, 0), "roof"))
             .collect()
     };
-    network.expect("SELECT COUNT(*) FROM meter", &["12"]).await;
+    network.assert_stored("SELECT COUNT(*) FROM meter", &["12"]).await;
     network.server.sql("RENAME TABLE reading TO elsewhere").expect("the table exists");
     let mut statuses = Vec::new();
     for meter in &meters {
@@ -285,5 +285,5 @@ async fn a_backlog_waits_before_it_fills_the_spool_and_what_is_sent_again_is_sto
         eventually("it is taken", async || (network.request(0, "/push", &bearer, &body).await.0 == 200).then_some(()))
             .await;
     }
-    network.expect("SELECT COUNT(*) FROM reading", &["8401"]).await;
+    network.assert_stored("SELECT COUNT(*) FROM reading", &["8401"]).await;
 }

@@ -15,7 +15,7 @@ async fn a_telegram_waits_for_its_key_and_no_key_can_be_read_back() {
     assert_eq!(network.post(0, &[encrypted(4, 10)]).await, "0|0|0|1|0 no-key");
     network.add_key("--manufacturer XYZ", &[1; 16]);
     assert_eq!(network.post(0, &[clear(3), clear(2)]).await, "0|0|0|2|0 clear-text clear-text");
-    network.expect_past("missed", meter, "reason", &["4|no-key", "3|clear-text", "2|clear-text"]).await;
+    network.assert_past("missed", meter, "reason", &["4|no-key", "3|clear-text", "2|clear-text"]).await;
     assert_eq!(network.post(0, &[encrypted(3, 20)]).await, "0|0|0|1|0 wrong-key");
 
     admin.write("keys.csv", &format!("Zählernummer;AES-Schlüssel\n1234567;{}\n7654321;\n", hex(&KEY)));
@@ -35,7 +35,7 @@ async fn a_telegram_waits_for_its_key_and_no_key_can_be_read_back() {
     admin.run("backup create secret.backup --passphrase-file passphrase");
     let digest = |line: &str| admin.json(&format!("backup verify {line}"))["meter_keys"].clone();
     assert_eq!([digest("plain.backup"), digest("secret.backup --passphrase-file passphrase")], [0, 2]);
-    network.expect("SELECT COUNT(*) FROM audit WHERE what LIKE 'add 1 key for%'", &["2"]).await;
+    network.assert_stored("SELECT COUNT(*) FROM audit WHERE what LIKE 'add 1 key for%'", &["2"]).await;
     let shown =
         ["radio key list", "audit", "meter export -", "radio heard -o json"].map(|line| admin.run(line)).concat();
     let stored = network.server.sql("SELECT * FROM audit").expect("a table");
@@ -56,12 +56,12 @@ async fn a_format_that_one_node_learns_of_one_meter_serves_all_also_after_a_rest
         [(3, 10), (2, 20)].map(|(hours, kwh)| [heard(&one.compact(&records(kwh)), network.ago(hours, 0), "roof")]);
     assert_eq!(network.post(1, &compact[0]).await, "0|0|0|1|0 format-unknown");
     assert_eq!(network.post(0, &[heard(&other.clear(&records(7)), network.ago(1, 0), "roof")]).await, "1|0|0|0|0");
-    network.expect_past("reading", one, KWH, &["3|10"]).await;
+    network.assert_past("reading", one, KWH, &["3|10"]).await;
     network.nodes[1].kill();
     network.nodes[1].start();
     network.nodes[1].ready().await;
     assert_eq!(network.post(1, &compact[1]).await, "1|0|0|0|0");
-    network.expect_past("reading", one, KWH, &["3|10", "2|20"]).await;
+    network.assert_past("reading", one, KWH, &["3|10", "2|20"]).await;
 }
 
 #[tokio::test]
@@ -76,12 +76,13 @@ async fn a_meter_whose_key_a_restore_has_lost_refuses_clear_text_until_it_has_on
         network.post(0, &[heard(&later.mode5(&KEY, 1, &[Record::kwh(10)]), network.ago(4, 0), "roof")]).await,
         "1|0|0|0|0"
     );
-    // A restore finds the telegram through `reading_latest`, which is written after `reading`.
-    network.expect("SELECT meter FROM reading_latest_kwh", &["2"]).await;
+    // Nothing but the audit log tells of this one.
+    network.add_key("4", &KEY);
+    network.nodes[0].flush().await;
 
     network.nodes[0].kill();
     let said = network.nodes[0].restore(&network.admin.path("plain.backup"));
-    assert!(said.contains("Import at least 2 keys"), "{said}");
+    assert!(said.contains("Import at least 3 keys") && said.contains("add 1 key for meter 00000004"), "{said}");
     network.nodes[0].start();
     network.problems("radio-keys-lost", 1).await;
     let forged = |meter: RadioMeter, hours| heard(&meter.clear(&[Record::kwh(99_999)]), network.ago(hours, 0), "roof");
@@ -89,9 +90,10 @@ async fn a_meter_whose_key_a_restore_has_lost_refuses_clear_text_until_it_has_on
         network.post(0, &[known, later, open].map(|meter| forged(meter, 3))).await,
         "1|0|0|2|0 clear-text clear-text"
     );
-    assert_eq!(network.admin.list("radio key list", "scopes", "keys"), ["0", "0"]);
+    assert_eq!(network.admin.list("radio key list", "scopes", "keys"), ["0", "0", "0"]);
 
     network.add_key("1", &KEY);
+    network.add_key("4", &KEY);
     network.admin.run("radio key remove 2 --manufacturer XYZ");
     network.problems("radio-keys-lost", 0).await;
     assert_eq!(network.post(0, &[known, later].map(|meter| forged(meter, 2))).await, "1|0|0|1|0 clear-text");

@@ -55,7 +55,7 @@ async fn every_message_is_counted_by_its_reason_over_all_nodes_with_the_latest_e
         "first nonsense".to_owned(),
     ];
     assert_eq!(network.post(0, &messages).await, "2|2|1|1|3 no-key disabled simulated bad-message");
-    network.expect(&format!("SELECT {KWH} FROM reading ORDER BY 1"), &["7", "9840"]).await;
+    network.assert_stored(&format!("SELECT {KWH} FROM reading ORDER BY 1"), &["7", "9840"]).await;
 
     // Only a body without any known form is a bad request: platforms punish those by dropping other meters' messages.
     let heartbeat = json!({"messageType": "dataReport", "deviceId": "d", "payload": {"APPdata": "AQI="}});
@@ -90,7 +90,7 @@ async fn every_message_is_counted_by_its_reason_over_all_nodes_with_the_latest_e
     let uplink = json!({"eui": EUI, "ts": network.ago(1, 5) / 1_000, "data": {"hex": hex(&kwh(9_850)), "port": 2}});
     let body = format!("{uplink}\nnonsense");
     assert_eq!(pick(&network.request(0, &format!("/push?token={token}"), "", &body).await.1, "stored refused"), "1|1");
-    network.expect(&format!("SELECT MAX({KWH}) FROM reading"), &["9850"]).await;
+    network.assert_stored(&format!("SELECT MAX({KWH}) FROM reading"), &["9850"]).await;
     assert_eq!(discarded(&network, "other"), ["refused|bad-message|1"]);
     assert_eq!(discarded(&network, "town")[0], "refused|bad-message|3");
 }

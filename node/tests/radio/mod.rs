@@ -4,6 +4,6 @@ mod broker;
 mod deliveries;
 mod keys;
 mod losses;
-mod network;
+pub mod network;
 mod receivers;
 mod slots;

@@ -58,9 +58,7 @@ impl Network {
         let settings = format!("[mysql]\nendpoints = [\"{}\"]\n[ledger]\nevery = \"250ms\"\n{more}", server.url());
         let nodes = cluster(dir.path(), nodes, &settings).await;
         let admin = Clerk::admin(dir.path(), &nodes[0]);
-        let add = format!("line add town push://{options} 'schedule=every 1h'");
-        let is_added = async || admin.command(&add).output().expect("hearth runs").status.success().then_some(());
-        eventually("the feature level has risen", is_added).await;
+        admin.run(&format!("line add town push://{options} 'schedule=every 1h'"));
         let token = pick(&admin.json("radio token create town roof"), "token");
         Some(Self { admin, nodes, server, token, hour: now() / HOUR * HOUR, dir })
     }
@@ -101,6 +99,18 @@ impl Network {
         pick(&receipt, "stored skipped unregistered undecoded refused") + &codes.collect::<String>()
     }
 
+    /// Flushes, after which `query` has to give these rows, with `|` between their cells.
+    pub async fn assert_stored(&self, query: &str, rows: &[impl AsRef<str>]) {
+        self.nodes[0].flush().await;
+        let found = self.server.sql(query).expect(query).replace('\t', "|");
+        assert_eq!(Vec::from_iter(found.lines()), Vec::from_iter(rows.iter().map(AsRef::as_ref)), "{query}");
+    }
+
+    /// Like [`Self::assert_stored`], for the rows of [`Self::past`].
+    pub async fn assert_past(&self, table: &str, meter: RadioMeter, columns: &str, rows: &[impl AsRef<str>]) {
+        self.assert_stored(&self.past(table, meter, columns), rows).await;
+    }
+
     /// Waits until `query` gives these rows, with `|` between their cells.
     pub async fn expect(&self, query: &str, rows: &[impl AsRef<str>]) {
         let expected: Vec<_> = rows.iter().map(AsRef::as_ref).collect();
@@ -115,15 +125,19 @@ impl Network {
         eventually(&format!("{query} gives {expected:?}"), has_them).await;
     }
 
-    /// The same for `columns` of the rows of `table` that `meter` has before [`Self::hour`], each behind how many hours ago it is.
+    /// Like [`Self::expect`], for the rows of [`Self::past`].
     pub async fn expect_past(&self, table: &str, meter: RadioMeter, columns: &str, rows: &[impl AsRef<str>]) {
+        self.expect(&self.past(table, meter, columns), rows).await;
+    }
+
+    /// The query for `columns` of the rows of `table` that `meter` has before [`Self::hour`], each behind how many hours ago it is.
+    fn past(&self, table: &str, meter: RadioMeter, columns: &str) -> String {
         let hour = time(self.hour).replace('Z', "");
-        let query = format!(
+        format!(
             "SELECT TIMESTAMPDIFF(HOUR, slot, '{hour}'), {columns} FROM {table} JOIN (SELECT meter_id, name FROM meter) m USING (meter_id) \
              WHERE name = '{}' AND slot < '{hour}' ORDER BY slot",
             meter.serial
-        );
-        self.expect(&query, rows).await;
+        )
     }
 
     /// So many hours before [`Self::hour`], and minutes into that hour.

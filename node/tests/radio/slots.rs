@@ -27,23 +27,23 @@ async fn a_gateway_with_a_slow_clock_takes_no_slot_from_others_and_is_named() {
     post(0, behind_slow, 50, network.ago(5, 19), "slow").await;
 
     post(0, slow_first, 120, network.ago(6, 14), "slower").await;
-    network.expect_past("reading", slow_first, KWH, &["6|120"]).await;
+    network.assert_past("reading", slow_first, KWH, &["6|120"]).await;
     post(0, slow_first, 100, network.ago(6, 15), "right").await;
     assert_eq!(post(0, slow_first, 110, network.ago(6, 10), "slowest").await, "0|0|0|0|1 time-contradicted");
 
     post(0, across_nodes, 100, network.ago(6, 15), "right").await;
-    network.expect_past("reading", across_nodes, KWH, &["6|100"]).await;
+    network.assert_past("reading", across_nodes, KWH, &["6|100"]).await;
     assert_eq!(post(1, across_nodes, 120, network.ago(6, 14), "slow").await, "1|0|0|0|0");
     post(1, across_nodes, 130, network.ago(1, 0), "right").await;
 
     post(0, idle, 70, network.ago(4, 15), "right").await;
     post(0, idle, 70, network.ago(6, 15), "daily").await;
 
-    network.expect_past("reading", idle, &columns, &["6|70|15|0", "4|70|15|0"]).await;
-    network.expect_past("reading", in_order, &columns, &["6|100|15|0", "4|120|15|0"]).await;
-    network.expect_past("reading", behind_slow, &columns, &["3|50|20|32"]).await;
-    network.expect_past("reading", slow_first, &columns, &["6|100|15|32"]).await;
-    network.expect_past("reading", across_nodes, &columns, &["6|100|15|0", "1|130|0|0"]).await;
+    network.assert_past("reading", idle, &columns, &["6|70|15|0", "4|70|15|0"]).await;
+    network.assert_past("reading", in_order, &columns, &["6|100|15|0", "4|120|15|0"]).await;
+    network.assert_past("reading", behind_slow, &columns, &["3|50|20|32"]).await;
+    network.assert_past("reading", slow_first, &columns, &["6|100|15|32"]).await;
+    network.assert_past("reading", across_nodes, &columns, &["6|100|15|0", "1|130|0|0"]).await;
     network.problems("radio-gateway-clock-off", 1).await;
     post(0, behind_slow, 60, now(), "slow").await;
     network.problems("radio-gateway-clock-off", 0).await;
@@ -69,7 +69,7 @@ async fn another_kind_of_telegram_under_one_serial_number_takes_no_slot_and_is_n
     };
     let [only_water, with_energy] = of_hour(0);
     network.post(0, &[only_water]).await;
-    network.expect("SELECT volume_millilitre FROM reading", &["3000"]).await;
+    network.assert_stored("SELECT volume_millilitre FROM reading", &["3000"]).await;
     assert_eq!(network.post(0, &[with_energy]).await, "1|0|0|0|0");
     let receipt = network.post(0, &(1..=96).flat_map(of_hour).collect::<Vec<_>>()).await;
     assert!(receipt.starts_with("96|0|0|96|0 other-kind"), "{receipt}");
@@ -81,7 +81,7 @@ async fn another_kind_of_telegram_under_one_serial_number_takes_no_slot_and_is_n
         network.post(1, &[water(*b"ABC", first + 50 * HOUR), water(*b"ABC", first + 99 * HOUR)]).await,
         "2|0|0|0|0"
     );
-    network.expect("SELECT reason FROM missed WHERE node_id > 0", &["wrong-meter"]).await;
+    network.assert_stored("SELECT reason FROM missed WHERE node_id > 0", &["wrong-meter"]).await;
     network.expect(summary, &["97|97|16000000|0"]).await;
 
     let [from, to] = [0, 4].map(|days| time(first + days * 24 * HOUR)[..10].to_owned());
@@ -109,19 +109,19 @@ async fn a_water_meter_without_labels_keeps_its_slots_beside_the_heat_meter_of_a
     let columns = "volume_millilitre DIV 1000, quality";
 
     network.post(0, &[litres(water, 10, network.ago(9, 5)), litres(water, 11, network.ago(8, 5))]).await;
-    network.expect_past("reading", water, columns, &["9|10|0", "8|11|0"]).await;
+    network.assert_past("reading", water, columns, &["9|10|0", "8|11|0"]).await;
     let both = [kwh(foreign_heat, 500, network.ago(7, 4)), litres(water, 12, network.ago(7, 5))];
     assert_eq!(network.post(0, &both).await, "1|0|0|1|0 other-kind");
     // The other node hears the stranger first.
     network.post(1, &[kwh(foreign_heat, 501, network.ago(6, 4)), litres(water, 13, network.ago(6, 5))]).await;
-    network.expect_past("reading", water, columns, &["9|10|0", "8|11|0", "7|12|0", "6|13|0"]).await;
+    network.assert_past("reading", water, columns, &["9|10|0", "8|11|0", "7|12|0", "6|13|0"]).await;
 
     // One telegram does not establish a stranger.
     let foreign_water = RadioMeter { maker: *b"ABC", medium: WARM_WATER, ..heat };
     network.post(0, &[litres(foreign_water, 3, network.ago(9, 4))]).await;
-    network.expect_past("reading", heat, columns, &["9|3|0"]).await;
+    network.assert_past("reading", heat, columns, &["9|3|0"]).await;
     network.post(0, &[kwh(heat, 70, network.ago(9, 5)), kwh(heat, 71, network.ago(8, 5))]).await;
-    network.expect_past("reading", heat, &format!("{KWH}, quality"), &["9|70|0", "8|71|0"]).await;
+    network.assert_past("reading", heat, &format!("{KWH}, quality"), &["9|70|0", "8|71|0"]).await;
 }
 
 #[tokio::test]
@@ -146,6 +146,6 @@ async fn a_meter_that_sends_only_dated_values_is_read_with_their_date_also_when_
     network.add_key("2", &KEY);
     let row = format!("{}|8000|1", (network.hour - midnight) / HOUR);
     for meter in [clear, locked] {
-        network.expect_past("reading", meter, &format!("{KWH}, read_at = slot"), &[&row]).await;
+        network.assert_past("reading", meter, &format!("{KWH}, read_at = slot"), &[&row]).await;
     }
 }
