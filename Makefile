@@ -36,8 +36,11 @@ TEST = $(TEST_CARGO) test --workspace $(DEBUG) --no-fail-fast
 THREADS ?= $(shell echo $$((3 * $$(nproc))))
 # For tests that compute, or whose nodes keep the default heartbeat.
 FEW_THREADS = $(shell echo $$((($(THREADS) + 1) / 2)))
-# Beside the libraries' tests. With more, each test lasts longer, and its waiting nodes use the CPU all that time.
+# Beside other tests. With more, each test lasts longer, and its waiting nodes use the CPU all that time.
 SHARED_THREADS = $(shell echo $$(((2 * $(THREADS) + 2) / 3)))
+# Gives tests a scratch folder in memory, if it has 8 GiB free: their servers create thousands of files, and sync each commit.
+# The tests of `chaos` stay on the disk.
+IN_MEMORY = $(if $(shell [ -w /dev/shm ] && df --output=avail /dev/shm | awk 'NR > 1 && $$1 > 8 * 2^20'),TMPDIR=/dev/shm)
 # announce FILE,WHAT,TIME: says what a first build takes on two cores.
 announce = @[ -e $(1) ] || echo "Compiling $(2) and some 500 libraries. The first time takes $(3) on two cores." >&2
 # rate NUMBER: the load of a benchmark, unless ARGS names one. Two cores of a 2.0 GHz Xeon carry it.
@@ -72,12 +75,12 @@ quick: fmt ## format, and the unit tests that start no database
 
 .PHONY: test
 test: ## installs what is missing; the tests of every crate, and real clusters on a real database
-	@bash .ci/stages test needs-compiler 'build-first-tests | tools' 'test-cluster | test-libraries'
+	@bash .ci/stages test needs-compiler 'build-first-tests | tools' 'test-cluster test-stores | test-libraries'
 
 .PHONY: test-slow
 test-slow: ## what CI runs after `make test`: lints, all other node tests, simulation, faults, browser, MySQL, interop, fuzzing, licences; HEARTH_TEST_SKIP=mysql goes on without it
-	@LINTS=1 bash .ci/stages test-slow 'clippy | tools-slow' 'test-node | fmt links lint test-simulation console-check' \
-	    'test-chaos interop console-browser | conformance test-mysql in-idle-time' test-alone 'smoke | fuzz-short'
+	@LINTS=1 bash .ci/stages test-slow 'clippy fmt test-simulation conformance | tools-slow console-modules links lint' \
+	    'test-node test-mysql | console-check console-browser test-chaos interop | in-idle-time' test-alone 'smoke | fuzz-short'
 
 .PHONY: check
 check: tools tools-slow fmt links lint clippy deny doc console-check tests conformance
@@ -148,7 +151,7 @@ console-check: console-modules ## the tests of the web console, and whether node
 
 .PHONY: console-browser
 console-browser: console-modules build-tests ## the web console in a real browser, on a real cluster (about 15 minutes)
-	$(WITH_NODE) && $(SKIP) run "all browser tests" mariadb chromium letters -- npm --prefix node/console run --silent test:browser
+	$(WITH_NODE) && $(IN_MEMORY) $(SKIP) run "all browser tests" mariadb chromium letters -- npm --prefix node/console run --silent test:browser
 
 .PHONY: console-modules
 console-modules: needs-console
@@ -180,15 +183,19 @@ CLUSTER_TESTS = layers:: tutorial:: cluster:: billing::runs:: heat::a_finding_op
 
 .PHONY: test-cluster
 test-cluster:
-	$(TEST) --test suite -- --test-threads $(SHARED_THREADS) --skip on_mysql $(CLUSTER_TESTS)
+	$(IN_MEMORY) $(TEST) --test suite -- --test-threads $(SHARED_THREADS) --skip on_mysql $(CLUSTER_TESTS)
 
 .PHONY: test-node
 test-node:
-	$(TEST) --test suite -- --test-threads $(SHARED_THREADS) --skip on_mysql $(CLUSTER_TESTS:%=--skip %)
+	$(IN_MEMORY) $(TEST) --test suite -- --test-threads $(SHARED_THREADS) --skip on_mysql $(CLUSTER_TESTS:%=--skip %)
 
 .PHONY: test-libraries
 test-libraries:
-	$(TEST) $(LIBRARIES) -- --test-threads $(FEW_THREADS)
+	$(IN_MEMORY) $(TEST) $(LIBRARIES) -- --test-threads $(FEW_THREADS) $(DATABASE_TESTS:%=--skip %)
+
+.PHONY: test-stores
+test-stores:
+	$(IN_MEMORY) $(TEST) $(LIBRARIES) -- --test-threads $(SHARED_THREADS) $(DATABASE_TESTS)
 
 .PHONY: test-simulation
 test-simulation:
@@ -213,8 +220,8 @@ conformance: needs-compiler ## the tests on telegrams of real meters, if their f
 .PHONY: test-mysql
 test-mysql: needs-compiler ## the tests of the database, the writer, the ledger, billing runs, heat and a conversion on MySQL 8.4 (about 10 minutes)
 	@$(SKIP) install mysql
-	HEARTH_TEST_SERVER=mysql $(TEST) --lib -- --test-threads $(FEW_THREADS) $(DATABASE_TESTS) --skip galera
-	HEARTH_TEST_SERVER=mysql $(TEST) --test suite -- --test-threads $(FEW_THREADS) on_mysql releases::data::format_1_is_named command_history billing::runs billing::lists billing::restore billing::sharing billing::continuity billing::doubts billing::delivery connect::feed heat::derived heat::figures heat::labels heat::names heat::rooms
+	$(IN_MEMORY) HEARTH_TEST_SERVER=mysql $(TEST) --lib -- --test-threads $(FEW_THREADS) $(DATABASE_TESTS) --skip galera
+	$(IN_MEMORY) HEARTH_TEST_SERVER=mysql $(TEST) --test suite -- --test-threads $(FEW_THREADS) on_mysql releases::data::format_1_is_named command_history billing::runs billing::lists billing::restore billing::sharing billing::continuity billing::doubts billing::delivery connect::feed heat::derived heat::figures heat::labels heat::names heat::rooms
 
 .PHONY: test-long
 test-long: needs-compiler needs-mariadb ## the short forms of three benchmarks, and a demo with a long outage of the database (about 4 minutes)
