@@ -42,15 +42,21 @@ impl Schema {
             || made.any(|(it, _)| it == name)
     }
 
-    fn has_column(&self, table: &str, column: &str) -> bool {
-        let names = |statement: &str, name: &str| statement.split(|c: char| !is_of_name(c)).any(|word| word == name);
-        let is_made_by_code = [MIGRATION_TABLE, STAGING].contains(&table) || CHECKPOINT_TABLES.contains(&table);
-        is_made_by_code || self.0.iter().any(|statement| names(statement, table) && names(statement, column))
+    /// Returns the words of all statements that name `table`, among which are its columns.
+    fn words_about(&self, table: &str) -> BTreeSet<&str> {
+        let statements = self.0.iter().filter(|statement| statement.contains(table));
+        let words = statements.map(|statement| BTreeSet::from_iter(statement.split(|c: char| !is_of_name(c))));
+        words.filter(|words| words.contains(table)).flatten().collect()
     }
 
     /// The definitions of the user's columns in one of hearth's tables.
     fn own_columns<'t>(&self, table: &'t Table) -> Vec<&'t str> {
-        let own = table.columns.iter().filter(|column| !self.has_column(&table.name, &column.name));
+        let name = table.name.as_str();
+        if [MIGRATION_TABLE, STAGING].contains(&name) || CHECKPOINT_TABLES.contains(&name) {
+            return Vec::new();
+        }
+        let known = self.words_about(name);
+        let own = table.columns.iter().filter(|column| !known.contains(column.name.as_str()));
         own.filter_map(|column| table.column_definition(&column.name)).collect()
     }
 }
@@ -136,6 +142,6 @@ mod tests {
     fn what_no_migration_names_is_the_users_own() {
         let schema = Schema::of_migrations();
         assert!(schema.has_table("meter") && !schema.has_table("my_notes"));
-        assert!(schema.has_column("audit", "what_code") && !schema.has_column("meter", "my_note"));
+        assert!(schema.words_about("audit").contains("what_code") && !schema.words_about("meter").contains("my_note"));
     }
 }
