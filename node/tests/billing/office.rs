@@ -222,7 +222,7 @@ impl Office {
 
     /// Logs a checkpoint that `dump` lacks, since only that makes the restore a rollback, and restores `dump`.
     pub async fn roll_back(&self, dump: &Dump) {
-        self.node.flush().await;
+        self.node.flush_running_nodes().await;
         self.on_its_machine(&format!("database restore {} --yes", dump.file)).expect("it is restored");
     }
 

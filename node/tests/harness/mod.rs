@@ -18,6 +18,7 @@ use protocol::api::admin::{
     FlushDatabaseRequest, ImportLinesRequest, ImportMetersRequest, LineSpec, MeterSpec, NodeRole, StatusReply,
     StatusRequest,
 };
+use protocol::codes::Message;
 
 use access::Console;
 pub use test_support::ports::free_port;
@@ -283,6 +284,15 @@ impl Node {
         let flushed = async || {
             let flushed = DatabaseClient::new(self.channel()).flush(FlushDatabaseRequest {}).await;
             flushed.inspect_err(|status| println!("flush: {}", status.message())).ok()
+        };
+        eventually("the flush ends", flushed).await;
+    }
+
+    /// Like [`Node::flush`], but leaves out the members that are down.
+    pub async fn flush_running_nodes(&self) {
+        let flushed = async || {
+            let error = DatabaseClient::new(self.channel()).flush(FlushDatabaseRequest {}).await.err();
+            error.is_none_or(|status| Message::from(&status).code == "flush-node-down").then_some(())
         };
         eventually("the flush ends", flushed).await;
     }
