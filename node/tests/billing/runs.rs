@@ -54,7 +54,8 @@ async fn a_killed_node_leaves_a_run_that_is_drafted_again(office: &mut Office) {
     let mut locker = office.server.client("mariadb", "mysql");
     locker.args(["--batch", "--unbuffered", "--skip-column-names", "hearth"]);
     let mut locker = locker.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("the client starts");
-    writeln!(locker.stdin.as_mut().expect("piped"), "LOCK TABLES reading WRITE; SELECT 'locked';").expect("it listens");
+    writeln!(locker.stdin.as_mut().expect("piped"), "LOCK TABLES billing_row READ; SELECT 'locked';")
+        .expect("it listens");
     let answer = BufReader::new(locker.stdout.as_mut().expect("piped")).lines().next();
     assert_eq!(answer.expect("a line").expect("text"), "locked");
     let draft =

@@ -56,12 +56,12 @@ impl BillingStore {
 
     /// The node may calculate between the statements.
     pub async fn begin(&mut self) -> Result<(), DatabaseError> {
-        self.session.begin_with("", 2 * self.session.settings.statement_timeout).await
+        self.session.begin_within(2 * self.session.settings.statement_timeout).await
     }
 
     /// A transaction that locks no row, and waits for whoever takes the export.
     pub async fn begin_export(&mut self) -> Result<(), DatabaseError> {
-        self.session.begin_with("READ ONLY", Duration::from_secs(3_600)).await
+        self.session.begin_read_only(Duration::from_secs(3_600)).await
     }
 
     pub async fn commit(&mut self) -> Result<(), DatabaseError> {

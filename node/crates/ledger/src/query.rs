@@ -198,14 +198,10 @@ impl LedgerQuery {
         query: impl AsyncFnOnce(&mut Session) -> Result<T, DatabaseError>,
     ) -> Result<T, DatabaseError> {
         let query = async |session: &mut Session| {
-            begin_snapshot(session).await?;
+            session.begin_read_only(session.settings.statement_timeout).await?;
             let found = query(session).await;
             session.end_transaction(found).await
         };
         self.connection.run(query).await
     }
-}
-
-async fn begin_snapshot(session: &mut Session) -> Result<(), DatabaseError> {
-    session.begin_with("WITH CONSISTENT SNAPSHOT, READ ONLY", session.settings.statement_timeout).await
 }

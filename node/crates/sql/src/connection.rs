@@ -32,6 +32,7 @@ use std::sync::Arc;
 use base::config;
 pub use error::{DatabaseError, Fault, NO_SUCH_TABLE, OTHER_CLUSTER, if_table_exists};
 pub use insert_method::{InsertMethod, ServerKind};
+pub use locks::PARTITIONED_TABLES;
 pub use owner::{
     Owner, SAME_USER, claim, disconnect_others, end_other_connections, fence_former_members, owner,
     refuse_foreign_tables, table_names,

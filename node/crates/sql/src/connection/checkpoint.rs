@@ -68,7 +68,7 @@ pub async fn inspect(session: &mut Session) -> Result<Inspection, DatabaseError>
     if session.is_galera() {
         session.execute("SET SESSION wsrep_sync_wait = 1").await?;
     }
-    session.begin().await?;
+    session.begin_read_only(session.silence_limit()).await?;
     let found = inspect_in_transaction(session, "").await;
     let found = session.end_transaction(found).await;
     if session.is_galera() && found.is_ok() {

@@ -43,6 +43,7 @@ pub struct Session {
     endpoint: Arc<str>,
     /// The settings it was opened with.
     pub settings: Arc<config::Mysql>,
+    pub(super) purpose: SessionPurpose,
     server: ServerKind,
     is_galera: bool,
     insert_method: InsertMethod,
@@ -144,6 +145,7 @@ impl Session {
             conn: Some(conn),
             endpoint,
             settings: Arc::new(config.clone()),
+            purpose,
             server,
             is_galera: false,
             insert_method: InsertMethod::of(server, false),

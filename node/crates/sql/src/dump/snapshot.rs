@@ -9,10 +9,10 @@ use crate::connection::{DatabaseError, Session};
 /// of a broken database never passes for a good one.
 pub async fn begin(session: &mut Session, expected: u64) -> Result<(Layout, u64), DatabaseError> {
     let before = objects(session).await?;
-    session.begin_with("WITH CONSISTENT SNAPSHOT, READ ONLY", session.settings.migrate_timeout).await?;
-    // A table that was read cannot be changed until the transaction ends. Partitions and the archive give way, and try again later.
+    session.begin_read_only(session.settings.migrate_timeout).await?;
+    // The snapshot begins after the last lock. Changes of partitions and the archive give way, and try again later.
     for (table, _) in before.iter().filter(|(_, is_view)| !is_view) {
-        session.query_text(format!("SELECT 1 FROM {} LIMIT 1", quoted(table))).await?;
+        session.lock_definition(&quoted(table), "").await?;
     }
     if objects(session).await? != before {
         return Err(DatabaseError::Retry(session.fault("its tables are being changed")));

@@ -18,7 +18,7 @@ use raft_store::state::UnixMillis;
 
 use super::lock::SchemaLock;
 use super::progress::{progress, set_progress};
-use crate::connection::{DatabaseError, Session, only};
+use crate::connection::{DatabaseError, PARTITIONED_TABLES, Session, only};
 
 /// The name of a day's partition.
 const NAME: &str = "p%Y%m%d";
@@ -26,7 +26,7 @@ const NAME: &str = "p%Y%m%d";
 /// Makes the partitions that are missing between yesterday and `partitions_ahead` days from `now`.
 pub async fn make_partitions(session: &mut Session, now: UnixMillis) -> Result<(), DatabaseError> {
     let today = day_of(now);
-    for table in ["reading", "missed"] {
+    for table in PARTITIONED_TABLES {
         if let Some(statement) = missing(session, table, today).await? {
             let lock = SchemaLock::take(session).await?;
             let made = make(session, table, today, &statement).await;

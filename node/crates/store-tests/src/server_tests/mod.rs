@@ -25,6 +25,7 @@ mod rights;
 mod rollup;
 mod schema;
 mod sites;
+mod snapshots;
 mod write;
 
 use protocol::api::peer::spool_record::{Content, Kind};
