@@ -18,7 +18,7 @@ const LOOK_EVERY: Duration = Duration::from_millis(250);
 const SETTINGS: &str = "\n[assigner]\nimbalance_for = \"500ms\"\n[alarms]\nopen_after = \"2s\"\n";
 const NODES: [&str; 3] = ["node-1", "node-2", "node-3"];
 const METERS: u32 = 90;
-const NEW_LEVEL: u32 = 7;
+const NEW_LEVEL: u32 = 8;
 
 struct Upgrade {
     site: Site,

@@ -25,7 +25,7 @@ async fn one_node_holds_the_level_and_the_old_formats_until_it_lets_go() {
 
     std::fs::write(&first.config, free).expect("written");
     first.start();
-    eventually("the level rises", || async { second.status(false).await.filter(|status| status.feature_level == 7) })
+    eventually("the level rises", || async { second.status(false).await.filter(|status| status.feature_level == 8) })
         .await;
 }
 

@@ -851,6 +851,25 @@ fn entries_about_outlets_and_states_of_version_11_stay_readable_and_are_written_
 }
 
 #[test]
+fn entries_about_spools_and_states_of_version_12_stay_readable_and_are_written_the_same() {
+    use raft_store::state::spools::SpoolTally;
+
+    let mut state = State { level: FeatureLevel::SPOOL_LOSSES, ..state_with_fleet() };
+    let tally = SpoolTally { mark: 21, spool: 22, lost: 23, estimates: 24 };
+    let report = Entry::ChangeInventory { term: None, change: InventoryChange::TallySpool { node: NodeId(1), tally } };
+    common::run(&mut state, &report);
+    let change = InventoryChange::AcknowledgeSpoolLosses(state.spools.losses.clone().into_iter().collect());
+    let acknowledgement = Entry::ChangeInventory { term: None, change };
+    for (name, entry) in [("tally-spool", report), ("acknowledge-spool-losses", acknowledgement)] {
+        assert_frozen(&format!("entry change-inventory {name}"), &entry, codec::encode_entry, codec::decode_entry);
+        assert_eq!(entry.level(), FeatureLevel::SPOOL_LOSSES);
+    }
+    assert_eq!((codec::encode_state(&state).unwrap()[6], state.spools.losses.len()), (12, 1));
+    assert_frozen("state of version 12", &state, codec::encode_state, codec::decode_state);
+    assert_frozen("snapshot of version 12", &image(state), codec::encode_snapshot, codec::decode_snapshot);
+}
+
+#[test]
 fn a_flipped_bit_anywhere_is_refused() {
     let bytes = codec::encode_snapshot(&image(full_state())).unwrap();
     for at in 0..bytes.len() {
@@ -894,8 +913,8 @@ fn sealed(kind: Kind, version: u16, payload: &[u8]) -> Vec<u8> {
 fn a_newer_version_is_named_with_the_remedy() {
     let error = codec::decode_entry(&sealed(Kind::Entry, 3, &[])).unwrap_err();
     assert_eq!(error.to_string(), "entry version 3 is newer than 2, the newest known: upgrade this node");
-    let error = codec::decode_state(&sealed(Kind::State, 12, &[])).unwrap_err();
-    assert_eq!(error.to_string(), "state version 12 is newer than 11, the newest known: upgrade this node");
+    let error = codec::decode_state(&sealed(Kind::State, 13, &[])).unwrap_err();
+    assert_eq!(error.to_string(), "state version 13 is newer than 12, the newest known: upgrade this node");
 }
 
 #[test]

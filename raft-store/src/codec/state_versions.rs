@@ -13,6 +13,7 @@
 //!               or have two stop bits
 //!   version 10  the same, what is in doubt after a restore, and the scopes of lost keys
 //!   version 11  the same, and the outlets
+//!   version 12  the same, and what the spools have lost
 //! ```
 //!
 //! A state is written in the first version that has everything it has: one state has one sequence of bytes, and an older
@@ -39,9 +40,10 @@ use super::v9_inventory::Inventory;
 use super::v9_radio::{KeyScope, Radio};
 use super::v10_restores::Restores;
 use super::v11_outlets::Outlets;
+use super::v12_spools::Spools;
 use super::{CodecError, Kind, Versioned, from_bytes, v1_raft, v1_state, write_layout};
 use crate::state::level::FeatureLevel;
-use crate::state::{State, access, alarms, batch, fleet, radio, record, restores};
+use crate::state::{State, access, alarms, batch, fleet, radio, record, restores, spools};
 use crate::types::SnapshotContent;
 
 layout_struct!(Batch = batch::Batch {
@@ -99,6 +101,7 @@ fn check_version(state: &State, written: u16) -> Result<(), CodecError> {
 fn version(state: &State) -> u16 {
     let has_doubts = state.restores != restores::Restores::default() || !state.radio.lost_keys.is_empty();
     match () {
+        () if state.level >= FeatureLevel::SPOOL_LOSSES && state.spools != spools::Spools::default() => 12,
         () if state.level >= FeatureLevel::FEED && !state.outlets.all.is_empty() => 11,
         () if state.level >= FeatureLevel::RESTORES && has_doubts => 10,
         () if state.level >= FeatureLevel::INVENTORY => 9,
@@ -152,7 +155,7 @@ macro_rules! versions {
     ($($kind:ident: $type:ty = $layout:ty, $value:ident => $state:expr;)+) => {$(
         impl Versioned for $type {
             const KIND: Kind = Kind::$kind;
-            const NEWEST: u16 = 11;
+            const NEWEST: u16 = 12;
 
             fn version(&self) -> u16 {
                 let $value = self;
@@ -184,7 +187,8 @@ macro_rules! versions {
                                         let version_10 = (version_7, valve_rules, version_9(&$state), version_10(&$state));
                                         match version {
                                             10 => write_layout(out, version_10),
-                                            _ => write_layout(out, (version_10, $state.outlets.to_layout())),
+                                            11 => write_layout(out, (version_10, $state.outlets.to_layout())),
+                                            _ => write_layout(out, (version_10, $state.outlets.to_layout(), $state.spools.to_layout())),
                                         }
                                     }
                                 }
@@ -199,6 +203,7 @@ macro_rules! versions {
                 type Version7 = (Version5, Version6, Identities);
                 let mut of_version_10 = None;
                 let mut of_version_11 = None;
+                let mut of_version_12 = None;
                 let (first, batches, access, alarms, fleet, added) = match version {
                     1 => return HasLayout::from_layout(from_bytes::<$layout>(Self::KIND, payload)?),
                     2 => {
@@ -239,7 +244,14 @@ macro_rules! versions {
                             of_version_10 = Some(later);
                             earlier
                         } else {
-                            let (earlier, later, outlets) = from_bytes::<(Whole9, Version10, Outlets)>(Self::KIND, payload)?;
+                            type Whole11 = (Whole9, Version10, Outlets);
+                            let (earlier, later, outlets) = if version == 11 {
+                                from_bytes::<Whole11>(Self::KIND, payload)?
+                            } else {
+                                let (earlier, spools) = from_bytes::<(Whole11, Spools)>(Self::KIND, payload)?;
+                                of_version_12 = Some(spools);
+                                earlier
+                            };
                             of_version_10 = Some(later);
                             of_version_11 = Some(outlets);
                             earlier
@@ -255,6 +267,9 @@ macro_rules! versions {
                 }
                 if let Some(outlets) = of_version_11 {
                     $state.outlets = HasLayout::from_layout(outlets)?;
+                }
+                if let Some(spools) = of_version_12 {
+                    $state.spools = HasLayout::from_layout(spools)?;
                 }
                 check_version(&$state, version)?;
                 Ok($value)

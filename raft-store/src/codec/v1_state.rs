@@ -55,6 +55,7 @@ impl HasLayout for state::State {
             radio: _,
             restores: _,
             outlets: _,
+            spools: _,
         } = self;
         State {
             membership: membership.to_layout(),

@@ -3,6 +3,7 @@
 use bincode::{Decode, Encode};
 
 use super::layout::{List, layout_enum, layout_struct};
+use super::v12_spools::{SpoolLoss, SpoolTally};
 use crate::state::{inventory, mail};
 
 layout_struct!(Inventory = inventory::Inventory {
@@ -48,4 +49,6 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] InventoryChange 
     SuspendLinks { at: u64 },
     DecideLinks { keeps: bool },
     AcknowledgeRestore,
+    TallySpool { node: u64, tally: SpoolTally },
+    AcknowledgeSpoolLosses(seen: List<(u64, SpoolLoss)>),
 });

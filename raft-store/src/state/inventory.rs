@@ -12,7 +12,9 @@ use imbl::OrdMap;
 use protocol::coded;
 use protocol::meter::NodeId;
 
+use super::level::FeatureLevel;
 use super::mail::Mail;
+use super::spools::{SpoolLoss, SpoolTally};
 use super::{Refused, Reply, State, UnixMillis};
 
 /// The journal keeps a change for so long, and so many of them.
@@ -182,6 +184,15 @@ pub enum InventoryChange {
     },
     /// An administrator has taken note of the last restore.
     AcknowledgeRestore,
+    /// A node reports its spool, and what it has lost so far.
+    TallySpool {
+        /// The node.
+        node: NodeId,
+        /// Its report.
+        tally: SpoolTally,
+    },
+    /// An administrator has taken note of these losses.
+    AcknowledgeSpoolLosses(Vec<(NodeId, SpoolLoss)>),
 }
 
 impl Inventory {
@@ -232,8 +243,13 @@ impl Inventory {
 }
 
 impl InventoryChange {
-    pub(super) const fn follows_restore(&self) -> bool {
-        matches!(self, Self::SuspendLinks { .. } | Self::DecideLinks { .. } | Self::AcknowledgeRestore)
+    /// The level from which this change may be written.
+    pub(super) const fn level(&self) -> FeatureLevel {
+        match self {
+            Self::TallySpool { .. } | Self::AcknowledgeSpoolLosses(_) => FeatureLevel::SPOOL_LOSSES,
+            Self::SuspendLinks { .. } | Self::DecideLinks { .. } | Self::AcknowledgeRestore => FeatureLevel::RESTORES,
+            _ => FeatureLevel::INVENTORY,
+        }
     }
 }
 
@@ -241,7 +257,7 @@ impl State {
     /// Whether the database has gone back, and has not been compared since.
     pub fn awaits_comparison(&self) -> bool {
         let is_new = |rollback: &super::database::Rollback| rollback.number > self.inventory.compared_rollback;
-        self.level >= super::level::FeatureLevel::INVENTORY && self.database.rollback.as_ref().is_some_and(is_new)
+        self.level >= FeatureLevel::INVENTORY && self.database.rollback.as_ref().is_some_and(is_new)
     }
 
     /// Refuses what must not be made of, or added to, data that may lack something.
@@ -299,6 +315,8 @@ impl State {
             InventoryChange::SuspendLinks { at } => self.restores.links.suspend(*at),
             InventoryChange::DecideLinks { keeps } => self.restores.links.decide(*keeps),
             InventoryChange::AcknowledgeRestore => self.restores.update(|restore| restore.is_acknowledged = true),
+            InventoryChange::TallySpool { node, tally } => self.tally_spool(*node, *tally),
+            InventoryChange::AcknowledgeSpoolLosses(seen) => self.spools.acknowledge(seen),
             InventoryChange::AcceptLoss(missing) if *missing == inventory.missing => inventory.accept_loss(),
             InventoryChange::AcceptLoss(_) => return Err(Refused::Stale("the list of what is missing".to_owned())),
         }

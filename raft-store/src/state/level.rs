@@ -36,8 +36,10 @@ impl FeatureLevel {
     pub const FEED: Self = Self::OPTICAL_HEADS;
     /// Named charges, facts of homes and buildings, fuel with quantities, and imported temperatures.
     pub const PRICE_LISTS: Self = Self::OPTICAL_HEADS;
+    /// State version 12: what the spools have lost.
+    pub const SPOOL_LOSSES: Self = Self(8);
     /// The highest level that this release reads.
-    pub const NEWEST: Self = Self::OPTICAL_HEADS;
+    pub const NEWEST: Self = Self::SPOOL_LOSSES;
 
     /// The level of a node that reports `number`, which is 0 if it reports none.
     pub fn reported(number: u32) -> Self {
@@ -194,8 +196,8 @@ impl Entry {
             Self::Recorded { entry, .. } if self.has_codes() => entry.level_of_kind().max(FeatureLevel::INVENTORY),
             Self::Recorded { entry, .. } => entry.level_of_kind(),
             _ if self.has_codes() => FeatureLevel::INVENTORY,
-            Self::ChangeInventory { change, .. } if change.follows_restore() => FeatureLevel::RESTORES,
-            Self::ChangeInventory { .. } | Self::ChangeRadio { .. } => FeatureLevel::INVENTORY,
+            Self::ChangeInventory { change, .. } => change.level(),
+            Self::ChangeRadio { .. } => FeatureLevel::INVENTORY,
             Self::ChangeOutlet { .. } => FeatureLevel::FEED,
             Self::SetValveRules { .. } => FeatureLevel::VALVE_RULES,
             Self::ChangeAccess { change: AccessChange::SetOpenIdUser { .. }, .. } => FeatureLevel::FIELD_DEVICES,

@@ -22,6 +22,7 @@
 //!                  +-- recovery     whether this state may be older than the database
 //!                  +-- restores     what is in doubt after a restore, until a person has decided
 //!                  +-- outlets      where the feed is pushed to, and how far
+//!                  +-- spools       what the spools have lost, until a person has acknowledged it
 //! ```
 //!
 //! The same entries in the same order give the same state, byte for byte, on every node and in every release. An entry that
@@ -60,6 +61,7 @@ pub mod registry;
 pub mod restores;
 pub mod servers;
 pub mod sources;
+pub mod spools;
 pub mod valve_rules;
 
 use std::borrow::Borrow;
@@ -87,6 +89,7 @@ use recovery::Recovery;
 use registry::{LineSpec, LineUpdate, Meter, MeterSpec, MeterUpdate, Registry};
 use restores::Restores;
 use servers::Servers;
+use spools::Spools;
 use valve_rules::ValveRules;
 
 use crate::planted::Bug;
@@ -159,6 +162,8 @@ pub struct State {
     pub restores: Restores,
     /// Where the feed is pushed to, and how far.
     pub outlets: Outlets,
+    /// What the spools have lost.
+    pub spools: Spools,
 }
 
 /// Carries out one entry.
