@@ -322,6 +322,7 @@ impl Node {
             tokio::spawn(cluster.clone().follow_members(stop.clone())),
             spawn_until(&stop, backup::rotation::run(cluster.clone(), Arc::clone(&config), metrics.clone())),
             spawn_until(&stop, control::valve_rules::replicate(cluster.clone(), Arc::clone(&config))),
+            spawn_until(&stop, control::spool_losses::replicate(cluster.clone(), shared.spool.tally())),
             spawn_until(&stop, control::journal::run(cluster.clone(), Arc::clone(&config))),
             spawn_until(&stop, self_check::run(cluster.clone(), Arc::clone(&config), metrics.clone())),
             spawn_until(&stop, quorum_alarm::run(cluster.clone(), Arc::clone(&config), metrics.clone())),

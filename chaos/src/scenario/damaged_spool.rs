@@ -4,7 +4,6 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
 use mysql_async::prelude::Queryable as _;
-use protocol::api::admin::StatusReply;
 use tokio::time::sleep;
 
 use super::site::{LOOK_EVERY, PATIENCE};
@@ -38,39 +37,38 @@ async fn run(setup: &Setup, checks: &mut Checks) -> Result<()> {
     let mut site = Site::start(setup, &plan).await?;
     let mut lock = site.administrator().await?;
     lock.query_drop("FLUSH TABLES WITH READ LOCK").await.context("the database is not to take rows")?;
-    let (mut random, mut damaged, mut told) = (Random::new(setup.seed), 0, String::new());
+    let mut random = Random::new(setup.seed);
     until_waiting(&site, |records| records >= WAITING).await?;
     for _ in 0..ROUNDS {
         let node = site.cluster.node("node-1")?;
         node.kill().await?;
         flip_spool_bits(&node.data_dir(), BITS, &mut random)?;
         node.start()?;
-        let status = until_up(node).await?;
-        damaged +=
-            status.nodes.into_iter().filter_map(|node| node.report).map(|report| report.spool_damaged).sum::<u64>();
-        let mut problems = status.problems.into_iter().map(|problem| problem.what);
-        told = problems.find(|what| what.contains("damaged")).unwrap_or(told);
+        until_up(node).await?;
     }
     lock.disconnect().await.context("the database is to take rows again")?;
     until_waiting(&site, |records| records < WAITING / 3).await?;
     let unaccounted = until_accounted(&site).await?;
     checks.add("every slot is accounted for", unaccounted == 0, format!("{unaccounted} are not"));
+    let problems = site.cluster.status().await.unwrap_or_default().problems;
     let report = site.compared(SETTLING).await?;
     let seen = format!("stored {}, wrong {}, doubled {}", report.stored, report.wrong, report.doubled);
     checks.add("every stored row is what a meter said", report.wrong + report.doubled == 0 && report.stored > 0, seen);
+    let told = problems.into_iter().find(|problem| problem.code == "spool-damaged").unwrap_or_default();
+    let damaged: u64 = told.parameters.get("records").and_then(|records| records.parse().ok()).unwrap_or(0);
     let seen = format!("{} readings lost, {damaged} damaged records told", report.missing);
     checks.add("no reading is lost without a word", report.missing as u64 <= damaged, seen);
-    checks.add("the status names the node", damaged > 0 && told.contains("node 1 (node-1)"), told);
+    checks.add("the status names the node", damaged > 0 && told.what.contains("node 1 (node-1)"), told.what);
     Ok(())
 }
 
 /// Waits until the node leads and tells of itself.
-async fn until_up(node: &Node) -> Result<StatusReply> {
+async fn until_up(node: &Node) -> Result<()> {
     let began = Instant::now();
     loop {
         let status = node.status(false).await.unwrap_or_default();
         if status.nodes.iter().filter_map(|node| node.report.as_ref()).any(|report| report.started_at > 0) {
-            return Ok(status);
+            return Ok(());
         }
         ensure!(
             began.elapsed() < PATIENCE,

@@ -7,3 +7,4 @@ mod losses;
 pub mod network;
 mod receivers;
 mod slots;
+mod spool_losses;

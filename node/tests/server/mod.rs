@@ -30,6 +30,16 @@ impl Server {
         Some(server)
     }
 
+    /// Ends it as a crash would.
+    pub fn kill(&mut self) {
+        self.server.kill();
+    }
+
+    /// Starts it again, on the same port and files.
+    pub fn resume(&mut self) {
+        self.server.start_blocking().expect("the server starts");
+    }
+
     /// Where nodes find it.
     pub fn url(&self) -> String {
         format!("mysql://root@127.0.0.1:{}/hearth", self.port)

@@ -41,7 +41,7 @@ fn identifying(code: &str) -> &'static [&'static str] {
         "disk-low" | "backup-failed" | "public-certificate-ends" | "public-certificate-unreadable" => &["node"],
         "node-silent" | "node-dead" | "node-suspect" | "node-draining" | "logins-refused" | "certificate-ends"
         | "clock-off" | "clock-too-far-off" | "open-files-low" | "unit-unknown" | "unit-contested" | "spool-fills"
-        | "spool-damaged" | "spool-backlog" | "meters-not-listed" => &["node"],
+        | "spool-damaged" | "spool-lost" | "spool-backlog" | "meters-not-listed" => &["node"],
         _ => &[],
     }
 }

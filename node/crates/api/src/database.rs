@@ -54,14 +54,16 @@ impl Admin {
         let rollback = state.database.unacknowledged_rollback();
         let is_restored = state.restores.unacknowledged().is_some();
         let are_suspended = state.restores.links.are_suspended();
-        if rollback.is_none() && !is_restored && !are_suspended {
+        let spool_losses: Vec<_> = state.spools.losses.clone().into_iter().collect();
+        let has_report = rollback.is_some() || is_restored || !spool_losses.is_empty();
+        if !has_report && !are_suspended {
             return Err(coded!(error::NoRollback).failed_precondition());
         }
         self.require_replayed()?;
         let keeps = match chosen {
             _ if !are_suspended => None,
             None if self.has_no_links().await => Some(false),
-            None if rollback.is_none() && !is_restored => {
+            None if !has_report => {
                 return Err(coded!(error::LinksUndecided).failed_precondition());
             }
             chosen => chosen,
@@ -69,6 +71,7 @@ impl Admin {
         let changes = [
             keeps.map(|keeps| InventoryChange::DecideLinks { keeps }),
             is_restored.then_some(InventoryChange::AcknowledgeRestore),
+            (!spool_losses.is_empty()).then_some(InventoryChange::AcknowledgeSpoolLosses(spool_losses)),
         ];
         for change in changes.into_iter().flatten() {
             self.propose(Entry::ChangeInventory { term: None, change }).await?;

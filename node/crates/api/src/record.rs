@@ -133,6 +133,11 @@ fn describe(state: &State, entry: &Entry) -> Audited<Message> {
             }
         }
         Entry::ChangeInventory { change: InventoryChange::AcknowledgeRestore, .. } => coded!(act::RestoreAcknowledged),
+        Entry::ChangeInventory { change: InventoryChange::AcknowledgeSpoolLosses(losses), .. } => {
+            let nodes = losses.iter().map(|(_, loss)| loss.name.as_str()).collect::<Vec<_>>().join(", ");
+            let records = losses.iter().fold(0_u64, |sum, (_, loss)| sum.saturating_add(loss.records));
+            coded!(act::SpoolLossAcknowledged { records, nodes })
+        }
         // The first step of drafting a run.
         Entry::ChangeInventory { change: InventoryChange::NumberRun { .. }, .. } => return Audited::Elsewhere,
         // The first step of removing a line, and the audit log itself.

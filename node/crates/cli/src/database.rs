@@ -21,7 +21,7 @@ pub enum Decision {
         #[arg(long, short)]
         yes: bool,
     },
-    /// Clear a database rollback or a restore from the status, after its replay
+    /// Clear a database rollback, a restore or a spool's loss from the status
     Acknowledge {
         /// Let the residents' links that the restore has suspended work again; first repeat the revocations that it has lost
         #[arg(long, conflicts_with = "revoke_links")]
@@ -73,7 +73,7 @@ pub async fn run(decision: Decision, session: &Session, out: Out) -> Result<(), 
                     "hearth: warning: residents' links stay suspended until you add --keep-links or --revoke-links"
                 );
             }
-            (json::message(&reply), "the rollback is acknowledged")
+            (json::message(&reply), "the report is acknowledged")
         }
         Decision::AcceptLoss { yes } => {
             let missing = problems.into_iter().find(|problem| problem.code == "data-missing");

@@ -5,5 +5,6 @@ pub mod backup;
 pub mod derived;
 pub mod journal;
 pub mod leader;
+pub mod spool_losses;
 pub mod valve_rules;
 mod voting;

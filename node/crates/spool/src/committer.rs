@@ -4,14 +4,17 @@
 //! After a failed write nothing is tried again, because nobody knows what a failed fsync left behind: every job is answered
 //! with that error until the node is restarted.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 use base::clock::Moment;
 use base::metrics::Metrics;
+use raft_store::state::spools::SpoolTally;
 use tokio::sync::{mpsc, oneshot, watch};
 
 use super::error::{catch_panic, is_damage};
+use super::mark::{Mark, MarkFile};
 use super::store::{ChangeResult, CursorChange, RecordKind, SpoolContents, Store, StoreChange};
 use super::{SpoolError, recovery};
 
@@ -21,6 +24,8 @@ const COMMIT_GAP: Duration = Duration::from_millis(10);
 const GAPS_MAX: u32 = 3;
 /// So many records are worth a commit.
 const ENOUGH_RECORDS: usize = 16;
+/// Damaged records that are remembered, so that each is counted once. Further ones are counted whenever they are pulled.
+const DAMAGED_REMEMBERED: usize = 100_000;
 
 #[derive(Debug)]
 pub(super) enum CommitJob {
@@ -31,6 +36,11 @@ pub(super) enum CommitJob {
     },
     Cursor {
         change: CursorChange,
+        done: oneshot::Sender<Result<(), SpoolError>>,
+    },
+    /// A reader found these records damaged: they are counted as lost.
+    Lost {
+        sequences: Vec<u64>,
         done: oneshot::Sender<Result<(), SpoolError>>,
     },
     Close {
@@ -44,28 +54,48 @@ pub(super) enum CommitJob {
 
 pub(super) struct Committer {
     store: Store,
+    mark: MarkFile,
     queue: mpsc::Receiver<CommitJob>,
     batch_records: usize,
     metrics: Metrics,
+    /// The damaged records that were counted.
+    counted: BTreeSet<u64>,
     contents: watch::Sender<SpoolContents>,
+    tally: watch::Sender<SpoolTally>,
     failure: watch::Sender<Option<SpoolError>>,
 }
 
-/// What the spool holds, and the error after which it accepts nothing any more.
-type CommitterStatus = (watch::Receiver<SpoolContents>, watch::Receiver<Option<SpoolError>>);
+/// What the committer tells the spool's handles.
+pub(super) struct CommitterStatus {
+    pub(super) contents: watch::Receiver<SpoolContents>,
+    pub(super) tally: watch::Receiver<SpoolTally>,
+    /// The error after which it accepts nothing any more.
+    pub(super) failure: watch::Receiver<Option<SpoolError>>,
+}
 
 impl Committer {
     pub(super) fn new(
         store: Store,
+        mark: MarkFile,
         queue: mpsc::Receiver<CommitJob>,
         batch_records: usize,
         metrics: Metrics,
-    ) -> (Self, CommitterStatus) {
-        let (contents, watch_contents) = watch::channel(store.contents());
-        let (failure, watch_failure) = watch::channel(None);
-        let committer = Self { store, queue, batch_records, metrics, contents, failure };
+    ) -> Self {
+        let contents = watch::Sender::new(store.contents());
+        let tally = watch::Sender::new(mark.mark().tally);
+        let failure = watch::Sender::new(None);
+        let counted = BTreeSet::new();
+        let committer = Self { store, mark, queue, batch_records, metrics, counted, contents, tally, failure };
         committer.publish_contents();
-        (committer, (watch_contents, watch_failure))
+        committer
+    }
+
+    pub(super) fn status(&self) -> CommitterStatus {
+        CommitterStatus {
+            contents: self.contents.subscribe(),
+            tally: self.tally.subscribe(),
+            failure: self.failure.subscribe(),
+        }
     }
 
     /// Runs until the spool is closed or its last handle is gone.
@@ -110,7 +140,10 @@ impl Committer {
         let results = self.store_durably(&batch);
         let others_wait = !self.queue.is_empty();
         match results {
-            Ok(results) => batch.into_iter().zip(results).for_each(|(job, result)| job.answer(result)),
+            Ok(results) => {
+                let mut results = results.into_iter();
+                batch.into_iter().for_each(|job| job.answer(&mut results));
+            }
             Err(error) => batch.into_iter().for_each(|job| job.fail(&error)),
         }
         others_wait
@@ -126,9 +159,34 @@ impl Committer {
         let changes: Vec<_> = batch.iter().filter_map(CommitJob::change).collect();
         let begun = Moment::now();
         let results = catch_panic(|| self.store.commit(&changes)).map_err(|error| self.fail(&error))?;
+        self.move_mark(batch).map_err(|error| self.fail(&redb::Error::Io(error)))?;
         self.metrics.spool_written(Moment::now().since(begun));
         self.publish_contents();
         Ok(results)
+    }
+
+    /// Brings the high-water mark up to the commit of `batch`, and adds the records that readers have found damaged.
+    fn move_mark(&mut self, batch: &[CommitJob]) -> std::io::Result<()> {
+        let damaged = batch.iter().flat_map(CommitJob::lost);
+        let lost = damaged.filter(|sequence| self.is_first_sight(**sequence)).count() as u64;
+        let mut tally = self.mark.mark().tally;
+        tally.lost = tally.lost.saturating_add(lost);
+        self.mark.save(Mark { tally, waiting: self.store.contents().waiting() })?;
+        if lost > 0 {
+            tracing::error!(lost, "records of the spool are damaged: what is left of them goes to the table rejected");
+            self.metrics.spool_damaged(lost);
+            self.tally.send_replace(tally);
+        }
+        Ok(())
+    }
+
+    /// A record is pulled as often as it takes to store it.
+    fn is_first_sight(&mut self, sequence: u64) -> bool {
+        if self.counted.len() < DAMAGED_REMEMBERED {
+            self.counted.insert(sequence)
+        } else {
+            !self.counted.contains(&sequence)
+        }
     }
 
     fn publish_contents(&self) {
@@ -168,7 +226,7 @@ impl CommitJob {
         match self {
             Self::Append { bytes, kind, .. } => Some(StoreChange::Append(bytes, *kind)),
             Self::Cursor { change, .. } => Some(StoreChange::Cursor(*change)),
-            Self::Close { .. } | Self::Damaged { .. } => None,
+            Self::Lost { .. } | Self::Close { .. } | Self::Damaged { .. } => None,
         }
     }
 
@@ -176,20 +234,27 @@ impl CommitJob {
         if let Self::Damaged { cause } = self { Some(cause.clone()) } else { None }
     }
 
-    // Whoever asked may have stopped waiting: failed sends are ignored here and below.
-    fn answer(self, result: ChangeResult) {
+    fn lost(&self) -> &[u64] {
+        if let Self::Lost { sequences, .. } = self { sequences } else { &[] }
+    }
+
+    /// Takes the next of `results` if this job is a change. Whoever asked may have stopped waiting, so failed sends are ignored.
+    fn answer(self, results: &mut impl Iterator<Item = ChangeResult>) {
+        let result = self.change().and_then(|_| results.next());
         match (self, result) {
-            (Self::Append { done, .. }, ChangeResult::Appended(sequence)) => drop(done.send(Ok(sequence))),
-            (Self::Cursor { done, .. }, ChangeResult::CursorMoved) => drop(done.send(Ok(()))),
-            (job, ChangeResult::Refused(error)) => job.fail(&error),
-            (job, ChangeResult::Appended(_) | ChangeResult::CursorMoved) => job.fail(&SpoolError::Closed),
+            (Self::Append { done, .. }, Some(ChangeResult::Appended(sequence))) => drop(done.send(Ok(sequence))),
+            (Self::Cursor { done, .. }, Some(ChangeResult::CursorMoved)) | (Self::Lost { done, .. }, _) => {
+                drop(done.send(Ok(())));
+            }
+            (job, Some(ChangeResult::Refused(error))) => job.fail(&error),
+            (job, _) => job.fail(&SpoolError::Closed),
         }
     }
 
     fn fail(self, error: &SpoolError) {
         match self {
             Self::Append { done, .. } => drop(done.send(Err(error.clone()))),
-            Self::Cursor { done, .. } => drop(done.send(Err(error.clone()))),
+            Self::Cursor { done, .. } | Self::Lost { done, .. } => drop(done.send(Err(error.clone()))),
             Self::Close { done } => drop(done.send(())),
             Self::Damaged { .. } => {}
         }

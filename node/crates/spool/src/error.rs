@@ -51,6 +51,10 @@ pub enum SpoolError {
 impl SpoolError {
     /// An error of redb that did not come from a commit.
     pub(super) fn of_redb(path: &Path, error: &Error) -> Self {
+        if matches!(error, Error::Io(error) if error.kind() == std::io::ErrorKind::PermissionDenied) {
+            let cause = format!("{error}: let the node's user read and write it");
+            return Self::Unusable { path: path.to_owned(), cause: Arc::from(cause) };
+        }
         if !is_damage(error) {
             return Self::unusable(path, error);
         }

@@ -10,14 +10,18 @@
 //! ```
 //!
 //! The leader calls over gRPC (`service`). Sequences grow and are never used again. `pressure` says what a spool that fills up
-//! still accepts; `window` moves acknowledged records on into `segments`; `recovery` takes over what is intact in a damaged file.
+//! still accepts; `window` moves acknowledged records on into `segments`; `recovery` takes over what is intact in a damaged file,
+//! and `opening` counts the rest by the high-water `mark`.
 
 mod committer;
 mod error;
 mod file_format;
+mod mark;
+mod opening;
 mod pressure;
 mod reading;
 mod recovery;
+mod sectors;
 mod segments;
 pub mod service;
 mod sorted_chunks;
@@ -26,24 +30,26 @@ mod store;
 mod tests;
 mod window;
 
-use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use base::clock::cluster_now;
 use base::config;
 use base::metrics::Metrics;
 use bytes::Bytes;
-use committer::{CommitJob, Committer};
+use committer::{CommitJob, Committer, CommitterStatus};
 pub use error::SpoolError;
 use error::{catch_panic, is_damage};
 pub use file_format::checksum;
+use mark::MarkFile;
+use opening::Opened;
 use pressure::PressureGauge;
 pub use pressure::{Pressure, SpoolLevel};
 use prost::Message;
 use protocol::api::peer::spool_record::Content;
 use protocol::api::peer::{RewindReply, SpoolRecord};
+use raft_store::state::spools::SpoolTally;
 pub use reading::{spooled, spooled_values};
 use redb::Database;
 use sorted_chunks::{ChunkCache, SortedChunk};
@@ -53,9 +59,6 @@ use store::{CursorChange, ReadRecords, RecordKind, SpoolContents, Store, read_re
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::{Instant, timeout, timeout_at};
 use window::RECORDS_PER_STEP;
-
-/// Damaged records that are remembered, so that each is counted once.
-const DAMAGED_REMEMBERED: usize = 100_000;
 
 /// Records for the leader.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -82,6 +85,7 @@ pub struct Spool {
     // Weak, so that the file is closed when the committer ends, whoever still holds a handle.
     database: Weak<Database>,
     contents: watch::Receiver<SpoolContents>,
+    tally: watch::Receiver<SpoolTally>,
     failure: watch::Receiver<Option<SpoolError>>,
     shared: Arc<Shared>,
     metrics: Metrics,
@@ -94,32 +98,31 @@ struct Shared {
     max_record_bytes: u64,
     pressure: PressureGauge,
     chunks: ChunkCache,
-    damaged: Mutex<BTreeSet<u64>>,
 }
 
 impl Spool {
     /// Opens the spool in `dir`, or makes a new one with an identity of its own.
     pub fn open(dir: &Path, config: &config::Spool, metrics: Metrics) -> Result<Self, SpoolError> {
-        let (store, recovery) = recovery::open_or_recover(dir, config)?;
-        metrics.spool_damaged(recovery.lost);
-        Self::start(store, config, metrics)
+        let Opened { store, mark, lost } = opening::open(dir, config)?;
+        metrics.spool_damaged(lost);
+        Self::start(store, mark, config, metrics)
     }
 
-    fn start(store: Store, config: &config::Spool, metrics: Metrics) -> Result<Self, SpoolError> {
+    fn start(store: Store, mark: MarkFile, config: &config::Spool, metrics: Metrics) -> Result<Self, SpoolError> {
         let shared = Arc::new(Shared {
             path: store.path().to_owned(),
             spool_id: store.spool_id(),
             max_record_bytes: config.pull_bytes.as_u64(),
             pressure: PressureGauge::new(config),
             chunks: ChunkCache::new(config.sorted_bytes.as_u64()),
-            damaged: Mutex::default(),
         });
         let database = store.database();
         let (jobs, queue) = mpsc::channel(config.queue);
-        let (committer, (contents, failure)) = Committer::new(store, queue, config.batch_records, metrics.clone());
+        let committer = Committer::new(store, mark, queue, config.batch_records, metrics.clone());
+        let CommitterStatus { contents, tally, failure } = committer.status();
         let thread = std::thread::Builder::new().name("spool".to_owned()).spawn(move || committer.run());
         thread.map_err(|error| SpoolError::unusable(&shared.path, &error))?;
-        let spool = Self { jobs, database, contents, failure, shared, metrics };
+        let spool = Self { jobs, database, contents, tally, failure, shared, metrics };
         spool.pressure();
         Ok(spool)
     }
@@ -127,6 +130,11 @@ impl Spool {
     /// The identity that was made with the file.
     pub fn id(&self) -> u64 {
         self.shared.spool_id
+    }
+
+    /// What this node's spools have lost so far.
+    pub fn tally(&self) -> watch::Receiver<SpoolTally> {
+        self.tally.clone()
     }
 
     /// Stores `record` and returns its sequence once it is durable. Missed slots are accepted longer than readings are.
@@ -206,7 +214,7 @@ impl Spool {
             self.wait_for_record_after(after, wait).await?;
         }
         let records = self.read(move |database| read_records(database, after, max_records, max_bytes)).await?;
-        Ok(self.pulled(records, None))
+        self.pulled(records, None).await
     }
 
     /// The next records of a sorted chunk, within both bounds but at least one. Where sorting takes longer than `patience`
@@ -220,12 +228,12 @@ impl Spool {
     ) -> Result<Pulled, SpoolError> {
         let Ok(chunk) = timeout(patience, self.chunk(cursor)).await else {
             let progress = ChunkProgress { upto: cursor.upto, given: cursor.given, has_more: true };
-            return Ok(self.pulled(ReadRecords::default(), Some(progress)));
+            return self.pulled(ReadRecords::default(), Some(progress)).await;
         };
         let chunk = chunk?;
         let (records, progress) = chunk.next_records(cursor.given, max_records, max_bytes);
         self.shared.chunks.given(cursor, &chunk, progress.has_more);
-        Ok(self.pulled(records, Some(progress)))
+        self.pulled(records, Some(progress)).await
     }
 
     async fn chunk(&self, cursor: ChunkCursor) -> Result<Arc<SortedChunk>, SpoolError> {
@@ -245,24 +253,17 @@ impl Spool {
         .await
     }
 
-    fn pulled(&self, records: ReadRecords, chunk: Option<ChunkProgress>) -> Pulled {
-        let ReadRecords { records, damaged } = records;
-        damaged.iter().for_each(|(sequence, _)| self.count_damaged(*sequence));
+    /// Counts the damaged records durably before the leader gets them, and can acknowledge them.
+    async fn pulled(&self, records: ReadRecords, chunk: Option<ChunkProgress>) -> Result<Pulled, SpoolError> {
+        let ReadRecords { records, mut damaged } = records;
+        if !damaged.is_empty() {
+            let sequences = damaged.iter().map(|(sequence, _)| *sequence).collect();
+            self.commit(|done| CommitJob::Lost { sequences, done }).await?;
+            damaged.retain(|(_, found)| !found.is_empty());
+        }
         self.pressure();
         let SpoolContents { last, records: backlog_records, bytes: backlog_bytes, .. } = *self.contents.borrow();
-        Pulled { spool_id: self.id(), records, damaged, last, backlog_records, backlog_bytes, chunk }
-    }
-
-    /// A record is pulled as often as it takes to store it, and counted once.
-    fn count_damaged(&self, sequence: u64) {
-        let mut known = self.shared.damaged.lock().unwrap_or_else(PoisonError::into_inner);
-        if known.len() < DAMAGED_REMEMBERED && known.insert(sequence) {
-            tracing::error!(
-                sequence,
-                "a record of the spool is damaged: its bytes go to the table rejected, and its slot is marked as missed"
-            );
-            self.metrics.spool_damaged(1);
-        }
+        Ok(Pulled { spool_id: self.id(), records, damaged, last, backlog_records, backlog_bytes, chunk })
     }
 
     pub fn pressure(&self) -> Pressure {
@@ -339,7 +340,7 @@ impl Spool {
         let reading = tokio::task::spawn_blocking(move || catch_panic(|| read(&database)));
         let result = reading.await.map_err(|error| SpoolError::unusable(&self.shared.path, &error))?;
         if let Err(error) = &result
-            && is_damage(error)
+            && (is_damage(error) || matches!(error, redb::Error::Io(error) if sectors::is_unreadable(error)))
         {
             // Where the committer is gone the file is closed, and is checked when it is opened again.
             let _ = self.jobs.send(CommitJob::Damaged { cause: error.to_string() }).await;

@@ -16,22 +16,20 @@ use std::collections::{BTreeMap, HashMap};
 use std::fs::{self, File};
 use std::io;
 use std::ops::Range;
-use std::os::unix::fs::FileExt as _;
+use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
 use base::clock::cluster_now;
-use base::config;
 
-use super::SpoolError;
 use super::file_format::{CheckedRecord, Meta, RecordHead, replacement};
-use super::store::{ChangeResult, FILE, RecordKind, Store, StoreChange};
+use super::mark::Mark;
+use super::sectors::{PAGE, is_unreadable, read_or_zero};
+use super::store::{ChangeResult, RecordKind, Store, StoreChange};
 
 const DAMAGED: &str = "spool-damaged-";
 const RECOVERED: &str = "spool-recovered-";
 /// Recovered files that stay for people to look at.
 const RECOVERED_FILES_KEPT: usize = 1;
-/// Bytes of a page of redb.
-const PAGE: usize = 4096;
 /// Bytes of a record and its page, at most: `spool.pull_bytes` bounds a record.
 const MAX_PAGE: usize = 64 << 20;
 const RECORDS_PER_COMMIT: usize = 5_000;
@@ -40,31 +38,12 @@ const MAX_NAMES: usize = 32;
 /// Damaged records whose slots are marked as missed, at most.
 const MAX_MISSED_SLOTS: usize = 100_000;
 
-/// What became of the records in damaged files.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+/// What became of the records in a damaged file.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct RecoveryResult {
     pub(super) recovered: u64,
-    /// Records that were not acknowledged and are damaged. Where table `meta` is damaged, an estimate of at least one.
+    /// Records that were not acknowledged and are not intact. Without the file's mark, this is an estimate.
     pub(super) lost: u64,
-}
-
-/// Opens the spool's file in `dir`. Where it is damaged a new one is made, with what is intact in the old one.
-pub(super) fn open_or_recover(dir: &Path, config: &config::Spool) -> Result<(Store, RecoveryResult), SpoolError> {
-    let path = dir.join(FILE);
-    let unusable = |error: io::Error| SpoolError::unusable(&path, &error);
-    fs::create_dir_all(dir).map_err(unusable)?;
-    let store = match Store::open(&path, config) {
-        Err(error @ SpoolError::Damaged { .. }) => {
-            tracing::error!(%error, "the spool's file is replaced by a new one");
-            set_aside(&path).map_err(unusable)?;
-            Store::open(&path, config)
-        }
-        opened => opened,
-    };
-    let mut store = store?;
-    File::open(dir).and_then(|dir| dir.sync_all()).map_err(unusable)?;
-    let result = recover_damaged_files(dir, &mut store)?;
-    Ok((store, result))
 }
 
 /// Renames the damaged file at `path`, so that the next start recovers its records.
@@ -77,30 +56,26 @@ pub(super) fn set_aside(path: &Path) -> io::Result<()> {
     }
 }
 
-fn recover_damaged_files(dir: &Path, store: &mut Store) -> Result<RecoveryResult, SpoolError> {
-    let mut all = RecoveryResult::default();
-    for path in files_named(dir, DAMAGED).map_err(|error| SpoolError::unusable(dir, &error))? {
-        let unusable = |error: io::Error| SpoolError::unusable(&path, &error);
-        let file = File::open(&path).map_err(unusable)?;
-        let mut recovery = Recovery {
-            store,
-            backlog: newest_backlog(&file).map_err(unusable)?,
-            found: SequenceSet::default(),
-            seen: None,
-            damaged: BTreeMap::new(),
-        };
-        let RecoveryResult { recovered, lost } = recovery.read_file(&file).map_err(unusable)?;
-        let renamed = recovered_name(&path);
-        tracing::error!(recovered, lost, file = %renamed.display(), "records of a damaged spool file were recovered, others are lost");
-        fs::rename(&path, renamed).map_err(unusable)?;
-        all = RecoveryResult { recovered: all.recovered + recovered, lost: all.lost + lost };
-    }
+/// The files in `dir` that were set aside, oldest first.
+pub(super) fn damaged_files(dir: &Path) -> io::Result<Vec<PathBuf>> {
+    files_named(dir, DAMAGED)
+}
+
+/// Renames the `damaged` files of `dir` once their records are recovered, and deletes older ones.
+pub(super) fn keep_as_recovered(dir: &Path, damaged: &[PathBuf]) -> io::Result<()> {
     let old = files_named(dir, RECOVERED).unwrap_or_default();
-    for path in old.iter().take(old.len().saturating_sub(RECOVERED_FILES_KEPT)) {
+    let renamed: Vec<_> = damaged.iter().map(|path| recovered_name(path)).collect();
+    damaged.iter().zip(&renamed).try_for_each(|(from, to)| fs::rename(from, to))?;
+    if !renamed.is_empty() {
+        // A file that came back after a power cut would be counted again.
+        File::open(dir)?.sync_all()?;
+    }
+    let all = old.iter().filter(|path| !renamed.contains(path)).chain(&renamed);
+    for path in all.rev().skip(RECOVERED_FILES_KEPT) {
         // A file that cannot be removed only takes room.
         let _ = fs::remove_file(path);
     }
-    Ok(all)
+    Ok(())
 }
 
 /// Files of `dir` whose names begin with `prefix`, oldest first.
@@ -109,7 +84,7 @@ fn files_named(dir: &Path, prefix: &str) -> io::Result<Vec<PathBuf>> {
     for entry in fs::read_dir(dir)? {
         let entry = entry?;
         if entry.file_name().to_string_lossy().starts_with(prefix) {
-            files.push((entry.metadata()?.modified()?, entry.path()));
+            files.push((entry.metadata().and_then(|file| file.modified()).ok(), entry.path()));
         }
     }
     files.sort();
@@ -125,27 +100,68 @@ fn recovered_name(path: &Path) -> PathBuf {
 /// the same `next` cannot be put in order.
 #[derive(Debug, Clone, Copy, Default)]
 struct Backlog {
+    spool: u64,
     lowest_first: u64,
     highest_first: u64,
     next: u64,
 }
 
-/// All zero if no version is intact.
-fn newest_backlog(file: &File) -> io::Result<Backlog> {
-    let length = file.metadata()?.len();
-    let mut page = Vec::new();
-    let mut newest = Backlog::default();
-    for at in (0..length).step_by(PAGE) {
-        read_page(file, at, length, &mut page)?;
-        let Some(Meta { first, next, .. }) = meta_of_page(&page) else { continue };
-        if next > newest.next {
-            newest = Backlog { lowest_first: first, highest_first: first, next };
-        } else if next == newest.next {
-            newest.lowest_first = newest.lowest_first.min(first);
-            newest.highest_first = newest.highest_first.max(first);
+/// A file that was set aside.
+pub(super) struct DamagedFile {
+    /// `None` if the disk gives nothing of it.
+    file: Option<Box<dyn FileExt>>,
+    length: u64,
+    /// All zero if no version of table `meta` is intact.
+    backlog: Backlog,
+}
+
+impl DamagedFile {
+    pub(super) fn open(path: &Path) -> io::Result<Self> {
+        match File::open(path).and_then(|file| Ok((file.metadata()?.len(), file))) {
+            Ok((length, file)) => Self::of(Box::new(file), length),
+            Err(error) if is_unreadable(&error) => Ok(Self { file: None, length: 0, backlog: Backlog::default() }),
+            Err(error) => Err(error),
         }
     }
-    Ok(newest)
+
+    pub(super) fn of(file: Box<dyn FileExt>, length: u64) -> io::Result<Self> {
+        let damaged = Self { file: Some(file), length, backlog: Backlog::default() };
+        let mut newest = Backlog::default();
+        damaged.for_each_page(|page| {
+            let Some(Meta { spool, first, next, .. }) = meta_of_page(page) else { return Ok(()) };
+            if next > newest.next {
+                newest = Backlog { spool, lowest_first: first, highest_first: first, next };
+            } else if next == newest.next {
+                newest.lowest_first = newest.lowest_first.min(first);
+                newest.highest_first = newest.highest_first.max(first);
+            }
+            Ok(())
+        })?;
+        Ok(Self { backlog: newest, ..damaged })
+    }
+
+    /// Whether it is the file of `spool`, or no longer says whose it is.
+    pub(super) fn may_be_of(&self, spool: u64) -> bool {
+        [0, spool].contains(&self.backlog.spool)
+    }
+
+    /// Appends its intact records to `store`. `mark` is its high-water mark, if that is left.
+    pub(super) fn recover(&self, store: &mut Store, mark: Option<&Mark>) -> io::Result<RecoveryResult> {
+        let mut backlog = self.backlog;
+        // The table may be from before a rewind.
+        backlog.lowest_first = mark.map_or(backlog.lowest_first, |mark| backlog.lowest_first.min(mark.waiting.start));
+        Recovery { store, backlog, found: SequenceSet::default(), seen: None, damaged: BTreeMap::new() }
+            .read_file(self, mark)
+    }
+
+    fn for_each_page(&self, mut take: impl FnMut(&[u8]) -> io::Result<()>) -> io::Result<()> {
+        let Some(file) = &self.file else { return Ok(()) };
+        let mut page = Vec::new();
+        (0..self.length).step_by(PAGE).try_for_each(|at| {
+            read_page(file.as_ref(), at, self.length, &mut page)?;
+            take(&page)
+        })
+    }
 }
 
 /// Reads one damaged file.
@@ -160,18 +176,18 @@ struct Recovery<'s> {
 }
 
 impl Recovery<'_> {
-    fn read_file(&mut self, file: &File) -> io::Result<RecoveryResult> {
-        let length = file.metadata()?.len();
-        let (mut page, mut intact, mut recovered) = (Vec::new(), Vec::new(), 0);
-        for at in (0..length).step_by(PAGE) {
-            read_page(file, at, length, &mut page)?;
-            for (sequence, value) in values_of_page(&page) {
+    fn read_file(&mut self, file: &DamagedFile, mark: Option<&Mark>) -> io::Result<RecoveryResult> {
+        let mut intact = Vec::new();
+        let mut recovered = 0;
+        file.for_each_page(|page| {
+            for (sequence, value) in values_of_page(page) {
                 intact.extend(self.new_intact_record(sequence, value));
             }
             if intact.len() >= RECORDS_PER_COMMIT {
                 recovered += self.append(&std::mem::take(&mut intact))?;
             }
-        }
+            Ok(())
+        })?;
         recovered += self.append(&intact)?;
         // An old page may have the intact copy of a record that is damaged elsewhere.
         let damaged = std::mem::take(&mut self.damaged).into_iter();
@@ -179,18 +195,28 @@ impl Recovery<'_> {
         let missed: Vec<_> = damaged.map(|(_, head)| replacement(Some(head), cluster_now().0).to_vec()).collect();
         self.append(&missed)?;
         let without_room = self.found.count_from(0) - recovered;
-        Ok(RecoveryResult { recovered, lost: self.not_found() + without_room })
+        let not_found = match mark {
+            // A release without a mark may have written to the file since.
+            Some(mark) => self.lacking(mark.waiting.start..mark.waiting.end.max(self.backlog.next)),
+            None => self.estimate_lacking(),
+        };
+        Ok(RecoveryResult { recovered, lost: not_found + without_room })
     }
 
-    /// How many records of the backlog were not found intact.
-    fn not_found(&self) -> u64 {
+    /// How many of these records were not found intact.
+    fn lacking(&self, Range { start, end }: Range<u64>) -> u64 {
+        let found = self.found.count_from(start).saturating_sub(self.found.count_from(end));
+        end.saturating_sub(start).saturating_sub(found)
+    }
+
+    /// How many records of the backlog were not found intact, as far as the file itself tells.
+    fn estimate_lacking(&self) -> u64 {
         let Backlog { highest_first, next, .. } = self.backlog;
-        let lacking = |first: u64, next: u64| next.saturating_sub(first).saturating_sub(self.found.count_from(first));
         match &self.seen {
             // Table `meta` is outdated. Only the records say where the backlog began and ended, and the last one may be unreadable.
-            Some(seen) if seen.end > next => lacking(seen.start.max(highest_first), seen.end) + 1,
+            Some(seen) if seen.end > next => self.lacking(seen.start.max(highest_first)..seen.end) + 1,
             None if next == 0 => 1,
-            _ => lacking(highest_first, next),
+            _ => self.lacking(highest_first..next),
         }
     }
 
@@ -234,14 +260,14 @@ impl Recovery<'_> {
 //   +---+---+--------+----------------------+------+--------+
 
 /// The page at `at`, with the pages behind it that its last record goes on in.
-fn read_page(file: &File, at: u64, length: u64, page: &mut Vec<u8>) -> io::Result<()> {
+fn read_page(file: &dyn FileExt, at: u64, length: u64, page: &mut Vec<u8>) -> io::Result<()> {
     let rest = usize::try_from(length - at).unwrap_or(usize::MAX);
     page.resize(PAGE.min(rest), 0);
-    file.read_exact_at(page, at)?;
+    read_or_zero(file, page, at)?;
     let end = entries(page).checked_sub(1).and_then(|last| end_of(page, last)).unwrap_or(0);
     if end > page.len() && end <= MAX_PAGE.min(rest) {
         page.resize(end, 0);
-        file.read_exact_at(page, at)?;
+        read_or_zero(file, page, at)?;
     }
     Ok(())
 }

@@ -10,19 +10,25 @@
 //! A record is durable in its new place before it leaves the old one. So a crash can leave a segment twice, but never lose it, and
 //! the window has exactly the segments that lead up to the first record of the spool's file.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::fs::{self, File};
 use std::io::{self, BufWriter, Write as _};
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 use bytes::{Buf as _, Bytes};
 
-use super::file_format::{ReplayWindow, record_bytes};
+use super::file_format::{CheckedRecord, ReplayWindow, record_bytes};
+use super::sectors::read_or_zero;
 
 const FOLDER: &str = "spool.replay";
 const UNFINISHED: &str = "unfinished.tmp";
 const NAME_END: &str = ".v1";
 const BUFFER_BYTES: usize = 256 << 10;
+/// No record takes less of a file, with its length and checksums.
+const SMALLEST_RECORD_BYTES: u64 = 13;
+/// In a damaged file, a greater length is taken for damage. This bounds the search for the next intact record.
+const SALVAGED_BYTES_MAX: usize = 16 << 10;
 
 /// What the name of a file says of it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -64,11 +70,15 @@ pub(super) struct Segments {
 
 impl Segments {
     /// Those beside the spool's file at `path`, whose first record is `end`.
-    pub(super) fn open(path: &Path, spool: u64, mut end: u64) -> io::Result<Self> {
+    pub(super) fn open(path: &Path, spool: u64, mut end: u64) -> Self {
         let folder = path.with_file_name(FOLDER);
         let mut found = match fs::read_dir(&folder) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Vec::new(),
-            entries => entries?.flatten().filter_map(|entry| Segment::named(entry.file_name().to_str()?)).collect(),
+            Err(error) => {
+                tracing::error!(%error, folder = %folder.display(), "the older part of the replay window cannot be read");
+                Vec::new()
+            }
+            Ok(entries) => entries.flatten().filter_map(|entry| Segment::named(entry.file_name().to_str()?)).collect(),
         };
         found.sort_unstable_by_key(|segment| segment.first);
         let (segments, size, unconnected, obsolete) = Default::default();
@@ -90,7 +100,7 @@ impl Segments {
                 "these files do not continue spool.redb and cannot be replayed: if the spool was moved, move all its files"
             );
         }
-        Ok(all)
+        all
     }
 
     pub(super) const fn size(&self) -> ReplayWindow {
@@ -138,21 +148,18 @@ impl Segments {
         Ok(segment)
     }
 
-    /// Takes the newest one back: its first sequence, and its values. Where it cannot be read, the window ends there.
+    /// Takes the newest one back: its first sequence, and its values. A value that cannot be found is empty, and so counts as damaged.
     pub(super) fn take_newest(&mut self) -> Option<(u64, Vec<Bytes>)> {
         let segment = self.segments.pop_back()?;
         self.give_up(segment);
         let path = self.folder.join(segment.name());
-        let values = fs::read(&path).and_then(|bytes| {
-            let values = split(bytes.into()).filter(|values| values.len() as u64 == segment.size.records);
-            values.ok_or_else(|| io::Error::other("its records are not those that its name counts"))
+        let bytes = read(&path).unwrap_or_else(|error| {
+            tracing::error!(%error, file = %path.display(), "these records cannot be replayed");
+            Bytes::new()
         });
-        if let Err(error) = &values {
-            tracing::error!(%error, file = %path.display(), "these and older records cannot be replayed");
-            self.obsolete.extend(self.segments.drain(..));
-            self.size = ReplayWindow::default();
-        }
-        Some((segment.first, values.ok()?))
+        let whole = split(bytes.clone()).filter(|values| values.len() as u64 == segment.size.records);
+        let sequences = segment.first..segment.first + segment.size.records;
+        Some((segment.first, whole.unwrap_or_else(|| salvage(bytes, sequences))))
     }
 
     /// `goes` is told the size of all that are left, and when the oldest was sealed.
@@ -179,12 +186,51 @@ impl Segments {
     }
 }
 
+/// The bytes of a file, with zeros for its unreadable pages.
+fn read(path: &Path) -> io::Result<Bytes> {
+    let file = File::open(path)?;
+    let mut bytes = vec![0; usize::try_from(file.metadata()?.len()).map_err(io::Error::other)?];
+    read_or_zero(&file, &mut bytes, 0)?;
+    Ok(bytes.into())
+}
+
 /// The values of a file, each after its length.
 fn split(mut bytes: Bytes) -> Option<Vec<Bytes>> {
     let mut values = Vec::new();
     while !bytes.is_empty() {
-        let length = usize::try_from(bytes.try_get_u32_le().ok()?).ok().filter(|length| *length <= bytes.len())?;
-        values.push(bytes.split_to(length));
+        values.push(take_value(&mut bytes)?);
     }
     Some(values)
+}
+
+fn take_value(bytes: &mut Bytes) -> Option<Bytes> {
+    let length = usize::try_from(bytes.try_get_u32_le().ok()?).ok().filter(|length| *length <= bytes.len())?;
+    Some(bytes.split_to(length))
+}
+
+/// A value for each of `sequences` from a damaged file: the intact ones are found by their checksums, and the others are empty.
+fn salvage(mut bytes: Bytes, sequences: Range<u64>) -> Vec<Bytes> {
+    let mut intact = BTreeMap::new();
+    let mut next = sequences.start;
+    let mut skipped = 0;
+    while !bytes.is_empty() {
+        let mut rest = bytes.clone();
+        let value = take_value(&mut rest).filter(|value| record_bytes(value) > 0 && value.len() <= SALVAGED_BYTES_MAX);
+        let mut candidates = next..sequences.end.min(next + skipped / SMALLEST_RECORD_BYTES + 1);
+        let is_intact =
+            |sequence, value: &[u8]| matches!(CheckedRecord::check(sequence, value), CheckedRecord::Intact(_));
+        match value.and_then(|value| Some((candidates.find(|sequence| is_intact(*sequence, &value))?, value))) {
+            Some((sequence, value)) => {
+                intact.insert(sequence, value);
+                next = sequence + 1;
+                skipped = 0;
+                bytes = rest;
+            }
+            None => {
+                skipped += 1;
+                bytes.advance(1);
+            }
+        }
+    }
+    sequences.map(|sequence| intact.remove(&sequence).unwrap_or_default()).collect()
 }

@@ -2,7 +2,7 @@
 //!
 //! Reading gives every sequence without a gap: a damaged record is given as its replacement, and a missing one is an error.
 
-use std::ops::ControlFlow;
+use std::ops::{ControlFlow, Range};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Weak};
 
@@ -55,6 +55,11 @@ impl SpoolContents {
 
     pub(super) const fn last_acknowledged(&self) -> u64 {
         self.last.saturating_sub(self.records)
+    }
+
+    /// The sequences that are not acknowledged.
+    pub(super) const fn waiting(&self) -> Range<u64> {
+        self.last_acknowledged().saturating_add(1)..self.last.saturating_add(1)
     }
 }
 
@@ -123,11 +128,15 @@ impl Store {
     /// Opens the file at `path`, or makes it.
     pub(super) fn open(path: &Path, config: &config::Spool) -> Result<Self, SpoolError> {
         let cache = usize::try_from(config.cache_bytes.as_u64()).unwrap_or(usize::MAX);
-        let length = std::fs::metadata(path).map_or(0, |file| file.len());
+        let length = std::fs::metadata(path).ok().map(|file| file.len());
+        // redb would make a new database of it.
+        if length == Some(0) {
+            return Err(SpoolError::Damaged { path: path.to_owned(), cause: Arc::from("it is empty") });
+        }
         let database = catch_panic(|| {
             match Database::builder()
                 .set_cache_size(cache)
-                .set_check_integrity_on_open(length <= CHECKED_ON_OPEN)
+                .set_check_integrity_on_open(length <= Some(CHECKED_ON_OPEN))
                 .create(path)
             {
                 Err(DatabaseError::DatabaseAlreadyOpen) => Ok(None),
@@ -151,7 +160,7 @@ impl Store {
         }
         catch_panic(|| check_readable(&database)).map_err(|error| SpoolError::of_redb(&path, &error))?;
         let first = meta.first.saturating_sub(meta.window.records);
-        let segments = Segments::open(&path, meta.spool, first).map_err(|error| SpoolError::unusable(&path, &error))?;
+        let segments = Segments::open(&path, meta.spool, first);
         let contents = SpoolContents { sealed: segments.size(), ..contents };
         Ok(Self {
             database: Arc::new(database),
@@ -222,7 +231,7 @@ impl Store {
     }
 
     const fn meta(&self, contents: &SpoolContents) -> Meta {
-        let (first, next) = (contents.last_acknowledged().saturating_add(1), contents.last.saturating_add(1));
+        let Range { start: first, end: next } = contents.waiting();
         Meta {
             version: self.version,
             spool: self.spool_id,

@@ -14,6 +14,7 @@ mod nodes;
 mod outlets;
 mod radio;
 mod restores;
+mod spool_losses;
 #[cfg(test)]
 mod tests;
 
@@ -53,6 +54,7 @@ pub fn find(view: &ClusterView<'_>, reply: &StatusReply) -> Vec<Problem> {
     problems.extend(database(view, reply));
     problems.extend(database_recovery::find(view, reply));
     problems.extend(restores::find(view, reply));
+    problems.extend(spool_losses::find(view, reply));
     problems.extend(rejected_rows(reply));
     problems.extend(unaccounted_slots(reply));
     problems.extend(ledger_behind(view, reply));

@@ -8,10 +8,12 @@ import { Say } from "../../parts/Mark";
 import { Sentence } from "../../parts/Sentence";
 import { AcceptLoss } from "./AcceptLoss";
 import { Acknowledge, type LinksDecision } from "./Acknowledge";
+import { AcknowledgeSpool } from "./AcknowledgeSpool";
 import { w } from "./words";
 
 const OF_ONE_NODE = ["one-voter", "backups-on-own-disk"];
 const OF_RESTORE = ["cluster-restored", "links-suspended"];
+const OF_SPOOL = ["spool-damaged", "spool-lost"];
 
 const isCritical = (problem: Problem): boolean => problem.severity === Problem_Severity.CRITICAL;
 
@@ -26,6 +28,7 @@ export function ClusterLine({ status, problems }: { status: StatusReply; problem
   // What was missing when the dialog opened: that is what is shown and given up.
   const [missing, setMissing] = useState<string>();
   const [links, setLinks] = useState<LinksDecision>();
+  const [isAskingSpool, setAskingSpool] = useState(false);
   const leader = status.nodes.find((node) => node.id === status.leader)?.name ?? "";
   const alive = status.nodes.filter((node) => node.health === NodeHealth.ALIVE).length;
   const waiting = status.nodes.reduce((sum, node) => sum + (node.report?.spoolRecords ?? 0), 0);
@@ -60,6 +63,11 @@ export function ClusterLine({ status, problems }: { status: StatusReply; problem
                     {w.loss}
                   </Act>
                 )}
+                {OF_SPOOL.includes(problem.code) && (
+                  <Act call={Database.method.acknowledgeRollback} onClick={() => setAskingSpool(true)}>
+                    {w.spool}
+                  </Act>
+                )}
                 {OF_RESTORE.includes(problem.code) && (
                   <span class="row wrap">
                     <Act call={Database.method.acknowledgeRollback} onClick={() => setLinks("keep")}>
@@ -76,6 +84,7 @@ export function ClusterLine({ status, problems }: { status: StatusReply; problem
         </ul>
       )}
       {links && <Acknowledge links={links} onClose={() => setLinks(undefined)} />}
+      {isAskingSpool && <AcknowledgeSpool onClose={() => setAskingSpool(false)} />}
       {missing && <AcceptLoss what={missing} onClose={() => setMissing(undefined)} />}
     </>
   );

@@ -129,6 +129,15 @@ export const w = words({
   ],
   lossLeave: ["Cancel", "暂不放弃", "Abbrechen"],
   lossAct: ["Give it up", "放弃这些数据", "Aufgeben"],
+  spool: ["Acknowledge the loss…", "确认此丢失…", "Verlust quittieren…"],
+  spoolTitle: ["Acknowledge the lost records?", "确认丢失的记录？", "Die verlorenen Datensätze quittieren?"],
+  spoolText: [
+    "The records do not come back. This clears the losses of all nodes from the status, and any report of a rollback or a restore.",
+    "这些记录无法找回。此操作会从状态中清除所有节点的丢失报告，以及数据库回退或集群恢复的报告。",
+    "Die Datensätze kommen nicht zurück. Aus dem Status verschwinden die Verluste aller Knoten und jede Meldung eines Rücksprungs oder einer Wiederherstellung.",
+  ],
+  spoolLeave: ["Cancel", "取消", "Abbrechen"],
+  spoolAct: ["Acknowledge", "确认", "Quittieren"],
 
   // below
   doubts: ["Readings with quality flags today", "今日存疑读数", "Heutige Ablesungen mit Qualitätshinweisen"],

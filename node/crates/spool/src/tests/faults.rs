@@ -14,6 +14,7 @@ use redb::{Database, StorageBackend};
 
 use super::*;
 use crate::Keep;
+use crate::mark::{Mark, MarkFile};
 use crate::store::Store;
 
 /// Where this variable names a folder, the test runs as the child process that fills the spool there.
@@ -122,6 +123,8 @@ impl ChildOutput {
 
     async fn check(&mut self, dir: &Path, round: u32) {
         let spool = open(dir);
+        let tally = *spool.tally().borrow();
+        assert_eq!((tally.lost, tally.estimates), (0, 0), "round {round}: a kill is no loss");
         let pulled = pull_all(&spool, 0).await;
         let meters = meters(&pulled);
         let held: BTreeMap<_, _> = pulled.records.iter().map(|(sequence, _)| *sequence).zip(meters).collect();
@@ -175,7 +178,9 @@ async fn after_a_failed_fsync_nothing_is_accepted_any_more_even_if_the_disk_reco
     let database = Database::builder().create_with_backend(disk).unwrap();
     let config = config::Spool::default();
     let store = Store::of_database(database, PathBuf::from("memory"), &config).unwrap();
-    let spool = Spool::start(store, &config, Metrics::default()).unwrap();
+    let dir = tempfile::tempdir().unwrap();
+    let mark = MarkFile::create(dir.path(), Mark::default()).unwrap();
+    let spool = Spool::start(store, mark, &config, Metrics::default()).unwrap();
     assert_eq!(spool.append(&record(1)).await, Ok(1));
 
     let watching = {
@@ -197,7 +202,7 @@ const ACKNOWLEDGED: u64 = 100;
 /// Damage that only a read finds needs another start.
 const STARTS: usize = 3;
 
-fn reading(meter: u64) -> SpoolRecord {
+pub(super) fn reading(meter: u64) -> SpoolRecord {
     let raw = meter.to_le_bytes().repeat(10);
     let content = Some(Content::Reading(SpooledReading { raw, ..SpooledReading::default() }));
     let at = base::clock::cluster_now().0;
@@ -360,4 +365,7 @@ async fn a_record_damaged_while_the_node_runs_is_delivered_as_a_missed_slot_with
         assert_eq!(pulled.damaged.iter().map(|(sequence, _)| *sequence).collect::<Vec<_>>(), [2]);
     }
     assert_eq!(metrics.report().spool_damaged, 1, "it is counted once, however often it is pulled");
+    spool.close().await;
+    let mark = MarkFile::open(dir.path()).unwrap().unwrap();
+    assert_eq!(mark.mark().tally.lost, 1, "the count outlasts a restart");
 }

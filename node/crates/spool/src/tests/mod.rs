@@ -2,6 +2,7 @@
 #![allow(clippy::unwrap_used, clippy::panic, clippy::indexing_slicing)]
 
 mod faults;
+mod losses;
 mod replay_window;
 mod segments;
 mod sorted_chunks;

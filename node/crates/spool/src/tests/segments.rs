@@ -96,14 +96,24 @@ async fn segments_of_another_spool_expire() {
 }
 
 #[tokio::test]
-async fn the_window_ends_at_a_segment_that_is_cut_off_or_gone() {
-    for is_gone in [false, true] {
+async fn of_a_segment_that_is_cut_short_zeroed_or_gone_the_intact_records_are_replayed_and_the_others_counted() {
+    type Damage = fn(Vec<u8>) -> Option<Vec<u8>>;
+    let cases: [(Damage, &[u64]); 4] = [
+        (|_| None, &[]),
+        (|_| Some(Vec::new()), &[]),
+        (|bytes| Some(bytes[..50].to_vec()), &[4]),
+        (|bytes| Some([&[0; 50], &bytes[50..]].concat()), &[6]),
+    ];
+    for (damage, intact) in cases {
         let dir = tempfile::tempdir().unwrap();
         let spool = sealed(dir.path()).await;
         let newest = files(dir.path()).remove(1);
-        if is_gone { fs::remove_file(newest) } else { fs::write(&newest, &fs::read(&newest).unwrap()[..50]) }.unwrap();
-        assert_eq!(spool.rewind(0, 1).await.unwrap().acknowledged, 6);
-        assert_eq!(meters(&pull_all(&spool, 0).await), [7, 8]);
+        let bytes = damage(fs::read(&newest).unwrap());
+        bytes.map_or_else(|| fs::remove_file(&newest), |bytes| fs::write(&newest, bytes)).unwrap();
+        let mut found = replayed(&spool).await;
+        found.retain(|meter| *meter > 0);
+        assert_eq!(found, [&[1, 2, 3], intact, &[7, 8]].concat());
+        assert_eq!(spool.tally().borrow().lost, 3 - intact.len() as u64);
     }
 }
 

@@ -17,7 +17,6 @@ pub(super) fn find(view: &ClusterView<'_>, reply: &StatusReply, node: &Node) -> 
         unknown_units(node),
         contested_units(node),
         spool_filling(view, reply, node),
-        spool_damaged(node),
         spool_backlog(view, reply, node),
         draining(node),
     ];
@@ -123,18 +122,6 @@ fn spool_filling(view: &ClusterView<'_>, reply: &StatusReply, node: &Node) -> Op
         }
         _ => Some(critical(coded(), what + ": it accepts no readings", remedy)),
     }
-}
-
-fn spool_damaged(node: &Node) -> Option<Problem> {
-    let records = report(node).spool_damaged;
-    let what = format!(
-        "{records} records in the spool of {} were damaged on its disk: their slots are missed",
-        node_text(node)
-    );
-    let remedy =
-        "see the node's log, and check its disk (smartctl, dmesg); this message stays until the node is restarted";
-    let coded = || coded!(problem::SpoolDamaged { node: node.id, name: node.name, records });
-    (records > 0).then(|| warning(coded(), what, remedy))
 }
 
 /// Records that have waited for long. Not reported where no database is configured, which explains it.
