@@ -1,4 +1,4 @@
-//! Flips bits in the files of a node that does not run.
+//! Damages the files of a node that does not run.
 
 use std::os::unix::fs::FileExt as _;
 use std::path::Path;
@@ -14,6 +14,12 @@ const LEAF: u8 = 1;
 /// Flips bits in pages that hold records: most of the file is room for later.
 pub fn flip_spool_bits(data_dir: &Path, bits: usize, random: &mut Random) -> Result<()> {
     flip(&data_dir.join("spool.redb"), bits, random, |page| page.first() == Some(&LEAF))
+}
+
+/// Cuts the spool's file to no bytes.
+pub fn empty_spool(data_dir: &Path) -> Result<()> {
+    let path = data_dir.join("spool.redb");
+    std::fs::File::create(&path).and_then(|file| file.sync_all()).with_context(|| path.display().to_string())
 }
 
 /// Flips bits in the newest file of the Raft log.

@@ -22,7 +22,7 @@ pub use access::{Access, CONTEXTS_VARIABLE, Console};
 pub use address::free_address;
 pub use cluster::{Cluster, LOOK_EVERY};
 pub(crate) use cluster::{IMPORT_ROWS, whole};
-pub use damage::{flip_log_bits, flip_spool_bits};
+pub use damage::{empty_spool, flip_log_bits, flip_spool_bits};
 pub use disk::Disk;
 pub use mariadb::MariaDb;
 pub use mosquitto::Mosquitto;

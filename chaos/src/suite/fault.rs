@@ -43,6 +43,8 @@ pub enum Fault {
     FsyncError,
     /// `amount` bits flip in the spool of a killed node
     FlipSpool,
+    /// The spool of a killed node is cut to no bytes
+    EmptySpool,
     /// `amount` bits flip in the Raft log of a killed node; if it does not start, it is replaced
     FlipLog,
     /// kill -9 of the database server
@@ -55,6 +57,8 @@ pub enum Fault {
     DatabaseReplica,
     /// A dump from the beginning of the step is restored
     DatabaseDump,
+    /// Dumps are taken while the newest partitions are made anew, again and again
+    DumpWhilePartitioning,
     /// An empty folder takes the place of the archive
     ArchiveUnmounted,
     /// Another node joins, and is drained and removed again
@@ -125,10 +129,14 @@ impl Fault {
                 Group::Network
             }
             ClockJump => Group::Clock,
-            DiskFull | FsyncError | FlipSpool | FlipLog => Group::Disk,
-            DatabaseKill | DatabaseFreeze | DatabaseReadOnly | DatabaseReplica | DatabaseDump | ArchiveUnmounted => {
-                Group::Database
-            }
+            DiskFull | FsyncError | FlipSpool | EmptySpool | FlipLog => Group::Disk,
+            DatabaseKill
+            | DatabaseFreeze
+            | DatabaseReadOnly
+            | DatabaseReplica
+            | DatabaseDump
+            | DumpWhilePartitioning
+            | ArchiveUnmounted => Group::Database,
             Join | Drain | Remove | TransferLeader | RotateAuthority | Restore | RestorePlant | Recover
             | SwitchVersion => Group::Operator,
             LateReplies | DoubledReplies | GarbledReplies | SilentLine | Redial => Group::Meters,

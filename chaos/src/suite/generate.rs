@@ -123,13 +123,18 @@ impl Deck<'_> {
     }
 }
 
-/// A restore stops every node, and its manual asks for a database that is not older than the backup.
+/// A restore stops every node, and its manual asks for a database that is not older than the backup. An emptied spool is judged by
+/// its own count, which leaves out the replay window, and is lost with a node that is replaced before it could report.
 fn may_overlap(one: Fault, other: Fault) -> bool {
     let is_beside = |fault: Fault| {
         matches!(fault.group(), Group::Meters | Group::Broker)
             || matches!(fault, Fault::DatabaseKill | Fault::DatabaseFreeze)
     };
-    (!one.reverts_state() || is_beside(other)) && (!other.reverts_state() || is_beside(one))
+    let allows = |first: Fault, second: Fault| {
+        let hides_count = first == Fault::EmptySpool && (second.reverts_database() || second == Fault::FlipLog);
+        !hides_count && (!first.reverts_state() || is_beside(second))
+    };
+    allows(one, other) && allows(other, one)
 }
 
 #[cfg(test)]

@@ -96,6 +96,9 @@ pub struct History {
     /// When a node whose spool was not carried over was removed with `--accept-loss`, and which.
     #[serde(default)]
     pub accepted_losses: Vec<(Ms, String)>,
+    /// The records that the status has reported as lost after each episode that emptied a spool.
+    #[serde(default)]
+    pub spool_losses: BTreeMap<usize, u64>,
 
     pub tables: Tables,
     /// The slots that ended by then are closed.

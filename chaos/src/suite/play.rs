@@ -12,7 +12,7 @@ use futures::future::join_all;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
-use super::fault::Need;
+use super::fault::{Fault, Need};
 use super::history::{History, Ms, PlayedEpisode, Span, now};
 use super::radio_plant::{self, BACKLOG_METER, EAST, MAST, SOURCE};
 use super::retry::retry;
@@ -111,6 +111,12 @@ async fn play_episodes(bed: &Testbed, field: &Field, schedule: &Schedule) {
         eprintln!("episode {} of {}: {}: {outcome}", place + 1, schedule.episodes.len(), faults.join(", "));
         let healed = healed.ok();
         bed.recorder.with(|history| history.episodes.push(PlayedEpisode { span, healed, remaining }));
+        if healed.is_some()
+            && episode.steps.iter().any(|step| step.fault == Fault::EmptySpool)
+            && let Err(error) = inject::acknowledge_spool_losses(bed, place).await
+        {
+            bed.recorder.with(|history| history.unfinished.push(format!("{error:#}")));
+        }
         if healed.is_none() || bed.dir.join(STOP_FILE).exists() {
             return;
         }

@@ -16,6 +16,7 @@ mod reasons;
 mod records;
 mod residents;
 mod sender;
+mod spool_losses;
 mod state;
 mod status;
 #[cfg(test)]

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{Evidence, Findings};
+use super::{Evidence, Findings, spool_losses};
 use crate::radio::{Delivery, LATENCY_MS};
 use crate::suite::fault::Fault;
 use crate::suite::history::Span;
@@ -36,8 +36,12 @@ pub fn check(evidence: &Evidence, findings: &mut Findings) {
     history.not_taken.iter().for_each(|(at, receipt)| findings.violation(*at, receipt.clone()));
 }
 
-/// The node that acknowledged it had bits flipped in its spool, or was removed with `--accept-loss`, in that episode.
+/// The node that acknowledged it had bits flipped in its spool, or was removed with `--accept-loss`, in that episode. Or its spool was
+/// emptied: what that has cost is judged by its number.
 pub(super) fn may_be_lost_with_spool(evidence: &Evidence, delivery: &Delivery) -> bool {
+    if spool_losses::of_delivery(evidence, delivery).is_some() {
+        return true;
+    }
     let history = evidence.history;
     let is_its_node = |node: &str| delivery.acknowledged_by.as_ref().is_some_and(|own| own == node || own.is_empty());
     history.faults.iter().filter(|injected| is_its_node(&injected.target)).any(|injected| {

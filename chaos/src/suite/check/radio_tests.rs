@@ -89,6 +89,23 @@ fn only_a_damaged_or_abandoned_spool_and_a_killed_broker_may_lose_a_telegram_and
 }
 
 #[test]
+fn an_emptied_spool_may_lose_only_as_many_slots_as_the_status_has_reported() {
+    for (from, node, reported, broken) in [
+        (42_000, "node-1", 2, [0, 0]),
+        (42_000, "node-1", 1, [1, 0]),
+        (42_000, "node-2", 2, [0, 3]),
+        (55_000, "node-1", 2, [0, 3]),
+    ] {
+        let mut history = with_telegrams(history(Fault::EmptySpool, from, 60_000));
+        history.spool_losses.insert(0, reported);
+        // Two of them share a slot.
+        (1..=3).for_each(|telegram| deliver(&mut history, EAST, telegram, Some(node)));
+        let found = ["stored-once", "pushed-once"].map(|promise| violations(promise, &history, &[]));
+        assert_eq!(found, broken, "{node} at {from}, {reported} reported");
+    }
+}
+
+#[test]
 fn the_reason_of_a_radio_meter_has_to_fit_what_its_gateways_delivered() {
     for (fault, deliveries, is_not_heard, is_gateway_silent) in [
         (Fault::SilentLine, &[(EAST, 0)][..], false, true),

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::evidence::CLOCK_TOLERANCE;
-use super::{Evidence, Findings};
+use super::{Evidence, Findings, spool_losses};
 use crate::judge::answers::{Fate, Given};
 use crate::judge::database::SCHEDULED;
 use crate::judge::{Finding, rows};
@@ -18,17 +18,33 @@ fn add(findings: &mut Findings, found: &[Finding]) {
 }
 
 pub fn stored_once(evidence: &Evidence, findings: &mut Findings) {
-    let (mut given, nameless) = (evidence.given.clone(), stored_without_name(evidence));
-    let is_nameless = |one: &Given| nameless.contains(&(one.meter.as_str(), one.values.volume_millilitre));
-    for one in
-        given.iter_mut().filter(|one| one.fate == Fate::Accepted && (is_nameless(one) || is_excused(evidence, one)))
-    {
-        one.fate = Fate::InFlight;
-    }
-    findings.checked = given.iter().filter(|one| one.fate == Fate::Accepted).count();
-    add(findings, &rows::unstored(&given, &evidence.matched, &evidence.history.tables, &evidence.facts).missing);
+    let Unstored { checked, missing } = unstored(evidence, |one| spool_losses::of_reading(evidence, one).is_none());
+    findings.checked = checked;
+    add(findings, &missing);
     add(findings, &evidence.matched.doubled);
     add(findings, &evidence.pushed.doubled());
+    spool_losses::check(evidence, findings);
+}
+
+/// Of so many accepted readings, these have no row.
+pub(super) struct Unstored {
+    checked: usize,
+    pub(super) missing: Vec<Finding>,
+}
+
+/// Looks for the rows of the accepted readings that are `chosen`.
+pub(super) fn unstored(evidence: &Evidence, chosen: impl Fn(&Given) -> bool) -> Unstored {
+    let mut given = evidence.given.clone();
+    let nameless = stored_without_name(evidence);
+    let is_nameless = |one: &Given| nameless.contains(&(one.meter.as_str(), one.values.volume_millilitre));
+    for one in given.iter_mut().filter(|one| one.fate == Fate::Accepted) {
+        if !chosen(one) || is_nameless(one) || is_excused(evidence, one) {
+            one.fate = Fate::InFlight;
+        }
+    }
+    let checked = given.iter().filter(|one| one.fate == Fate::Accepted).count();
+    let missing = rows::unstored(&given, &evidence.matched, &evidence.history.tables, &evidence.facts).missing;
+    Unstored { checked, missing }
 }
 
 /// That its node sent another request does not prove that it had accepted this answer, or the guarantee excludes it.

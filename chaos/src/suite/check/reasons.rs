@@ -192,16 +192,25 @@ impl Slot<'_> {
             let around = replica.span.widened(30_000, 30_000);
             let loses_spool = |fault: Fault| {
                 fault.reverts_state()
-                    || matches!(fault, Fault::Remove | Fault::Join | Fault::FlipLog | Fault::FlipSpool)
+                    || matches!(
+                        fault,
+                        Fault::Remove | Fault::Join | Fault::FlipLog | Fault::FlipSpool | Fault::EmptySpool
+                    )
             };
             around.meets(self.span)
                 && faults.iter().any(|injected| loses_spool(injected.fault) && injected.span.meets(around))
         })
     }
 
-    /// Its record can have been in a spool whose bits flipped.
+    /// Its record can have been in a spool whose bits flipped, or that was emptied.
     fn is_lost_from_spool(&self) -> bool {
         let mut faults = self.evidence.history.faults.iter();
-        faults.any(|injected| injected.fault == Fault::FlipSpool && injected.span.widened(60_000, 0).meets(self.span))
+        faults.any(|injected| match injected.fault {
+            Fault::FlipSpool => injected.span.widened(60_000, 0).meets(self.span),
+            Fault::EmptySpool => {
+                self.evidence.waiting_at(injected.episode, injected.span.to).is_some_and(|span| span.meets(self.span))
+            }
+            _ => false,
+        })
     }
 }

@@ -52,9 +52,8 @@ fn signs<'a>(
     let mut exchanges = evidence.lines().flat_map(|(_, exchanges)| exchanges);
     let polls = exchanges.any(|exchange| exchange.node == injected.target && around.has(exchange.at));
     Some(match injected.fault {
-        Fault::Kill | Fault::Stop | Fault::Freeze | Fault::PowerLoss | Fault::FlipSpool | Fault::FlipLog => {
-            (&["node-dead"], target)
-        }
+        Fault::Kill | Fault::Stop | Fault::Freeze | Fault::PowerLoss => (&["node-dead"], target),
+        Fault::FlipSpool | Fault::EmptySpool | Fault::FlipLog => (&["node-dead"], target),
         Fault::Isolate | Fault::CutPeers | Fault::CutInbound | Fault::CutOutbound => (&["node-dead"], target),
         Fault::DiskFull => (&["disk-low", "node-dead"], target),
         Fault::CutMeters if has_lines && polls => (&["node-silent", "gateway-silent", "line-silent"], None),

@@ -1,6 +1,9 @@
 //! Faults of the database server and the archive.
 
-use anyhow::{Context as _, Result, bail};
+use std::cell::Cell;
+use std::time::Instant;
+
+use anyhow::{Context as _, Result, bail, ensure};
 
 use super::Injection;
 use crate::suite::fault::Fault;
@@ -8,9 +11,13 @@ use crate::suite::history::now;
 use crate::suite::retry::retry;
 use crate::suite::testbed::Database;
 
+/// The server's words for error 1412, which a transaction gets from a partition that is newer than its snapshot.
+const DEFINITION_CHANGED: &str = "Table definition has changed";
+
 pub async fn inject(injection: &Injection<'_>) -> Result<()> {
     match injection.step.fault {
         Fault::DatabaseDump => restore_dump(injection).await,
+        Fault::DumpWhilePartitioning => dump_while_partitioning(injection).await,
         Fault::ArchiveUnmounted => unmount_archive(injection).await,
         _ => strike_server(injection).await,
     }
@@ -60,6 +67,47 @@ async fn restore_dump(injection: &Injection<'_>) -> Result<()> {
     retry("the dump", async || machine.node.command("database dump", &[&file]).await).await?;
     injection.last().await;
     retry("the restore", async || machine.node.command("database restore", &[&file, "--yes"]).await).await.map(drop)
+}
+
+/// A dump may fail by another fault, and is then repeated. One that has met a newer partition fails the step.
+async fn dump_while_partitioning(injection: &Injection<'_>) -> Result<()> {
+    let bed = injection.bed;
+    let machine = bed.servers.first().context("a cluster without nodes")?.machine.lock().await;
+    let [primary, _] = &*bed.database.servers.lock().await;
+    let file = bed.dir.join("partitioning.dump").display().to_string();
+    injection.begin();
+    let is_over = Cell::new(false);
+    let dumps = async {
+        let began = Instant::now();
+        let dump = async || match machine.node.command("database dump", &[&file]).await {
+            Err(error) if format!("{error:#}").contains(DEFINITION_CHANGED) => Ok(Err(error)),
+            done => done.map(|_| Ok(())),
+        };
+        let done = loop {
+            let done = retry("the dump", dump).await.and_then(|done| done);
+            if done.is_err() || began.elapsed() >= injection.step.lasts {
+                break done;
+            }
+        };
+        is_over.set(true);
+        done
+    };
+    let changes = async {
+        let mut has_changed = false;
+        for table in ["reading", "missed"].iter().cycle().take_while(|_| !is_over.get()) {
+            // Like hearth's own changes, it gives way to a dump that has its locks.
+            let statement = format!(
+                "SET STATEMENT lock_wait_timeout = 1 FOR ALTER TABLE hearth.{table} \
+                 REORGANIZE PARTITION p_future INTO (PARTITION p_future VALUES LESS THAN (MAXVALUE))"
+            );
+            has_changed |= Database::administer(primary, &statement).await.is_ok();
+        }
+        has_changed
+    };
+    let (dumped, has_changed) = tokio::join!(dumps, changes);
+    dumped?;
+    ensure!(has_changed, "no partition was changed");
+    Ok(())
 }
 
 /// What is written to the mount point meanwhile is hidden afterwards.

@@ -9,7 +9,7 @@ use protocol::api::admin::cluster_client::ClusterClient;
 use tokio::time::sleep;
 
 use super::{Injection, network, operator};
-use crate::programs::{flip_log_bits, flip_spool_bits};
+use crate::programs::{empty_spool, flip_log_bits, flip_spool_bits};
 use crate::random::Random;
 use crate::suite::fault::Fault;
 use crate::suite::retry::retry;
@@ -73,6 +73,11 @@ async fn strike(injection: &Injection<'_>, machine: &mut Machine) -> Result<()> 
         Fault::FlipSpool => {
             machine.kill(recorder).await?;
             flip_spool_bits(&machine.node.data_dir(), injection.amount()?.try_into()?, &mut random(injection))?;
+            injection.last().await;
+        }
+        Fault::EmptySpool => {
+            machine.kill(recorder).await?;
+            empty_spool(&machine.node.data_dir())?;
             injection.last().await;
         }
         other => bail!("{other} is no fault of a machine"),

@@ -6,10 +6,12 @@ mod machine;
 mod meters;
 mod network;
 mod operator;
+mod spool_losses;
 
 use std::cell::Cell;
 
 use anyhow::{Context, Result};
+pub use spool_losses::acknowledge_spool_losses;
 use tokio::time::sleep;
 
 use super::fault::{Fault, Group};
