@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::net::TcpListener;
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::fixture::{FORMAT_1, Fixture, RELEASES};
 use crate::harness::{Node, eventually};
@@ -114,6 +114,31 @@ async fn a_backup_of_release_0_3_is_restored_and_assumes_that_life_went_on() {
     eventually("the status tells of the restore", async || is_told().then_some(())).await;
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_dump_a_journal_and_a_backup_of_release_0_4_are_restored() {
+    let mut site = Site::of("f77a23fc");
+    let restore_dump = "database restore plant.dump --config n1.toml --yes";
+    site.fixture.succeeds(restore_dump);
+    let tariffs = "SELECT DISTINCT name FROM tariff_entry";
+    assert_eq!(site.sql(tariffs), "");
+    site.start("");
+    eventually("the journal puts the tariff back", async || (site.sql(tariffs) == "late\n").then_some(())).await;
+    site.assert_whole().await;
+
+    site.nodes.drain(..).for_each(|mut node| node.kill());
+    site.fixture.succeeds(restore_dump);
+    fs::remove_dir_all(site.fixture.path("n1")).expect("removed");
+    site.fixture.succeeds("backup restore plant.backup --config n1.toml --yes");
+    site.start_first(1, "");
+    let names = |list: &str| -> Vec<Value> {
+        let list: Value = serde_json::from_str(list).expect("JSON");
+        list["meters"].as_array().expect("a list").iter().map(|meter| json!([meter["id"], meter["name"]])).collect()
+    };
+    assert_eq!(names(&site.answer("meter list -o json").await), names(&site.fixture.text("answers/meter list.json")));
+    site.answer("reading export - --format csv --from 2020-01-01").await;
+    site.answer("database acknowledge").await;
+}
+
 struct Site {
     nodes: Vec<Node>,
     server: Server,
@@ -196,6 +221,8 @@ impl Site {
             }
         }
         self.answer("user set newcomer --role viewer").await;
+        let status = String::from_utf8(fixture.run("status -o json").stdout).expect("UTF-8");
+        assert!(!status.contains("spool-damaged") && !status.contains("spool-lost"), "an upgrade is no loss: {status}");
     }
 
     async fn assert_metrics_kept(&self) {
