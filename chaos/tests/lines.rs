@@ -3,7 +3,7 @@
 
 use std::time::{Duration, Instant};
 
-use crate::common::{Master, TIMING, end, field, is_true, reading, said, target};
+use crate::common::{Master, TIMING, config, end, field, is_true, reading, said, target};
 use chaos::ledger::{AnswerKind, Event};
 use protocol::exchange::{Answer, LineFault, Target, Timing};
 use protocol::mbus::frame::{self as mbus, Frame};
@@ -369,12 +369,16 @@ async fn a_unit_that_glues_its_name_to_every_answer_is_read_all_the_same() {
     assert!(is_true(&reading, &end(field).await, "one"));
 }
 
-/// Reads one M-Bus meter on a line of `baud`, with the timeouts of `timing`. Returns how long it took, and what the bytes need.
-async fn timed(baud: u32, throttle: bool, timing: Timing) -> (Duration, Duration) {
+fn line_of_speed(baud: u32, throttle: bool) -> String {
+    tcp(&mbus_meter("one", "5", "")).replace("baud = 0", &format!("baud = {baud}\nthrottle = {throttle}"))
+}
+
+/// Reads one M-Bus meter on a line of this speed: how long it took, beside what the bytes need.
+async fn timed(baud: u32) -> (Duration, Duration) {
     let dir = tempfile::tempdir().unwrap();
-    let text = tcp(&mbus_meter("one", "5", "")).replace("baud = 0", &format!("baud = {baud}\nthrottle = {throttle}"));
-    let field = field(dir.path(), &text).await;
+    let field = field(dir.path(), &line_of_speed(baud, true)).await;
     let mut master = Master::on(&field.endpoints()[0]).await;
+    let timing = Timing { baud, ..TIMING };
     let begun = Instant::now();
     reading(master.read(&Target { timing, ..target(Dialect::Mbus, "5", None) }).await);
     let took = begun.elapsed();
@@ -384,22 +388,25 @@ async fn timed(baud: u32, throttle: bool, timing: Timing) -> (Duration, Duration
         Event::Answer(answer) => answer.hex.len() / 2,
         _ => 0,
     };
-    (took, Timing { baud, ..TIMING }.characters(events.iter().map(bytes).sum()))
+    (took, timing.characters(events.iter().map(bytes).sum()))
 }
 
 #[tokio::test]
 async fn bytes_of_requests_and_answers_take_the_time_they_need_at_the_speed_of_the_line() {
     for baud in [300, 2400, 9600] {
-        let (took, needed) = timed(baud, true, Timing { baud, ..TIMING }).await;
+        let (took, needed) = timed(baud).await;
         assert!(took >= needed, "{baud}: {took:?} for bytes that need {needed:?}");
     }
 }
 
-#[tokio::test]
-async fn without_throttle_bytes_take_no_time() {
-    // The master would give up long before such a line had carried the answer.
-    let (_, needed) = timed(1, false, TIMING).await;
-    assert!(needed > Duration::from_secs(600), "{needed:?}");
+#[test]
+fn without_throttle_bytes_take_no_time() {
+    let dir = tempfile::tempdir().unwrap();
+    let time_of_300_bytes = |throttle| {
+        let config = config(dir.path(), &line_of_speed(300, throttle));
+        config.lines[0].timing(Duration::ZERO).characters(300)
+    };
+    assert_eq!([true, false].map(time_of_300_bytes), [Duration::from_secs(11), Duration::ZERO]);
 }
 
 #[tokio::test]

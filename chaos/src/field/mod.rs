@@ -203,7 +203,7 @@ impl Field {
     fn build(&mut self, config: &Config, line: &LineConfig, endpoint: &str) -> Result<Arc<Line>> {
         let extra = Duration::from_millis(config.extra_answer_ms);
         let told = LineTiming::new(line.told_baud(), extra);
-        let timing = if line.is_throttled() { told } else { told.unthrottled() };
+        let timing = line.timing(extra);
         let facts = line_facts(line, endpoint, extra, told);
         self.shared.ledger.write(Event::Line(facts.clone()));
         let mut meters = Vec::with_capacity(line.named.len());

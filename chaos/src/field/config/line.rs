@@ -1,6 +1,7 @@
 //! What a line of a field is made of: what carries it, how fast, its meters. Meters that are only counted are made up here.
 
 use std::collections::HashSet;
+use std::time::Duration;
 
 use anyhow::{Result, bail, ensure};
 use protocol::meter::Dialect;
@@ -10,6 +11,7 @@ use serde::Deserialize;
 use super::line_kind::LineKind;
 use super::meter::{Fault, MeterConfig, check_fault};
 use super::unit::UnitConfig;
+use crate::field::line_timing::LineTiming;
 use crate::field::modbus::map;
 
 /// The fastest line a gateway offers, bit/s.
@@ -93,9 +95,10 @@ impl LineConfig {
         }
     }
 
-    /// Whether bytes take their time.
-    pub fn is_throttled(&self) -> bool {
-        self.throttle && self.baud > 0
+    /// Returns how long bytes and pauses take on it; `extra` is added to the time for an answer.
+    pub fn timing(&self, extra: Duration) -> LineTiming {
+        let told = LineTiming::new(self.told_baud(), extra);
+        if self.throttle && self.baud > 0 { told } else { told.unthrottled() }
     }
 
     /// Meters without a fault of their own take the line's.
