@@ -11,8 +11,8 @@ use std::time::Duration;
 
 use base::clock::cluster_now;
 use base::config::Config;
-use cluster::Cluster;
 use cluster::ticks::Ticks;
+use cluster::{Applied, Cluster};
 use mysql::recovery::shared_ids::{EarlierDevice, audited, earlier_devices, stored_names};
 use mysql::{DatabaseError, Session, SessionPurpose};
 use protocol::api::peer::SharedId;
@@ -100,7 +100,8 @@ pub(super) async fn run(cluster: Cluster, status: LeaderStatus, config: Arc<Conf
 
 /// Returns whether it has looked. It does not before the database has what the nodes that run have accepted.
 async fn look(cluster: &Cluster, status: &LeaderStatus, config: &Config) -> Result<bool, DatabaseError> {
-    let state = cluster.state().state;
+    // A new leader may not have applied its whole log yet.
+    let Ok(Applied { state, .. }) = cluster.read().await else { return Ok(false) };
     let suspects = suspects(&state);
     if suspects.is_empty() {
         return Ok(true);
