@@ -38,7 +38,11 @@ pub(super) fn replaces() -> String {
     let is_higher = any_register('>');
     let is_lower = any_register('<');
     let is_flagged = format!("{{new:quality}} & {}", Quality::CLOCK_OFF.0);
-    let by_time = format!("NOT ({is_higher}) AND ({{new:read_at}} < reading.read_at OR {is_flagged} AND {is_lower})");
+    // A spool that is replayed has the stored telegram with the values that it had before a redecode.
+    let is_other = "({new:read_at} <> reading.read_at OR NOT ({new:raw} <=> reading.raw))";
+    let by_time = format!(
+        "NOT ({is_higher}) AND ({{new:read_at}} < reading.read_at OR {is_flagged} AND {is_lower} AND {is_other})"
+    );
     let shares_number = "LENGTH({new:identity}) = 16 AND LENGTH(reading.identity) = 16 \
                          AND LEFT({new:identity}, 8) = LEFT(reading.identity, 8)";
     let new_type = precedence("{new:identity}");
