@@ -2,7 +2,7 @@
 
 use test_support::wmbus::{RadioMeter, Record, hex};
 
-use super::network::{KEY, KWH, Network, heard, heat_meter};
+use super::network::{CLOSES_SOON, KEY, KWH, Network, heard, heat_meter, now, time};
 use crate::billing::office::pick;
 
 #[tokio::test]
@@ -43,6 +43,26 @@ async fn a_telegram_waits_for_its_key_and_no_key_can_be_read_back() {
     let everything = [shown, stored, logged].concat().to_uppercase();
     assert!(everything.contains("01234567") && !everything.contains(&hex(&KEY)));
     assert!(!std::fs::read(admin.path("plain.backup")).expect("a file").windows(16).any(|bytes| bytes == KEY));
+}
+
+#[tokio::test]
+async fn a_telegram_that_got_its_key_is_decoded_again_after_a_restore_although_no_spool_has_its_reading() {
+    let settings = format!("{CLOSES_SOON}[spool]\nreplay_window = '0s'\n");
+    let Some(network) = Network::start_with(1, "", &settings).await else { return };
+    let meter = heat_meter(1);
+    network.register(meter, "");
+    let encrypted = heard(&meter.mode5(&KEY, 1, &[Record::kwh(10)]), network.ago(4, 9), "roof");
+    assert_eq!(network.post(0, &[encrypted]).await, "0|0|0|1|0 no-key");
+    network.admin.run("database dump old.dump --config n1/hearth.toml");
+    network.add_key("1", &KEY);
+    network.expect_past("reading", meter, KWH, &["4|10"]).await;
+    // By then the leader has made its second pass.
+    let settled = time(now() + 1_000).replace('Z', "");
+    network.expect(&format!("SELECT horizon > '{settled}' FROM ledger_horizon"), &["1"]).await;
+
+    network.admin.run("database restore old.dump --config n1/hearth.toml --yes");
+    assert!(network.problems("database-rolled-back", 1).await[0].contains("lost"));
+    network.expect_past("reading", meter, KWH, &["4|10"]).await;
 }
 
 #[tokio::test]

@@ -1,7 +1,8 @@
 //! Has the telegrams of missed slots decoded again when their meter gets a key, or a format is learned.
 //!
 //! Such a telegram may still be in a spool at that moment. So each change is followed by a pass at once, and by another when the
-//! ledger has closed that time. A new leader does not know how far the last one came, and begins with all.
+//! ledger has closed that time. A new leader does not know how far the last one came, and begins with all. So does one whose database
+//! went back, since the spools may no longer have what was decoded.
 
 use std::sync::Arc;
 
@@ -42,11 +43,21 @@ impl KeptTelegrams {
     pub async fn run(self, stop: CancellationToken) {
         // What the first and the second pass have tried, and what waits for the second since when.
         let (mut tried, mut settled, mut unsettled) = (Radio::default(), Radio::default(), None);
+        let mut replayed_rollback = 0;
         let mut ticks = Ticks::every(self.config.ledger.every);
         while ticks.next(&stop).await {
             let state = self.cluster.state().state;
             if self.leader_status.database().state() != DatabaseState::Ok {
                 continue;
+            }
+            if let Some(rollback) = &state.database.rollback
+                && rollback.number != replayed_rollback
+                && rollback.awaited(&state.membership).next().is_none()
+            {
+                replayed_rollback = rollback.number;
+                tried = Radio::default();
+                settled = Radio::default();
+                unsettled = None;
             }
             if has_changed(&tried, &state.radio) && self.pass(&tried, &state, &stop).await {
                 tried = state.radio.clone();
