@@ -1017,3 +1017,14 @@ fn decode_as_everything(bytes: &[u8]) {
     drop(codec::decode_state(bytes));
     drop(codec::decode_snapshot(bytes));
 }
+
+#[test]
+fn the_entry_that_adopts_changes_stays_readable_and_is_written_the_same() {
+    use raft_store::state::inventory::JournalEntry;
+
+    let entries = vec![JournalEntry::without_file(AT, JournalEntry::SKIP.to_owned())];
+    let entry =
+        Entry::ChangeInventory { term: None, change: InventoryChange::Adopt { first: 7, entries, last_change: AT.0 } };
+    assert_frozen("entry change-inventory adopt", &entry, codec::encode_entry, codec::decode_entry);
+    assert_eq!(entry.level(), FeatureLevel::ADOPTED_CHANGES);
+}

@@ -49,6 +49,7 @@ pub async fn assume(config: &Config, state: &mut State, saved_at: UnixMillis) ->
     steps.extend(
         [
             "If the database went back too, repeat erasures, revocations of links and move-outs, and enter billing data again.",
+            "In that case, also repeat each `hearth reading redecode`. In any case, add the outlets that are missing.",
             "Find out which runs were issued and mailed since. Hearth cannot tell, so it asks before the next issue and mailing.",
             "Mail is off, and residents' links are suspended. Run `hearth database acknowledge` with --keep-links or --revoke-links.",
         ]

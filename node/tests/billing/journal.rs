@@ -102,3 +102,69 @@ async fn what_a_change_took_away_is_taken_again_if_no_node_has_its_file() {
         [false, false, true]
     );
 }
+
+#[tokio::test]
+async fn what_was_taken_away_after_a_backup_stays_so_when_the_database_goes_back_after_the_cluster() {
+    let Some(mut office) = office().await else { return };
+    let [revoked, kept] = ["C", "B"].map(|account| office.link(account));
+    let telegram = "6831316808017245585703B40534049E0027B60306F934150315C6004D052E00000000053D00000000055B22F32642055FC7DA0D42FA16";
+    office.sql(&format!("UPDATE reading SET raw = x'{telegram}' ORDER BY slot DESC LIMIT 1"));
+    office.admin.run("backup create old.backup");
+    let old = office.dump("old.dump");
+    office.admin.run("reading redecode flat --yes");
+    office.node.flush().await;
+    office.admin.run("account erase A --yes");
+    office.admin.run("account revoke C");
+    let renewed = office.link("C");
+    let new = office.dump("new.dump");
+    office.restore_backup("old").await;
+    office.admin.run("database acknowledge --keep-links");
+
+    // This dump lacks nothing, so no link is suspended or revoked.
+    office.roll_back(&new).await;
+    office.problem("database-rolled-back").await;
+    assert_eq!([office.opens(&revoked).await, office.opens(&renewed).await], [false, true]);
+    office.admin.run("database acknowledge");
+
+    office.roll_back(&old).await;
+    office.problem("links-suspended").await;
+    let is_named = async || Some(office.problem("data-missing").await).filter(|what| !what.contains("put back"));
+    let missing = eventually("the loss is named", is_named).await;
+    assert!(
+        missing.contains("cluster does not know") && missing.contains("redecode readings of meter flat"),
+        "{missing}"
+    );
+    office.admin.run("database accept-loss --yes");
+    office.admin.run("database acknowledge --keep-links");
+    assert_eq!(account(&office.admin, "A", "name address is_erased"), "||true");
+    assert_eq!([office.opens(&revoked).await, office.opens(&kept).await], [false, true]);
+}
+
+#[tokio::test]
+async fn a_dump_from_before_the_restore_of_a_whole_plant_does_not_pass_for_one_with_the_later_changes() {
+    let Some(mut office) = office().await else { return };
+    let link = office.link("B");
+    office.save("old");
+    for address in ["One", "Two", "Three"] {
+        office.admin.run(&format!("account set C --address {address}"));
+    }
+    let new = office.dump("new.dump");
+    office.node.kill();
+    office.on_its_machine("database restore old.dump --yes").expect("it is restored");
+    office.restore_backup("old").await;
+    office.admin.run("account erase A --yes");
+    office.admin.run("database acknowledge --keep-links");
+    assert!(office.opens(&link).await);
+
+    office.roll_back(&new).await;
+    office.problem("links-suspended").await;
+    assert!(!office.opens(&link).await);
+    assert_eq!(account(&office.admin, "A", "name address is_erased"), "||true");
+
+    // The database survives the next restore, and knows that the links were revoked.
+    office.admin.run("database acknowledge --revoke-links");
+    office.node.flush().await;
+    office.restore_backup("old").await;
+    office.admin.run("database acknowledge --keep-links");
+    assert!(!office.opens(&link).await);
+}

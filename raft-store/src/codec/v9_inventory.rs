@@ -51,4 +51,5 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] InventoryChange 
     AcknowledgeRestore,
     TallySpool { node: u64, tally: SpoolTally },
     AcknowledgeSpoolLosses(seen: List<(u64, SpoolLoss)>),
+    Adopt { first: u64, entries: List<JournalEntry>, last_change: u64 },
 });

@@ -48,14 +48,14 @@ pub struct Inventory {
     pub mail: Mail,
 }
 
-/// A change of billing data.
+/// A change of billing data, or a redecode.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct JournalEntry {
     /// When it was made.
     pub at: UnixMillis,
     /// It has written the file.
     pub node: NodeId,
-    /// The name of the file.
+    /// The name of the file; 0: it has none.
     pub file: u64,
     /// As in the audit log.
     pub what: String,
@@ -63,6 +63,26 @@ pub struct JournalEntry {
     pub run: u64,
     /// The database lacks it, and its file is gone.
     pub is_lost: bool,
+}
+
+impl JournalEntry {
+    /// The text of an entry that changes nothing, and behind which numbers are left out. Durable.
+    pub const SKIP: &str = "continue after a restore";
+
+    /// One whose text is all that there is of it.
+    pub const fn without_file(at: UnixMillis, what: String) -> Self {
+        Self { at, node: NodeId(0), file: 0, what, run: 0, is_lost: false }
+    }
+
+    /// Whether a file with its rows was written.
+    pub const fn has_file(&self) -> bool {
+        self.file != 0
+    }
+
+    /// Whether its text is [`Self::SKIP`].
+    pub fn is_skip(&self) -> bool {
+        self.what == Self::SKIP
+    }
 }
 
 /// A run that was issued.
@@ -193,6 +213,15 @@ pub enum InventoryChange {
     },
     /// An administrator has taken note of these losses.
     AcknowledgeSpoolLosses(Vec<(NodeId, SpoolLoss)>),
+    /// Takes in changes that only the database knew, as after a restore of the cluster.
+    Adopt {
+        /// The number of the first entry.
+        first: u64,
+        /// With consecutive numbers.
+        entries: Vec<JournalEntry>,
+        /// The next change is numbered above this.
+        last_change: u64,
+    },
 }
 
 impl Inventory {
@@ -203,8 +232,16 @@ impl Inventory {
 
     /// Whether the journal has every change that follows change `last`.
     pub fn reaches_back_to(&self, last: u64) -> bool {
-        let kept = self.journal.range(last + 1..).filter(|(_, entry)| !entry.is_lost).count();
-        kept as u64 >= self.last_change.saturating_sub(last)
+        let mut reached = last;
+        let mut may_skip = self.journal.get(&last).is_some_and(JournalEntry::is_skip);
+        for (number, entry) in self.journal.range(last + 1..) {
+            if entry.is_lost || *number != reached + 1 && !may_skip {
+                return false;
+            }
+            reached = *number;
+            may_skip = entry.is_skip();
+        }
+        may_skip || reached >= self.last_change
     }
 
     /// What is missing, in one line.
@@ -233,6 +270,14 @@ impl Inventory {
         Ok(())
     }
 
+    fn adopt(&mut self, first: u64, entries: &[JournalEntry], last_change: u64) -> Result<(), Refused> {
+        for (entry, place) in entries.iter().zip(0..) {
+            self.add(first.saturating_add(place), entry, None)?;
+        }
+        self.last_change = self.last_change.max(last_change);
+        Ok(())
+    }
+
     fn accept_loss(&mut self) {
         for missing in std::mem::take(&mut self.missing) {
             self.runs.get_mut(&missing.run).into_iter().for_each(|run| run.is_lost = true);
@@ -247,6 +292,7 @@ impl InventoryChange {
     pub(super) const fn level(&self) -> FeatureLevel {
         match self {
             Self::TallySpool { .. } | Self::AcknowledgeSpoolLosses(_) => FeatureLevel::SPOOL_LOSSES,
+            Self::Adopt { .. } => FeatureLevel::ADOPTED_CHANGES,
             Self::SuspendLinks { .. } | Self::DecideLinks { .. } | Self::AcknowledgeRestore => FeatureLevel::RESTORES,
             _ => FeatureLevel::INVENTORY,
         }
@@ -281,6 +327,7 @@ impl State {
                 inventory.add(*number, entry, run.as_ref())?;
                 self.restores.update(|restore| restore.has_issued |= run.is_some());
             }
+            InventoryChange::Adopt { first, entries, last_change } => inventory.adopt(*first, entries, *last_change)?,
             InventoryChange::NumberRun { above } => {
                 let next = u32::try_from(inventory.last_run.max(*above).saturating_add(1));
                 let next = next.map_err(|_| Refused::Conflict(coded!(error::RunNumberUsed { run: above })))?;
@@ -354,6 +401,24 @@ mod tests {
         assert!(!change(issue(2, 1)) && change(issue(2, 2)));
         assert_eq!(Vec::from_iter(state.inventory.runs.values().map(|run| run.is_lost)), [true, false]);
         assert_eq!(Vec::from_iter(state.inventory.journal.keys().copied()), [2]);
+    }
+
+    #[test]
+    fn the_journal_reaches_across_skipped_numbers_but_not_to_a_dump_of_another_history() {
+        let mut state = State::default();
+        let entry = |what: &str| JournalEntry::without_file(UnixMillis(1), what.to_owned());
+        let adopt = InventoryChange::Adopt {
+            first: 5,
+            entries: vec![entry("unknown"), entry(JournalEntry::SKIP)],
+            last_change: 100,
+        };
+        assert!(state.change_inventory(&adopt).is_ok() && state.change_inventory(&adopt).is_err());
+        let reached = |state: &State| [3, 4, 5, 6, 7, 100].map(|last| state.inventory.reaches_back_to(last));
+        assert_eq!(reached(&state), [false, true, true, true, false, true]);
+        assert!(
+            state.change_inventory(&InventoryChange::Journal { number: 101, entry: entry("next"), run: None }).is_ok()
+        );
+        assert_eq!(reached(&state), [false, true, true, true, false, true]);
     }
 
     proptest! {

@@ -38,6 +38,10 @@ impl FeatureLevel {
     pub const PRICE_LISTS: Self = Self::OPTICAL_HEADS;
     /// State version 12: what the spools have lost.
     pub const SPOOL_LOSSES: Self = Self(8);
+    /// Cursors of the feed with marks.
+    pub const FEED_MARKS: Self = Self::SPOOL_LOSSES;
+    /// Changes of billing data that a restored cluster adopts from its database.
+    pub const ADOPTED_CHANGES: Self = Self::SPOOL_LOSSES;
     /// The highest level that this release reads.
     pub const NEWEST: Self = Self::SPOOL_LOSSES;
 

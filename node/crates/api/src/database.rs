@@ -68,6 +68,13 @@ impl Admin {
             }
             chosen => chosen,
         };
+        if is_restored || keeps.is_some() {
+            // A person relies on the erasures and revocations that the database has now. Without links, the leader is soon enough.
+            let adopted = self.adopt_changes().await;
+            if keeps == Some(true) {
+                adopted?;
+            }
+        }
         let changes = [
             keeps.map(|keeps| InventoryChange::DecideLinks { keeps }),
             is_restored.then_some(InventoryChange::AcknowledgeRestore),

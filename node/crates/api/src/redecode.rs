@@ -1,6 +1,7 @@
 //! Decoding stored telegrams again, for the meters and slots of a request.
 //!
-//! The audit log gets one entry before the first row changes, and one with the counts after the last.
+//! The audit log gets one entry before the first row changes, and one with the counts after the last. So does the journal, by
+//! which a restore names the redecode, whether its dump was taken before or meanwhile.
 
 use std::sync::Arc;
 
@@ -46,6 +47,7 @@ impl Admin {
         let store = TelegramStore::connect(&self.config.mysql, checkpoint, zone).await.map_err(database_error)?;
         let act = request.apply.then(|| act(&request));
         if let Some(act) = &act {
+            self.note_in_journal(act).await?;
             self.record(act.clone(), Some(coded!(result::RedecodingStarted { meters: meters.len() }))).await?;
         }
         let admin = self.clone();
@@ -88,6 +90,7 @@ impl Admin {
             (changed, recovered, skipped) =
                 (changed + outcome.changed, recovered + outcome.recovered, skipped + outcome.skipped);
             if let Some(act) = act.as_ref().filter(|_| meters_left == 0) {
+                self.note_in_journal(act).await?;
                 self.record(act.clone(), Some(coded!(result::ReadingsRedecoded { changed, recovered, skipped })))
                     .await?;
             }

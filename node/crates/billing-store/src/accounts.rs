@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use base::clock::cluster_now;
 use billing::{Account, Contact, Place};
 use mysql_async::{Row, Value};
-use sql::connection::{DatabaseError, OnDuplicate, Table, cell};
+use sql::connection::{DatabaseError, OnDuplicate, Table, cell, only};
 use sql::row;
 
 use super::entry_groups::{EntryGroups, newest};
@@ -125,6 +125,20 @@ impl BillingStore {
         let groups = EntryGroups { key: KEY, index: "accounts_in_order", join, counted, having: None, searches };
         let (keys, total) = self.page_of_groups(groups, Order { by, is_descending }, page).await?;
         Ok((keys.iter().map(|key| String::from_utf8_lossy(key).into_owned()).collect(), total))
+    }
+
+    /// Of the accounts that were erased or have had links revoked, at most `limit` that changed last, and not before `since`.
+    pub async fn contacts_with_withdrawals(
+        &mut self,
+        since: u64,
+        limit: usize,
+    ) -> Result<BTreeMap<String, Contact>, DatabaseError> {
+        let sql = format!(
+            "SELECT account FROM account_contact WHERE changed_at >= ? AND link_generation > 0 ORDER BY changed_at DESC LIMIT {limit}"
+        );
+        let since = self.session.moment(since)?;
+        let accounts: Vec<String> = self.select(&sql, vec![since], only).await?;
+        self.contacts(&Vec::from_iter(accounts.iter().map(String::as_str))).await
     }
 
     /// The contacts have to be read after [`Self::begin_change`].

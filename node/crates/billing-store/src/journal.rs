@@ -29,7 +29,12 @@ impl BillingStore {
     /// Begins a transaction for a change that depends on what it reads. No other change commits until it ends.
     pub async fn begin_change(&mut self) -> Result<(), DatabaseError> {
         self.begin().await?;
-        read_last_change(&mut self.session, " FOR UPDATE").await.map(drop)
+        self.lock_last_change().await.map(drop)
+    }
+
+    /// The number of the last change. No other change commits until the open transaction ends.
+    pub async fn lock_last_change(&mut self) -> Result<u64, DatabaseError> {
+        read_last_change(&mut self.session, " FOR UPDATE").await
     }
 
     pub(super) fn keep_run(&mut self, run: u64) {
@@ -44,7 +49,7 @@ impl BillingStore {
     /// The number of the open transaction's change. No other gets one until it ends. On Galera, the second to commit fails.
     pub async fn number_change(&mut self) -> Result<u64, DatabaseError> {
         self.session.execute("UPDATE billing_journal SET last_change = last_change + 1 WHERE id = 1").await?;
-        read_last_change(&mut self.session, " FOR UPDATE").await
+        self.lock_last_change().await
     }
 
     /// Outside a transaction. See [`last_change`].
@@ -61,7 +66,7 @@ impl BillingStore {
     /// that it issues, or 0.
     pub async fn put_back(&mut self, (from, to): (u64, u64), run: u64, change: &[u8]) -> Result<(), DumpError> {
         self.begin().await?;
-        if read_last_change(&mut self.session, " FOR UPDATE").await? == from {
+        if self.lock_last_change().await? == from {
             if run == 0 {
                 self.request_analysis(vec![Request::all_meters(None)]).await?;
             }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use mysql_async::Row;
+use protocol::coded;
 use raft_store::state::inventory::{Count, IssuedRun};
 use sql::connection::{DatabaseError, Session, cell, day_cell, only};
 
@@ -92,6 +93,13 @@ pub async fn last_change(session: &mut Session, expected: u64) -> Result<u64, Da
 pub async fn read_last_change(session: &mut Session, lock: &str) -> Result<u64, DatabaseError> {
     let rows = session.query(&format!("SELECT last_change FROM billing_journal WHERE id = 1{lock}"), ()).await?;
     rows.first().and_then(only).ok_or_else(|| session.unexpected("table", "billing_journal"))
+}
+
+/// The texts of at most `limit` redecodes in the audit log from `since` on.
+pub async fn redecodes_since(session: &mut Session, since: u64, limit: usize) -> Result<Vec<String>, DatabaseError> {
+    let sql = format!("SELECT DISTINCT what FROM audit WHERE at >= ? AND is_done AND what LIKE ? LIMIT {limit}");
+    let pattern = coded!(act::ReadingsRedecoded { selection: "%" }).text;
+    session.select(&sql, vec![session.moment(since)?, pattern.into()], only).await
 }
 
 /// Passes over changes that are lost, if the database still has change `from`.

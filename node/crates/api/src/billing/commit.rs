@@ -3,7 +3,7 @@
 use base::clock::cluster_now;
 use billing::Run;
 use billing_store::BillingStore;
-use control::journal::{JournalFiles, copy_to_another_node};
+use control::journal::{self, JournalError, JournalFiles, copy_to_another_node};
 use mysql::dump::DumpError;
 use protocol::coded;
 use protocol::codes::{Message, act};
@@ -15,7 +15,7 @@ use tonic::Status;
 
 use super::shared::failed;
 use crate::Admin;
-use crate::errors::unexpected_reply;
+use crate::errors::{cluster_error, unexpected_reply};
 
 /// Of the text by which the inventory names a change.
 const WHAT_CHARACTERS: usize = 200;
@@ -63,6 +63,23 @@ impl Admin {
         Err(unknown.status(tonic::Code::Unknown))
     }
 
+    /// Has `act`, whose rows the journal does not keep, named by a restore that takes it back.
+    pub(crate) async fn note_in_journal(&self, act: &Message) -> Result<(), Status> {
+        if !self.has_inventory() {
+            return Ok(());
+        }
+        let what = act.text.chars().take(WHAT_CHARACTERS).collect();
+        journal::note(&self.cluster, &mut *self.billing_store().await?, what).await.map_err(journal_failed)
+    }
+
+    /// Takes the changes that only the database knows into the journal.
+    pub(crate) async fn adopt_changes(&self) -> Result<(), Status> {
+        if self.config.mysql.endpoints.is_empty() {
+            return Ok(());
+        }
+        journal::adopt(&self.cluster, &mut *self.store().await?).await.map_err(journal_failed)
+    }
+
     /// From here on the change takes effect, whatever becomes of its transaction.
     async fn journal(
         &self,
@@ -80,6 +97,7 @@ impl Admin {
             let (from, to) = (run.period.from.to_string(), run.period.to.to_string());
             IssuedRun { from, to, rows: run.totals.rows, statements: run.totals.statements, is_lost: false }
         });
+        journal::adopt_in_transaction(&self.cluster, store).await.map_err(journal_failed)?;
         let change = InventoryChange::Journal { number: store.number_change().await.map_err(failed)?, entry, run };
         let entry = Box::new(Entry::ChangeInventory { term: None, change });
         self.propose(Entry::Recorded { at, act: self.act(act.clone()), entry }).await.map(drop)
@@ -104,6 +122,13 @@ fn without_name(act: &Message) -> &str {
     let values = act.parameter("values").filter(|_| act.code == act::HouseholdSet::CODE).unwrap_or_default();
     let from_name = values.find("name=").and_then(|at| values.get(at..)).unwrap_or_default();
     act.text.strip_suffix(from_name).unwrap_or(&act.text).trim_end_matches(", ")
+}
+
+fn journal_failed(error: JournalError) -> Status {
+    match error {
+        JournalError::Database(error) => failed(error),
+        JournalError::Cluster(error) => cluster_error(error),
+    }
 }
 
 fn not_kept(error: DumpError) -> Status {

@@ -10,6 +10,7 @@ use protocol::meter::Dialect;
 use protocol::pushed;
 use protocol::wmbus::Access;
 use raft_store::state::access::{AccessChange, Role, Secret};
+use raft_store::state::inventory::InventoryChange;
 use raft_store::state::plant::Selector;
 use raft_store::state::radio::{ANY_MANUFACTURER, KeyScope};
 use raft_store::state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
@@ -23,7 +24,7 @@ pub struct LaterActs {
     pub added_keys: Vec<Message>,
 }
 
-/// Repeats the removals of users, rights, tokens and keys in the audit log since `state`.
+/// Repeats the removals of users, rights, tokens, keys and suspended links in the audit log since `state`.
 pub async fn repeat_withdrawals(state: &mut State, session: &mut Session) -> Result<LaterActs, DatabaseError> {
     let mut later = LaterActs::default();
     let mut after = state.record.next;
@@ -114,9 +115,13 @@ fn repeat(state: &mut State, text: &str) -> bool {
                 state.radio.keys.keys().find(|scope| scope.text(&state.registry) == parameter("scope")).copied();
             scope.into_iter().for_each(|scope| state.radio.lose_keys(scope));
         }
+        act::SuspendedLinksRevoked::CODE => {
+            let change = InventoryChange::DecideLinks { keeps: false };
+            apply(state, LogPosition::default(), &Entry::ChangeInventory { term: None, change });
+        }
         _ => return false,
     }
-    state.access != before.access || state.radio != before.radio
+    state.access != before.access || state.radio != before.radio || state.restores != before.restores
 }
 
 fn change_access(state: &mut State, change: AccessChange) -> Reply {

@@ -121,6 +121,9 @@ async fn read_from(cluster: &Cluster, node: NodeId, file: u64) -> Result<Option<
 
 /// The file of `entry`, from whichever other member has it. `None` only if all of them say that they do not.
 pub(super) async fn fetch(cluster: &Cluster, entry: &JournalEntry) -> Result<Option<Vec<u8>>, Status> {
+    if !entry.has_file() {
+        return Ok(None);
+    }
     let mut nodes = other_members(cluster);
     nodes.sort_by_key(|node| *node != entry.node);
     let mut outcome = Ok(None);

@@ -88,6 +88,9 @@ fn searches(cluster: &Cluster, state: &State, entry: &JournalEntry) -> bool {
 async fn do_without_file(cluster: &Cluster, store: &mut BillingStore, step: &Step<'_>) -> anyhow::Result<()> {
     let propose = |change: InventoryChange| cluster.propose(Entry::ChangeInventory { term: None, change });
     let what = &step.entry.what;
+    if step.entry.is_skip() {
+        return Ok(store.pass_changes(step.last, step.number).await?);
+    }
     let withdrawal = Withdrawal::of(what).filter(|_| step.number > step.last);
     if let Some(Withdrawal::OfAccount(account, action)) = &withdrawal {
         let reached = if action.is_whole_change() { step.number } else { step.last };

@@ -1,7 +1,7 @@
 //! Compares the database with the inventory: when the leadership begins, after a rollback, while something is missing, and every hour.
 //!
 //! ```text
-//!   went back? --> archive files --> views --> changes to be put back? --no--> runs and counts --> the result, into the log
+//!   went back? --> archive files --> views --> changes to adopt --> to be put back? --no--> runs and counts --> the log
 //! ```
 
 use std::sync::Arc;
@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use base::clock::cluster_now;
 use base::config::Config;
+use billing_store::BillingStore;
 use cluster::Cluster;
 use mysql::inventory::{COUNTED, issued_runs, last_change, skip_changes};
 use mysql::{DatabaseError, Session, SessionPurpose};
@@ -24,7 +25,7 @@ use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 use writer::reading_archiver;
 
-use crate::journal::is_awaited;
+use crate::journal::{adoption, is_awaited};
 
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// A dump makes its views after its last table, and fails if one is there by then.
@@ -89,6 +90,12 @@ impl Comparison {
             self.views_due = Instant::now() + if is_sound { VIEWS_EVERY } else { self.config.mysql.compare_every };
         }
         let last = last_change(&mut session, state.inventory.last_change).await?;
+        if adoption::is_due(&state, last) {
+            let mut store = BillingStore::from(session);
+            store.require_checkpoint(state.database.checkpoint.number).await?;
+            adoption::adopt(&self.cluster, &mut store).await?;
+            session = store.session;
+        }
         let change = if last < state.inventory.last_change {
             self.counted = None;
             self.await_changes(&mut session, &state, last).await?
@@ -198,7 +205,9 @@ async fn compare(session: &mut Session, inventory: &Inventory, rollback: u64) ->
         }
     }
     let gone = |what: String| Missing { what, ..Missing::default() };
-    let lost: Vec<_> = inventory.journal.values().filter(|entry| entry.is_lost && entry.run == 0).collect();
+    let mut lost: Vec<_> = inventory.journal.values().filter(|entry| entry.is_lost && entry.run == 0).collect();
+    // A redecode has one entry for its begin, and one for its end.
+    lost.dedup_by(|later, earlier| !later.has_file() && later.what == earlier.what);
     missing.extend(lost.iter().take(NAMED).map(|entry| gone(named(entry))));
     missing.extend((lost.len() > NAMED).then(|| gone(counted((lost.len() - NAMED) as u64, "further change"))));
     for kind in COUNTED {

@@ -26,7 +26,7 @@ fn missing(inventory: &Inventory) -> Option<Problem> {
     let remedy = if inventory.missing.iter().any(|missing| missing.is_awaited) {
         "wait while the nodes put it back; start those that are down, or remove those that are gone for good"
     } else {
-        "restore a newer dump, or mount the archive; if it is gone for good, run `hearth database accept-loss`"
+        "restore a newer dump, or mount the archive; if it is gone for good, run `hearth database accept-loss`, and repeat those changes"
     };
     Some(critical(
         coded!(problem::DataMissing { what }),
