@@ -74,7 +74,9 @@ async fn a_script_gets_every_reading_across_a_new_leader_and_is_told_of_a_restor
     let cursor = std::fs::read_to_string(&cursor_file).expect("a cursor");
     let (status, body) = fetch(&mut curl(&plant.nodes[1], &format!("/api/v1/feed.jsonl?cursor={}", cursor.trim())));
     assert_eq!((status, json(&body)["code"].as_str()), (410, Some("feed-restored")));
-    received = keys(&rows(&feed(&plant, &token, &cursor_file, &["--accept-gap"]).await));
+    let repeated = rows(&feed(&plant, &token, &cursor_file, &["--accept-gap"]).await);
+    assert!(keys(&repeated).is_superset(&keys(second.iter().filter(|row| row["meter"] == "late"))));
+    received.extend(keys(second.iter().chain(&repeated)));
     assert!(received.is_superset(&before));
 
     let leader = plant.status("a leader", |status| status.leader.checked_sub(1)).await as usize;

@@ -2,8 +2,10 @@
 
 mod certificate;
 mod feed;
+mod followers;
 mod http;
 mod outlets;
+mod restores;
 
 use std::collections::BTreeSet;
 use std::process::{Command, Output};
@@ -42,6 +44,18 @@ fn plain_curl() -> Command {
         "\n%{http_code}",
     ]);
     curl
+}
+
+/// Returns the port of `app`. It has a thread of its own, since a test blocks while it runs a command.
+fn serve(app: axum::Router) -> u16 {
+    let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("a port");
+    listener.set_nonblocking(true).expect("it can be polled");
+    let port = listener.local_addr().expect("it is bound").port();
+    let serve = async move { axum::serve(tokio::net::TcpListener::from_std(listener).expect("a listener"), app).await };
+    std::thread::spawn(move || {
+        tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime").block_on(serve)
+    });
+    port
 }
 
 /// The status and the body.

@@ -28,20 +28,11 @@ struct Webhook {
 }
 
 impl Webhook {
-    /// Returns its port. It has a thread of its own, since the test blocks while it runs a command.
+    /// Returns its port.
     fn listen(self: &Arc<Self>) -> u16 {
-        let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("a port");
-        listener.set_nonblocking(true).expect("it can be polled");
-        let port = listener.local_addr().expect("it is bound").port();
         let webhook = Arc::clone(self);
         let answer = move |headers: HeaderMap, body: Bytes| std::future::ready(webhook.answer(&headers, body));
-        let app = axum::Router::new().route("/t0ken", axum::routing::post(answer));
-        let serve =
-            async move { axum::serve(tokio::net::TcpListener::from_std(listener).expect("a listener"), app).await };
-        std::thread::spawn(move || {
-            tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime").block_on(serve)
-        });
-        port
+        super::serve(axum::Router::new().route("/t0ken", axum::routing::post(answer)))
     }
 
     fn answer(&self, headers: &HeaderMap, body: Bytes) -> (StatusCode, &'static str) {

@@ -49,10 +49,17 @@ impl Admin {
                 settings::random_secret().map_err(|error| Status::internal(format!("no random numbers: {error}")))?;
             given.secret = Some(generated.clone());
         }
-        let settings = checked(self.read().await?.state, None, given).await?;
+        let state = self.read().await?.state;
+        let is_restored = state.restores.unacknowledged().is_some();
+        let settings = checked(state, None, given).await?;
         let outlet = Some(message(&name, &settings));
         let cursor = self.feed.cursor_at(first).await.map_err(feed_error)?;
-        self.propose(Entry::ChangeOutlet { name, change: OutletChange::Add(Outlet { settings, cursor }) }).await?;
+        let mut added = Outlet { settings, cursor };
+        // The restore may have lost an outlet to this receiver.
+        if is_restored {
+            ::feed::outlets::begin_with_gap(&mut added);
+        }
+        self.propose(Entry::ChangeOutlet { name, change: OutletChange::Add(added) }).await?;
         Ok(api::AddOutletReply { outlet, secret: generated })
     }
 

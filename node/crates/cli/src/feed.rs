@@ -52,7 +52,7 @@ pub struct Args {
     /// Keep printing new readings, until Ctrl-C or an error
     #[arg(long)]
     follow: bool,
-    /// Continue although the cursor has expired, or the database was restored
+    /// Continue although the cursor has expired, or the database was restored; first export what the error names
     #[arg(long)]
     accept_gap: bool,
 }
@@ -110,7 +110,7 @@ fn after_gap(status: Status, is_accepted: bool) -> Result<api::FeedPage, Failure
     let is_gap = [FeedExpired::CODE, FeedRestored::CODE].contains(&message.code.as_str());
     let Some(cursor) = message.parameter("cursor").filter(|_| is_gap) else { return Err(Failure::of_read(status)) };
     if !is_accepted {
-        return Err(Failure::Refused(format!("{}: --accept-gap does that", message.text)));
+        return Err(Failure::Refused(format!("{}: --accept-gap continues, and exports nothing", message.text)));
     }
     eprintln!("hearth: warning: {}", message.text);
     Ok(api::FeedPage { cursor: cursor.to_owned(), has_more: true, ..Default::default() })

@@ -6,8 +6,10 @@
 //! ```
 
 mod cursor;
+mod gaps;
 pub mod outlets;
 mod pages;
 pub mod rows;
 
-pub use pages::{Feed, FeedError, FeedQuery, Gap, Page, Start};
+pub use gaps::Gap;
+pub use pages::{Feed, FeedError, FeedQuery, Page, Start};

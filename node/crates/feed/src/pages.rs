@@ -5,10 +5,8 @@ use std::collections::BTreeSet;
 use base::clock::cluster_now;
 use base::config::Config;
 use cluster::{Cluster, ProposeError};
-use mysql::{
-    DatabaseError, ExpectedCheckpoint, FeedBatch, FeedBatches, FeedGap, FeedPosition, FeedStart, MeterCondition,
-    Reader, SlotKey,
-};
+use mysql::feed::{self, FeedBatch, FeedBatches, FeedPosition};
+use mysql::{DatabaseError, ExpectedCheckpoint, ExportedRow, MeterCondition, Reader, Session, SlotKey};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::{Message, escaped};
@@ -18,7 +16,8 @@ use raft_store::state::level::FeatureLevel;
 use raft_store::state::plant::Selector;
 use std::sync::Arc;
 
-use crate::cursor;
+use crate::cursor::Cursor;
+use crate::gaps::{self, Gap};
 use crate::rows::MeterNames;
 
 /// A page for a selector looks at about so many keys, and may select none.
@@ -54,6 +53,8 @@ pub struct Page {
     pub rows: Vec<api::ExportRow>,
     /// Behind the rows.
     pub cursor: String,
+    /// Before the rows, for a reader that may have got them.
+    pub unacknowledged_cursor: String,
     pub has_more: bool,
     /// Readings whose rows the database does not have any more.
     pub deleted: u32,
@@ -63,15 +64,6 @@ pub struct Page {
     pub backlog: u64,
     /// When the first of these was committed; 0: there is none.
     pub waiting_since: u64,
-}
-
-/// A cursor cannot be followed.
-#[derive(Debug)]
-pub struct Gap {
-    /// What to fetch instead.
-    pub message: Message,
-    /// The cursor to go on with.
-    pub resume: String,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -106,32 +98,19 @@ impl Feed {
     }
 
     pub async fn page(&self, query: FeedQuery<'_>) -> Result<Page, FeedError> {
-        let at = cluster_now().0;
-        let wanted = if query.selectors.is_empty() { query.limit } else { KEYS_SEARCHED };
-        let FeedBatches { start, batches, backlog } = self.batches(query.start, wanted).await?;
-        let Some(first) = batches.first() else {
-            return Ok(Page { cursor: self.cursor(start), has_more: backlog > 0, at, ..Page::default() });
-        };
-        // After the keys, so that it knows all their meters.
-        let state = self.cluster.read().await?.state;
-        let selected = self.selected_meters(&state, &batches, query.selectors).await?;
-        let is_selected = |meter: u64| selected.as_ref().is_none_or(|selected| selected.contains(&meter));
-        let taken = take(start, &batches, is_selected, query.limit);
-        let rows = self.reader.readings_with(&taken.keys).await?;
-        Ok(Page {
-            deleted: u32::try_from(taken.keys.len().saturating_sub(rows.len())).unwrap_or(u32::MAX),
-            rows: MeterNames::new(state).messages(&self.reader, rows).await?,
-            cursor: self.cursor(taken.end),
-            has_more: taken.passed < backlog,
-            at,
-            backlog,
-            waiting_since: first.start.at,
-        })
+        self.require_feed()?;
+        let read = async |session: &mut Session| for_connection(Box::pin(self.read_page(session, query)).await);
+        let (mut page, rows) = self.reader.in_session(read).await??;
+        page.rows = MeterNames::new(self.cluster.state().state).messages(&self.reader, rows).await?;
+        Ok(page)
     }
 
     /// The cursor at `start`. It fails as a page would.
     pub async fn cursor_at(&self, start: Start<'_>) -> Result<String, FeedError> {
-        Ok(self.cursor(self.batches(start, 0).await?.start))
+        self.require_feed()?;
+        let read = async |session: &mut Session| for_connection(self.batches(session, start, 0).await);
+        let (cursor, _) = self.reader.in_session(read).await??;
+        Ok(gaps::text(&cursor, &self.cluster.state().state))
     }
 
     /// The key of the newest reading of each of `meters`, as far as the database knows yet.
@@ -144,82 +123,115 @@ impl Feed {
         let state = self.cluster.state().state;
         let selected = state.registry.meters.values().filter(|meter| state.registry.is_selected(meter, selector));
         let meters = Vec::from_iter(selected.map(|meter| meter.id.0));
-        let rows = self.reader.readings_with(&BTreeSet::from_iter(self.newest_keys(&meters).await?)).await?;
+        let keys = BTreeSet::from_iter(self.newest_keys(&meters).await?);
+        let rows = self.reader.in_session(async |session| feed::readings_with(session, &keys).await).await?;
         Ok(MeterNames::new(state).messages(&self.reader, rows).await?)
     }
 
-    async fn batches(&self, start: Start<'_>, keys: usize) -> Result<FeedBatches, FeedError> {
+    fn require_feed(&self) -> Result<(), FeedError> {
         if !self.has_database {
             return Err(FeedError::Unavailable(coded!(error::NoDatabase)));
         }
         let level = self.cluster.state().state.level;
-        level.require(FeatureLevel::FEED, "the feed").map_err(|refused| FeedError::Unavailable(refused.message()))?;
-        let start = match start {
-            Start::Oldest => FeedStart::Oldest,
-            Start::Now => FeedStart::Now,
-            Start::After(text) => FeedStart::After(cursor::parse(text.trim()).ok_or_else(|| wrong_cursor(text))?),
-        };
-        self.reader.feed_batches(start, keys).await?.map_err(|gap| FeedError::Gap(Box::new(self.gap(gap))))
+        level.require(FeatureLevel::FEED, "the feed").map_err(|refused| FeedError::Unavailable(refused.message()))
     }
 
-    fn cursor(&self, position: FeedPosition) -> String {
-        // Until a rollback is acknowledged, a newer dump may bring back batches from before it that this reader has never seen.
-        let rolled_back_to =
-            self.cluster.state().state.database.unacknowledged_rollback().map(|rollback| rollback.to.0);
-        cursor::text(FeedPosition { at: position.at.min(rolled_back_to.unwrap_or(u64::MAX)), ..position })
-    }
-
-    fn gap(&self, gap: FeedGap) -> Gap {
-        let (FeedGap::Expired { resume, .. } | FeedGap::Restored { resume }) = gap;
-        let cursor = self.cursor(resume);
-        let message = match gap {
-            FeedGap::Expired { from_slot, .. } => {
-                with_time(from_slot, |from| coded!(error::FeedExpired { from, cursor }))
-            }
-            FeedGap::Restored { .. } => with_time(resume.at, |since| coded!(error::FeedRestored { since, cursor })),
-        };
-        Gap { message, resume: cursor }
-    }
-
-    /// Of the meters in `batches`; `None`: all.
-    async fn selected_meters(
+    /// The page, and the rows that it is to get. Another server may lack the rows of these keys, so all is read in one session.
+    async fn read_page(
         &self,
-        state: &State,
-        batches: &[FeedBatch],
-        selectors: &[Selector],
-    ) -> Result<Option<BTreeSet<u64>>, FeedError> {
-        if selectors.is_empty() {
-            return Ok(None);
-        }
-        let registry = &state.registry;
-        let mut selected = BTreeSet::new();
-        let mut removed = Vec::new();
-        for id in BTreeSet::from_iter(batches.iter().flat_map(|batch| &batch.keys).map(|key| key.meter)) {
-            match registry.meters.get(&MeterId(id)) {
-                Some(meter) if selectors.iter().all(|selector| registry.is_selected(meter, selector)) => {
-                    selected.insert(id);
-                }
-                Some(_) => {}
-                None => removed.push(id),
-            }
-        }
-        if !removed.is_empty() {
-            let conditions = Vec::from_iter(selectors.iter().flat_map(MeterCondition::all_of));
-            selected.extend(self.reader.selected_among(&removed, &conditions).await?);
-        }
-        Ok(Some(selected))
+        session: &mut Session,
+        query: FeedQuery<'_>,
+    ) -> Result<(Page, Vec<ExportedRow>), FeedError> {
+        let at = cluster_now().0;
+        let wanted = if query.selectors.is_empty() { query.limit } else { KEYS_SEARCHED };
+        let (mut cursor, FeedBatches { batches, backlog }) = self.batches(session, query.start, wanted).await?;
+        let Some(first) = batches.first() else {
+            let cursor = gaps::text(&cursor, &self.cluster.state().state);
+            let unacknowledged_cursor = cursor.clone();
+            let page = Page { cursor, unacknowledged_cursor, has_more: backlog > 0, at, ..Page::default() };
+            return Ok((page, Vec::new()));
+        };
+        // After the keys, so that it knows all their meters.
+        let state = self.cluster.read().await?.state;
+        let selected = selected_meters(session, &state, &batches, query.selectors).await?;
+        let is_selected = |meter: u64| selected.as_ref().is_none_or(|selected| selected.contains(&meter));
+        let taken = take(cursor.position, &batches, is_selected, query.limit);
+        let rows = feed::readings_with(session, &taken.keys).await?;
+        // After the rows, so that none is newer.
+        let newest = feed::newest(session).await?;
+        // This fails if the load of a dump has begun meanwhile.
+        mysql::require_checkpoint(session, state.database.checkpoint.number).await?;
+        cursor.mark(newest, taken.keys.iter().map(|key| key.slot).min().unwrap_or(u64::MAX));
+        let page = Page {
+            rows: Vec::new(),
+            deleted: u32::try_from(taken.keys.len().saturating_sub(rows.len())).unwrap_or(u32::MAX),
+            cursor: gaps::text(&cursor.at(taken.end), &state),
+            unacknowledged_cursor: gaps::text(&cursor, &state),
+            has_more: taken.passed < backlog,
+            at,
+            backlog,
+            waiting_since: first.start.at,
+        };
+        Ok((page, rows))
     }
+
+    /// The cursor at `start`, and the batches behind it until they have about `keys` keys.
+    async fn batches(
+        &self,
+        session: &mut Session,
+        start: Start<'_>,
+        keys: usize,
+    ) -> Result<(Cursor, FeedBatches), FeedError> {
+        let cursor = match start {
+            Start::Oldest => Cursor::beginning_at(feed::oldest(session).await?),
+            Start::Now => Cursor::beginning_at(feed::newest(session).await?),
+            Start::After(text) => Cursor::parse(text.trim()).ok_or_else(|| wrong_cursor(text))?,
+        };
+        let batches = Box::pin(gaps::follow(session, &self.cluster.state().state, &cursor, keys)).await?;
+        Ok((cursor, batches.map_err(|gap| FeedError::Gap(Box::new(gap)))?))
+    }
+}
+
+/// `result` with an error of the database outermost, by which a shared connection learns that it is lost.
+fn for_connection<T>(result: Result<T, FeedError>) -> Result<Result<T, FeedError>, DatabaseError> {
+    match result {
+        Err(FeedError::Database(error)) => Err(error),
+        other => Ok(other),
+    }
+}
+
+/// Of the meters in `batches`; `None`: all.
+async fn selected_meters(
+    session: &mut Session,
+    state: &State,
+    batches: &[FeedBatch],
+    selectors: &[Selector],
+) -> Result<Option<BTreeSet<u64>>, DatabaseError> {
+    if selectors.is_empty() {
+        return Ok(None);
+    }
+    let registry = &state.registry;
+    let mut selected = BTreeSet::new();
+    let mut removed = Vec::new();
+    for id in BTreeSet::from_iter(batches.iter().flat_map(|batch| &batch.keys).map(|key| key.meter)) {
+        match registry.meters.get(&MeterId(id)) {
+            Some(meter) if selectors.iter().all(|selector| registry.is_selected(meter, selector)) => {
+                selected.insert(id);
+            }
+            Some(_) => {}
+            None => removed.push(id),
+        }
+    }
+    if !removed.is_empty() {
+        let conditions = Vec::from_iter(selectors.iter().flat_map(MeterCondition::all_of));
+        selected.extend(mysql::selection::selected_among(session, &removed, &conditions).await?);
+    }
+    Ok(Some(selected))
 }
 
 fn wrong_cursor(text: &str) -> FeedError {
     let shown: String = text.chars().take(CURSOR_SHOWN).collect();
     FeedError::WrongCursor(coded!(error::FeedCursorWrong { cursor: escaped(&shown) }))
-}
-
-/// The text has a time that `--from` takes, and the parameter has Unix ms.
-fn with_time(unix_ms: u64, message: impl Fn(String) -> Message) -> Message {
-    let text = message(lists::reading_export::columns::utc_text(unix_ms)).text;
-    Message { text, ..message(unix_ms.to_string()) }
 }
 
 fn take(start: FeedPosition, batches: &[FeedBatch], is_selected: impl Fn(u64) -> bool, limit: usize) -> Taken {

@@ -13,8 +13,9 @@ mod keys;
 mod rows;
 
 use base::clock::cluster_now;
-pub use batches::{FeedBatch, FeedBatches, FeedGap, FeedPosition, FeedStart};
+pub use batches::{FeedBatch, FeedBatches, FeedGap, FeedPosition, batches, end_before, ends_of, newest, oldest};
 pub use expiry::expire_feed;
+pub use rows::readings_with;
 use sql::connection::{DatabaseError, Session, cell, if_table_exists};
 
 use crate::slot_key::SlotKey;

@@ -27,7 +27,7 @@ pub mod count_marks;
 pub mod derived;
 mod examine;
 pub mod extra;
-mod feed;
+pub mod feed;
 mod flagged;
 mod growing_spans;
 pub mod heat_requests;
@@ -50,7 +50,7 @@ mod write;
 
 pub use clocks::{CLOCK_TOLERANCE_MS, Clocks, repair_duties, repair_latest, repair_progress};
 pub use examine::{Growth, ServerFacts, examine, growth};
-pub use feed::{FeedBatch, FeedBatches, FeedGap, FeedPosition, FeedStart, expire_feed};
+pub use feed::expire_feed;
 pub use flagged::verify as flag_index;
 pub use flagged::{forget_old_flags, index_older_flags};
 pub use kept::{KeptRow, kept_telegrams};

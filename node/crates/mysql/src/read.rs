@@ -101,13 +101,12 @@ impl Reader {
         self.connection.run(async |session| selection::meters_selected(session, conditions).await).await
     }
 
-    /// Those of `meters` for which all conditions hold.
-    pub async fn selected_among(
+    /// Runs `queries` on one server.
+    pub async fn in_session<T>(
         &self,
-        meters: &[u64],
-        conditions: &[MeterCondition],
-    ) -> Result<Vec<u64>, DatabaseError> {
-        self.connection.run(async |session| selection::selected_among(session, meters, conditions).await).await
+        queries: impl AsyncFnOnce(&mut Session) -> Result<T, DatabaseError>,
+    ) -> Result<T, DatabaseError> {
+        self.connection.run(queries).await
     }
 
     /// Readings and missed slots, newest first.

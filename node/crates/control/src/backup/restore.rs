@@ -94,6 +94,7 @@ pub fn install(config: &Config, saved: &Backup, survivor: Option<NodeId>, act: A
     let position = LogPosition { term: saved.position.term + 1, index: saved.position.index + 1 };
     let mut state = saved.state.clone();
     let node = state.restore(wall_now(), position.index, survivor, this_node(config), act);
+    feed::outlets::begin_all_with_gap(&mut state.outlets);
     offline::create(&store(config), &offline::with_all_voting(state, position)?)?;
     Ok(node)
 }

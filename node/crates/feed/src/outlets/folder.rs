@@ -17,6 +17,7 @@ use lists::reading_export::csv;
 use tokio::task::spawn_blocking;
 
 use super::delivery::Delivery;
+use crate::cursor::Cursor;
 
 pub(super) struct Folder {
     path: PathBuf,
@@ -37,15 +38,16 @@ impl Folder {
             let written =
                 csv::write_header(&mut text, zone).and_then(|()| csv::write_rows(&mut text, zone, delivery.readings));
             written.map_err(|error| error.to_string())?;
-            files.push((format!("{prefix}{}{}.csv", mark(delivery.outlet, delivery.from), delivery.cursor), text));
+            let start = start_tag(delivery.outlet, delivery.from);
+            files.push((format!("{prefix}{start}{}.csv", unmarked(delivery.cursor)), text));
         }
         self.blocking(move |folder| files.iter().try_for_each(|(name, bytes)| write(folder, name, bytes))).await
     }
 
     /// The cursor at the end of each file that begins at `from`.
     pub(super) async fn ends_of_files(&self, outlet: &str, from: &str) -> Result<Vec<String>, String> {
-        let mark = mark(outlet, from);
-        let end = move |name: &str| Some(name.strip_suffix(".csv")?.rsplit_once(&mark)?.1.to_owned());
+        let start = start_tag(outlet, from);
+        let end = move |name: &str| Some(name.strip_suffix(".csv")?.rsplit_once(&start)?.1.to_owned());
         let list = move |folder: &Path| {
             let mut ends = Vec::new();
             for file in fs::read_dir(folder)? {
@@ -66,8 +68,13 @@ impl Folder {
     }
 }
 
-fn mark(outlet: &str, from: &str) -> String {
-    format!("_{:08x}_", crc32c::crc32c(format!("{outlet}/{from}").as_bytes()))
+/// `cursor` without its marks, for which a file's name has no room.
+fn unmarked(cursor: &str) -> String {
+    Cursor::parse(cursor).map_or_else(|| cursor.to_owned(), |cursor| Cursor::unmarked(cursor.position).text())
+}
+
+fn start_tag(outlet: &str, from: &str) -> String {
+    format!("_{:08x}_", crc32c::crc32c(format!("{outlet}/{}", unmarked(from)).as_bytes()))
 }
 
 fn write(folder: &Path, name: &str, bytes: &[u8]) -> io::Result<()> {

@@ -1,7 +1,7 @@
 //! Outlets push the feed while this node leads. Each has a task and a database connection, so none waits for another.
 //!
 //! ```text
-//!   page of the feed --> webhook, broker or folder --> acknowledged --> the cursor goes to the replicated log --> next page
+//!   page of the feed --> its mark goes to the replicated log --> webhook, broker or folder --> acknowledged --> its cursor does
 //! ```
 
 mod broker;
@@ -18,15 +18,31 @@ use std::sync::Arc;
 
 use base::config::Config;
 use cluster::Cluster;
-use raft_store::state::outlets::OutletSettings;
+use raft_store::state::outlets::{Outlet, OutletSettings, Outlets};
 use sender::Sender;
 use status::leader_status::LeaderStatus;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 
+use crate::cursor::Cursor;
+
 struct Running {
     settings: OutletSettings,
     task: AbortOnDropHandle<()>,
+}
+
+/// Makes `outlet` begin with a gap. After a restore of the cluster, nothing tells what its receiver has got.
+pub fn begin_with_gap(outlet: &mut Outlet) {
+    if let Some(cursor) = Cursor::parse(&outlet.cursor) {
+        outlet.cursor = cursor.in_doubt().text();
+    }
+}
+
+/// Does that for all `outlets`.
+pub fn begin_all_with_gap(outlets: &mut Outlets) {
+    for name in Vec::from_iter(outlets.all.keys().cloned()) {
+        outlets.all.get_mut(&name).into_iter().for_each(begin_with_gap);
+    }
 }
 
 /// Keeps a sender running for each outlet, until `stop`.

@@ -105,6 +105,10 @@ impl Sender {
         self.progress.waiting_since = page.waiting_since;
         self.report();
         let has_news = !page.rows.is_empty() || page.deleted > 0;
+        // The receiver may keep rows whose acknowledgement is lost, and a restore may then take them back.
+        if has_news && page.unacknowledged_cursor != self.stored {
+            self.store(&page.unacknowledged_cursor).await?;
+        }
         // Home Assistant need not wait for the next reading.
         if has_news || is_first && self.settings.home_assistant {
             self.deliver(receiver, &page).await?;
@@ -157,14 +161,21 @@ impl Sender {
     /// The cursor behind the file that begins at the stored one.
     async fn end_of_next_file(&self, folder: &Folder) -> Result<Option<String>, String> {
         for end in folder.ends_of_files(&self.name, &self.stored).await? {
-            match self.feed.cursor_at(Start::After(&end)).await {
-                Ok(_) => return Ok(Some(end)),
-                // It is from before a restore.
-                Err(FeedError::Gap(_) | FeedError::WrongCursor(_)) => {}
-                Err(error) => return Err(error.to_string()),
+            // The file's name lacks the marks, so only the stored cursor knows of every gap.
+            if self.can_follow(&end).await? && self.can_follow(&self.stored).await? {
+                return Ok(Some(end));
             }
         }
         Ok(None)
+    }
+
+    /// `false` for a cursor from before a restore.
+    async fn can_follow(&self, cursor: &str) -> Result<bool, String> {
+        match self.feed.cursor_at(Start::After(cursor)).await {
+            Ok(_) => Ok(true),
+            Err(FeedError::Gap(_) | FeedError::WrongCursor(_)) => Ok(false),
+            Err(error) => Err(error.to_string()),
+        }
     }
 
     async fn deliver(&mut self, receiver: &mut Receiver, page: &Page) -> Result<(), String> {

@@ -4,8 +4,9 @@ use mysql_async::{Row, Value};
 use sql::connection::{DatabaseError, Session, as_ms, cell, millis, only};
 
 use super::keys;
+use crate::CLOCK_TOLERANCE_MS;
+use crate::meter_sets::list;
 use crate::slot_key::SlotKey;
-use crate::{CLOCK_TOLERANCE_MS, Reader};
 
 /// Batches of the first query. Each further one takes four times as many, since a batch has one key or thousands.
 const FIRST_BATCHES: usize = 4;
@@ -18,15 +19,8 @@ pub struct FeedPosition {
     pub token: u64,
     /// So many keys of the batch are before it.
     pub offset: u32,
-    /// Whatever was committed before this moment is before it, Unix ms.
+    /// When the batch was committed, Unix ms.
     pub at: u64,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum FeedStart {
-    Oldest,
-    Now,
-    After(FeedPosition),
 }
 
 /// The keys of one batch from a position on; at least one.
@@ -38,19 +32,18 @@ pub struct FeedBatch {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct FeedBatches {
-    pub start: FeedPosition,
     pub batches: Vec<FeedBatch>,
-    /// All keys of the feed behind `start`.
+    /// All keys of the feed from the first of them on.
     pub backlog: u64,
 }
 
-/// Why a position cannot be followed, and where to go on.
+/// Why a position cannot be followed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum FeedGap {
     /// Keys behind it are not kept any more. None of them had a slot before `from_slot`.
     Expired { from_slot: u64, resume: FeedPosition },
-    /// The database does not have its batch. It has all that its reader got before `resume`.
-    Restored { resume: FeedPosition },
+    /// The database does not have its batch.
+    Restored,
 }
 
 /// A row of `feed_batch`. The default is row 0.
@@ -86,26 +79,30 @@ impl StoredBatch {
     }
 }
 
-impl Reader {
-    /// The batches from `start` on, until they have about `keys` keys.
-    pub async fn feed_batches(
-        &self,
-        start: FeedStart,
-        keys: usize,
-    ) -> Result<Result<FeedBatches, FeedGap>, DatabaseError> {
-        let read = async |session: &mut Session| {
-            let start = match start {
-                FeedStart::Oldest => oldest(session).await?,
-                FeedStart::Now => newest(session).await?.end(),
-                FeedStart::After(position) => position,
-            };
-            batches_after(session, start, keys).await
-        };
-        self.connection.run(read).await
-    }
+/// The end of the last batch.
+pub async fn newest(session: &mut Session) -> Result<FeedPosition, DatabaseError> {
+    Ok(newest_batch(session).await?.end())
 }
 
-async fn batches_after(
+/// The end of each batch that has one of these `numbers`. Every database has batch 0.
+pub async fn ends_of(session: &mut Session, numbers: &[u64]) -> Result<Vec<FeedPosition>, DatabaseError> {
+    if numbers.is_empty() {
+        return Ok(Vec::new());
+    }
+    let found = select_without_keys(session, &format!("WHERE number IN ({})", list(numbers)), Vec::new()).await?;
+    Ok(found.iter().map(StoredBatch::end).chain(numbers.contains(&0).then(FeedPosition::default)).collect())
+}
+
+/// The end of the last batch that was surely committed before the batch `lost`, which this database lacks.
+pub async fn end_before(session: &mut Session, lost: FeedPosition) -> Result<FeedPosition, DatabaseError> {
+    let before = session.moment(lost.at.saturating_sub(CLOCK_TOLERANCE_MS))?;
+    let condition = "WHERE number < ? AND committed_at < ? ORDER BY number DESC LIMIT 1";
+    let earlier = select_without_keys(session, condition, vec![lost.batch.into(), before]).await?;
+    Ok(earlier.first().map(StoredBatch::end).unwrap_or_default())
+}
+
+/// The batches from `start` on, until they have about `keys_wanted` keys.
+pub async fn batches(
     session: &mut Session,
     start: FeedPosition,
     keys_wanted: usize,
@@ -121,7 +118,7 @@ async fn batches_after(
         return expired(session, start.batch).await.map(Err);
     }
     if first.number != start.batch || first.token != start.token || first.readings < start.offset {
-        return restored(session, start).await.map(Err);
+        return Ok(Err(FeedGap::Restored));
     }
     let keys_before = first.total.saturating_sub((first.readings - start.offset).into());
     let mut batches = Vec::new();
@@ -150,8 +147,8 @@ async fn batches_after(
         stored = select(session, &condition, vec![next_number.into()]).await?;
         limit *= 4;
     }
-    let backlog = newest(session).await?.total.saturating_sub(keys_before);
-    Ok(Ok(FeedBatches { start, batches, backlog }))
+    let backlog = newest_batch(session).await?.total.saturating_sub(keys_before);
+    Ok(Ok(FeedBatches { batches, backlog }))
 }
 
 fn keys_of(session: &Session, batch: &StoredBatch) -> Result<Vec<SlotKey>, DatabaseError> {
@@ -177,15 +174,8 @@ async fn after_hole(session: &mut Session, number: u64) -> Result<FeedPosition, 
     Ok(next.first().map(|batch| batch.position(0)).unwrap_or_default())
 }
 
-/// Batches that are older than the lost one are from before the restore: those after it were committed later.
-async fn restored(session: &mut Session, lost: FeedPosition) -> Result<FeedGap, DatabaseError> {
-    let before = session.moment(lost.at.saturating_sub(CLOCK_TOLERANCE_MS))?;
-    let condition = "WHERE number < ? AND committed_at < ? ORDER BY number DESC LIMIT 1";
-    let common = select(session, condition, vec![lost.batch.into(), before]).await?;
-    Ok(FeedGap::Restored { resume: common.first().map(StoredBatch::end).unwrap_or_default() })
-}
-
-async fn oldest(session: &mut Session) -> Result<FeedPosition, DatabaseError> {
+/// The first position from which all keys are kept.
+pub async fn oldest(session: &mut Session) -> Result<FeedPosition, DatabaseError> {
     match select(session, "WHERE reading_keys IS NOT NULL ORDER BY number LIMIT 1", Vec::new()).await?.first() {
         Some(batch) => Ok(batch.position(0)),
         None => {
@@ -196,13 +186,22 @@ async fn oldest(session: &mut Session) -> Result<FeedPosition, DatabaseError> {
     }
 }
 
-async fn newest(session: &mut Session) -> Result<StoredBatch, DatabaseError> {
-    Ok(select(session, "ORDER BY number DESC LIMIT 1", Vec::new()).await?.pop().unwrap_or_default())
+async fn newest_batch(session: &mut Session) -> Result<StoredBatch, DatabaseError> {
+    Ok(select_without_keys(session, "ORDER BY number DESC LIMIT 1", Vec::new()).await?.pop().unwrap_or_default())
 }
 
 async fn select(session: &mut Session, condition: &str, values: Vec<Value>) -> Result<Vec<StoredBatch>, DatabaseError> {
-    let committed_at = as_ms("committed_at");
-    let sql =
-        format!("SELECT number, token, {committed_at}, readings, total, reading_keys FROM feed_batch {condition}");
-    session.select(&sql, values, StoredBatch::from_row).await
+    session.select(&query("reading_keys", condition), values, StoredBatch::from_row).await
+}
+
+async fn select_without_keys(
+    session: &mut Session,
+    condition: &str,
+    values: Vec<Value>,
+) -> Result<Vec<StoredBatch>, DatabaseError> {
+    session.select(&query("NULL AS reading_keys", condition), values, StoredBatch::from_row).await
+}
+
+fn query(keys: &str, condition: &str) -> String {
+    format!("SELECT number, token, {}, readings, total, {keys} FROM feed_batch {condition}", as_ms("committed_at"))
 }

@@ -17,19 +17,6 @@ const KEYS_OF_SLOT_MIN: usize = 100;
 const ARCHIVED_AT_ONCE: usize = 20_000;
 
 impl Reader {
-    /// In key order, each once. A reading that was deleted is left out.
-    pub async fn readings_with(&self, keys: &BTreeSet<SlotKey>) -> Result<Vec<ExportedRow>, DatabaseError> {
-        if keys.is_empty() {
-            return Ok(Vec::new());
-        }
-        let rows = self.connection.run(async |session| readings_with(session, keys).await).await?;
-        if rows.len() < keys.len() {
-            // This fails if they are missing because the load of a dump has begun meanwhile.
-            self.connection.run(async |_| Ok(())).await?;
-        }
-        Ok(rows)
-    }
-
     /// The key of the newest reading of each of `meters` that has one. It can be a second behind the feed.
     pub async fn newest_keys(&self, meters: &[u64]) -> Result<Vec<SlotKey>, DatabaseError> {
         let found = self.connection.run(async |session| last_readings(session, meters).await).await?;
@@ -37,7 +24,8 @@ impl Reader {
     }
 }
 
-async fn readings_with(session: &mut Session, keys: &BTreeSet<SlotKey>) -> Result<Vec<ExportedRow>, DatabaseError> {
+/// In key order, each once. A reading that was deleted is left out.
+pub async fn readings_with(session: &mut Session, keys: &BTreeSet<SlotKey>) -> Result<Vec<ExportedRow>, DatabaseError> {
     let mut days: BTreeMap<u64, Vec<SlotKey>> = BTreeMap::new();
     for key in keys {
         days.entry(key.slot / DAY_MS * DAY_MS).or_default().push(*key);

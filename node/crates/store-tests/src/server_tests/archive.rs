@@ -241,12 +241,12 @@ async fn a_search_for_a_flag_opens_only_the_files_that_have_it() {
 #[tokio::test]
 async fn the_feed_finds_its_readings_in_the_archive() {
     let Some(plant) = Plant::new().await else { return };
-    let reader = Reader::new(plant.config.clone());
-    let keys = super::feed::follow(&reader, mysql::FeedStart::Oldest).await.unwrap().0.into_iter().collect();
-    let before = reader.readings_with(&keys).await.unwrap();
+    let mut reader = mysql::connect(&plant.config, SessionPurpose::Read).await.unwrap();
+    let keys = super::feed::follow(&mut reader, Default::default()).await.unwrap().0.into_iter().collect();
+    let before = mysql::feed::readings_with(&mut reader, &keys).await.unwrap();
     assert_eq!(before.len(), keys.len());
     assert!(plant.archive().await.unwrap().iter().sum::<u64>() > 20);
-    assert_eq!(reader.readings_with(&keys).await.unwrap(), before);
+    assert_eq!(mysql::feed::readings_with(&mut reader, &keys).await.unwrap(), before);
 }
 
 #[tokio::test]

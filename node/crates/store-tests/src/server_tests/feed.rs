@@ -1,8 +1,9 @@
 use std::collections::BTreeSet;
 
 use base::clock::cluster_now;
+use mysql::feed::{self, FeedGap, FeedPosition};
 use mysql::testing::TestDatabase;
-use mysql::{FeedGap, FeedPosition, FeedStart, Reader, RecordWriter, SessionPurpose, SlotKey, TelegramStore};
+use mysql::{RecordWriter, Session, SessionPurpose, SlotKey, TelegramStore};
 use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Kind;
 use protocol::meter::Quality;
@@ -12,22 +13,26 @@ use super::{NINE, QUARTER, WriteAll as _, miss, reading};
 
 const DAY: u64 = 86_400_000;
 
+pub async fn reader(db: &TestDatabase) -> Session {
+    mysql::connect(&db.config(), SessionPurpose::Read).await.unwrap()
+}
+
 /// The keys from `start` on, and the position behind them.
-pub async fn follow(reader: &Reader, mut start: FeedStart) -> Result<(Vec<SlotKey>, FeedPosition), FeedGap> {
+pub async fn follow(reader: &mut Session, mut start: FeedPosition) -> Result<(Vec<SlotKey>, FeedPosition), FeedGap> {
     let mut keys = Vec::new();
     loop {
-        let found = reader.feed_batches(start, 10).await.unwrap()?;
-        let Some(last) = found.batches.last() else { return Ok((keys, found.start)) };
-        start = FeedStart::After(FeedPosition { offset: last.start.offset + last.keys.len() as u32, ..last.start });
+        let found = feed::batches(reader, start, 10).await.unwrap()?;
+        let Some(last) = found.batches.last() else { return Ok((keys, start)) };
+        start = FeedPosition { offset: last.start.offset + last.keys.len() as u32, ..last.start };
         keys.extend(found.batches.into_iter().flat_map(|batch| batch.keys));
     }
 }
 
 /// Meter, quarter since nine, joule and quality of what follows `position`, which moves.
-async fn news(reader: &Reader, position: &mut FeedPosition) -> Vec<(u64, i64, i64, u32)> {
-    let (keys, end) = follow(reader, FeedStart::After(*position)).await.unwrap();
+async fn news(reader: &mut Session, position: &mut FeedPosition) -> Vec<(u64, i64, i64, u32)> {
+    let (keys, end) = follow(reader, *position).await.unwrap();
     *position = end;
-    let rows = reader.readings_with(&BTreeSet::from_iter(keys)).await.unwrap();
+    let rows = feed::readings_with(reader, &BTreeSet::from_iter(keys)).await.unwrap();
     let quarter = |slot: u64| (slot.cast_signed() - NINE.cast_signed()) / QUARTER.cast_signed();
     rows.iter().map(|row| (row.meter_id, quarter(row.slot), row.values[0].unwrap(), row.quality.unwrap())).collect()
 }
@@ -36,27 +41,27 @@ async fn news(reader: &Reader, position: &mut FeedPosition) -> Vec<(u64, i64, i6
 async fn late_replaced_and_redecoded_readings_come_once_more_and_missed_slots_do_not() {
     let Some(db) = TestDatabase::shared().await else { return };
     let mut writer = db.migrated().await;
-    let reader = Reader::new(db.config());
-    let mut position = follow(&reader, FeedStart::Now).await.unwrap().1;
+    let mut reader = reader(&db).await;
+    let mut position = feed::newest(&mut reader).await.unwrap();
     let backfilled = marked(reading(1, NINE - QUARTER, 4), Quality::BACKFILLED);
     writer.write_all(&[reading(1, NINE, 5), backfilled, miss(2, NINE, "no-answer")]).await.unwrap();
-    assert_eq!(news(&reader, &mut position).await, [(1, -1, 4, 4096), (1, 0, 5, 1)]);
-    assert_eq!(news(&reader, &mut position).await, []);
+    assert_eq!(news(&mut reader, &mut position).await, [(1, -1, 4, 4096), (1, 0, 5, 1)]);
+    assert_eq!(news(&mut reader, &mut position).await, []);
 
     writer.write_all(&[reading(1, NINE - QUARTER, 3), reading(2, NINE - 400 * DAY, 7)]).await.unwrap();
-    assert_eq!(news(&reader, &mut position).await, [(1, -1, 3, 1), (2, -38_400, 7, 1)]);
+    assert_eq!(news(&mut reader, &mut position).await, [(1, -1, 3, 1), (2, -38_400, 7, 1)]);
 
     let pushed =
         |seconds: u64, joule| SpoolRecord { epoch: 0, heard_at: NINE + seconds * 1_000, ..reading(3, NINE, joule) };
     for (record, stored) in [(pushed(20, 9), 9), (pushed(10, 8), 8), (pushed(30, 10), 8)] {
         writer.write_all(&[record]).await.unwrap();
-        assert_eq!(news(&reader, &mut position).await, [(3, 0, stored, 1)]);
+        assert_eq!(news(&mut reader, &mut position).await, [(3, 0, stored, 1)]);
     }
 
     let mut store = TelegramStore::connect(&db.config(), 0, "UTC").await.unwrap();
     let before = store.page(1, mysql::SlotSpan::default(), None).await.unwrap().remove(1);
     store.write(&[mysql::Correction { before, after: reading(1, NINE, 50) }]).await.unwrap();
-    assert_eq!(news(&reader, &mut position).await, [(1, 0, 50, 1)]);
+    assert_eq!(news(&mut reader, &mut position).await, [(1, 0, 50, 1)]);
 }
 
 #[tokio::test]
@@ -72,7 +77,7 @@ async fn only_the_wanted_readings_come_whether_their_slots_have_many_keys_or_few
         _ => key.meter.is_multiple_of(100),
     };
     let wanted = BTreeSet::from_iter(records.iter().filter_map(SlotKey::of).filter(is_wanted));
-    let rows = Reader::new(db.config()).readings_with(&wanted).await.unwrap();
+    let rows = feed::readings_with(&mut reader(&db).await, &wanted).await.unwrap();
     assert_eq!(Vec::from_iter(rows.iter().map(mysql::ExportedRow::key)), Vec::from_iter(wanted));
 }
 
@@ -90,7 +95,7 @@ async fn a_reader_beside_three_writers_passes_no_reading() {
                 .unwrap();
         }
     };
-    let reader = Reader::new(db.config());
+    let mut reader = reader(&db).await;
     let mut position = FeedPosition::default();
     let mut received = BTreeSet::new();
     let is_written = std::cell::Cell::new(false);
@@ -101,7 +106,7 @@ async fn a_reader_beside_three_writers_passes_no_reading() {
     let read = async {
         loop {
             let is_last = is_written.get();
-            received.extend(news(&reader, &mut position).await);
+            received.extend(news(&mut reader, &mut position).await);
             if is_last {
                 break;
             }
@@ -117,12 +122,12 @@ async fn a_position_behind_expired_keys_names_their_oldest_slot_and_one_at_their
     let Some(db) = TestDatabase::shared().await else { return };
     let mut writer = db.migrated().await;
     let mut session = mysql::connect(&db.config(), SessionPurpose::Maintain).await.unwrap();
-    let reader = Reader::new(db.config());
+    let mut reader = reader(&db).await;
     let mut ends = vec![FeedPosition::default()];
     for (day, slots) in [(40, [NINE - 9 * DAY, NINE]), (38, [NINE - 5 * DAY, NINE + QUARTER])] {
         for slot in slots {
             writer.write_all(&[reading(1, slot, 1)]).await.unwrap();
-            ends.push(follow(&reader, FeedStart::Now).await.unwrap().1);
+            ends.push(feed::newest(&mut reader).await.unwrap());
         }
         db.sql(&format!(
             "UPDATE feed_batch SET committed_at = UTC_DATE() - INTERVAL {day} DAY WHERE reading_keys IS NOT NULL"
@@ -136,14 +141,14 @@ async fn a_position_behind_expired_keys_names_their_oldest_slot_and_one_at_their
 
     let kept = [SlotKey { meter: 2, slot: NINE, kind: 1 }];
     for (position, days) in ends.iter().zip([9, 9, 5, 5]) {
-        let Err(FeedGap::Expired { from_slot, resume }) = follow(&reader, FeedStart::After(*position)).await else {
+        let Err(FeedGap::Expired { from_slot, resume }) = follow(&mut reader, *position).await else {
             panic!("{position:?}")
         };
         assert_eq!(from_slot, NINE - days * DAY);
-        assert_eq!(follow(&reader, FeedStart::After(resume)).await.unwrap().0, kept);
+        assert_eq!(follow(&mut reader, resume).await.unwrap().0, kept);
     }
-    for start in [FeedStart::After(ends[4]), FeedStart::Oldest] {
-        assert_eq!(follow(&reader, start).await.unwrap().0, kept);
+    for start in [ends[4], feed::oldest(&mut reader).await.unwrap()] {
+        assert_eq!(follow(&mut reader, start).await.unwrap().0, kept);
     }
 }
 
@@ -151,16 +156,33 @@ async fn a_position_behind_expired_keys_names_their_oldest_slot_and_one_at_their
 async fn after_a_restore_a_lost_position_fails_also_once_its_number_is_given_again() {
     let Some(db) = TestDatabase::shared().await else { return };
     let mut writer = db.migrated().await;
-    let reader = Reader::new(db.config());
+    let mut reader = reader(&db).await;
     writer.write_all(&[reading(1, NINE, 1)]).await.unwrap();
     db.sql("UPDATE feed_batch SET committed_at = committed_at - INTERVAL 1 DAY WHERE number = 1").await;
-    let dumped = follow(&reader, FeedStart::Now).await.unwrap().1;
+    let dumped = feed::newest(&mut reader).await.unwrap();
     writer.write_all(&[reading(2, NINE, 1)]).await.unwrap();
-    let lost = follow(&reader, FeedStart::Now).await.unwrap().1;
+    let lost = feed::newest(&mut reader).await.unwrap();
     db.sql("DELETE FROM feed_batch WHERE number > 1").await;
     for meter in 3..6 {
-        assert_eq!(follow(&reader, FeedStart::After(lost)).await, Err(FeedGap::Restored { resume: dumped }));
+        assert_eq!(follow(&mut reader, lost).await, Err(FeedGap::Restored));
+        assert_eq!(feed::end_before(&mut reader, lost).await.unwrap(), dumped);
+        assert_eq!(feed::ends_of(&mut reader, &[dumped.batch, 9]).await.unwrap(), [dumped]);
         writer.write_all(&[reading(meter, NINE, 1)]).await.unwrap();
     }
-    assert_eq!(follow(&reader, FeedStart::After(dumped)).await.unwrap().0.len(), 3);
+    assert_eq!(follow(&mut reader, dumped).await.unwrap().0.len(), 3);
+}
+
+#[tokio::test]
+async fn a_replayed_telegram_with_a_wrong_clock_does_not_undo_its_redecode() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let mut writer = db.migrated().await;
+    let pushed =
+        |joule| marked(SpoolRecord { epoch: 0, heard_at: NINE, ..reading(1, NINE, joule) }, Quality::CLOCK_OFF);
+    writer.write_all(&[pushed(5)]).await.unwrap();
+    let mut store = TelegramStore::connect(&db.config(), 0, "UTC").await.unwrap();
+    let before = store.page(1, mysql::SlotSpan::default(), None).await.unwrap().remove(0);
+    let after = SpoolRecord { at: before.record.at, ..pushed(50) };
+    store.write(&[mysql::Correction { before, after }]).await.unwrap();
+    writer.write_all(&[pushed(5)]).await.unwrap();
+    assert_eq!(db.sql("SELECT energy_joule FROM reading").await, ["50"]);
 }
