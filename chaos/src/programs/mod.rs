@@ -26,6 +26,6 @@ pub use damage::{empty_spool, flip_log_bits, flip_spool_bits};
 pub use disk::Disk;
 pub use mariadb::MariaDb;
 pub use mosquitto::Mosquitto;
-pub use node::{Host, Node, node_address};
+pub use node::{Host, Node, PROFILES, node_address};
 pub use process::{Process, Program, cpu_time, find, peak_bytes, resident_bytes, run_tool};
 pub use wall_clock::{WallClock, has_faketime};

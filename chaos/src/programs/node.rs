@@ -63,6 +63,9 @@ impl Host {
     }
 }
 
+/// If the root of the nodes has this folder, they load its meter profiles.
+pub const PROFILES: &str = "profiles";
+
 /// A free port of node number `number`'s own loopback address.
 pub fn node_address(number: u8) -> Result<SocketAddr> {
     let last = FIRST_HOST.checked_add(number).context("there are too many nodes: each needs an address of its own")?;
@@ -116,8 +119,10 @@ impl Node {
     /// A node may vote after a second: tests and people wait for it.
     fn configuration(&self) -> String {
         let Self { name, address, .. } = self;
+        let profiles = Some(self.dir.with_file_name(PROFILES)).filter(|folder| folder.exists());
+        let profiles = profiles.map(|folder| format!("profiles = \"{}\"\n", folder.display())).unwrap_or_default();
         format!(
-            "[node]\nname = \"{name}\"\ndata_dir = \"{}\"\nlisten = \"{address}\"\n\n\
+            "[node]\nname = \"{name}\"\ndata_dir = \"{}\"\nlisten = \"{address}\"\n{profiles}\n\
              [membership]\nstable_for = \"1s\"\n\n[polling]\nsource = \"{}\"\n",
             self.data_dir().display(),
             address.ip()

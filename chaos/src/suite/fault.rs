@@ -71,9 +71,9 @@ pub enum Fault {
     TransferLeader,
     /// The certificate authority is replaced
     RotateAuthority,
-    /// All nodes are killed, and a backup from the beginning of the step is restored
+    /// All nodes are killed, and a backup from the beginning of the step is restored twice, with an import in between
     Restore,
-    /// The same, and a dump from that time is restored too
+    /// The same, and a dump from that time is restored too, which takes a redecode back
     RestorePlant,
     /// All nodes are killed, and the cluster is recovered from one of them
     Recover,

@@ -132,10 +132,21 @@ pub struct Feed {
 pub struct Received {
     /// In the order of their arrival.
     pub rows: Vec<FeedRow>,
-    /// So many of them had arrived when it was last told to fetch again.
-    pub before_last_gap: usize,
+    pub gaps: Vec<FeedGap>,
+    /// An outlet's cursor is in the replicated state, and goes back with that.
+    pub is_outlet: bool,
     /// Why it has not caught up after the last fault.
     pub error_at_end: Option<String>,
+}
+
+/// The notice of a restore.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct FeedGap {
+    pub at: Ms,
+    /// So many rows had arrived before it.
+    pub rows_before: usize,
+    /// Those from this slot on are to be replaced by an export.
+    pub from: u64,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -192,8 +203,8 @@ pub struct Injected {
     pub target: String,
     pub amount: Option<i64>,
     pub span: Span,
-    /// When the nodes were killed for a restore or a recovery.
-    pub reverted_at: Option<Ms>,
+    /// When the nodes were killed for each restore or recovery.
+    pub reversions: Vec<Ms>,
     /// Why it could not be carried to its end.
     pub error: Option<String>,
 }
@@ -301,6 +312,8 @@ pub struct TokenUse {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct Residents {
     pub link_uses: Vec<TokenUse>,
+    /// When a revocation of each account's links was last answered.
+    pub revocations: BTreeMap<String, Ms>,
     /// When the erasure of each account was first answered.
     pub erasures: BTreeMap<String, Ms>,
     /// The accounts that have a name at the end.
@@ -364,7 +377,7 @@ impl History {
 
     /// The moments at which the replicated state was taken back.
     pub fn reversions(&self) -> impl Iterator<Item = Ms> {
-        self.faults.iter().filter_map(|fault| fault.reverted_at)
+        self.faults.iter().flat_map(|fault| fault.reversions.iter().copied())
     }
 }
 

@@ -18,6 +18,9 @@ pub const HOMES_LINE: &str = "cjt188-tcp";
 pub const HOMES: &str = "building=1";
 /// Its homes have accounts, and are not billed.
 pub const RESIDENTS_BUILDING: &str = "2";
+/// Its readings are redecoded by a profile that doubles their energy.
+pub const REDECODED_LINE: &str = "mbus-tcp";
+pub const DOUBLING_PROFILE: &str = "double";
 /// Its valve never arrives.
 const JAMMED: &str = "cjt188-udp-m001";
 /// The last meter of each line is imported while faults are injected.
@@ -25,7 +28,7 @@ const METERS_PER_LINE: u32 = 4;
 const VALVE_TRAVEL_MS: u64 = 700;
 
 const LINES: [(&str, LineKind, Mix); 9] = [
-    ("mbus-tcp", LineKind::Tcp, Mix::Mbus),
+    (REDECODED_LINE, LineKind::Tcp, Mix::Mbus),
     (HOMES_LINE, LineKind::Tcp, Mix::Cjt188),
     ("modbus-rtu", LineKind::Tcp, Mix::Modbus),
     ("modbus-tcp", LineKind::ModbusTcp, Mix::Modbus),

@@ -166,8 +166,9 @@ impl<'a> Evidence<'a> {
     /// Whether a change from some time of `span` can have been taken back by a restore or a recovery.
     pub(super) fn may_be_reverted(&self, span: Span) -> bool {
         let mut faults = self.history.faults.iter();
-        faults
-            .any(|injected| injected.reverted_at.is_some_and(|at| self.episode_until(injected.episode, at).meets(span)))
+        faults.any(|injected| {
+            injected.reversions.last().is_some_and(|at| self.episode_until(injected.episode, *at).meets(span))
+        })
     }
 
     /// From the last time that the cluster was known to be well before an episode, and the commands that were open then.
@@ -187,8 +188,9 @@ impl<'a> Evidence<'a> {
 fn reverted_schedules(history: &History) -> Vec<RevertedSchedule> {
     let longest_slot_ms = Ms::from(INTERVAL_MAX_S) * 1_000;
     let mut lost = Vec::new();
-    for injected in &history.faults {
-        let Some(reverted_at) = injected.reverted_at else { continue };
+    let reversions =
+        history.faults.iter().flat_map(|injected| injected.reversions.iter().map(move |at| (injected, *at)));
+    for (injected, reverted_at) in reversions {
         let reverted = Span::new(injected.span.from, reverted_at);
         for import in history.imports.iter().filter(|import| import.span.meets(reverted)) {
             // The meter is also read for the slot that is open when its schedule changes.

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::{Evidence, Findings};
+use crate::suite::fault::Fault;
 use crate::suite::history::{DAY, FeedRow, Ms};
 
 /// Older readings are in the archive.
@@ -20,16 +21,22 @@ pub fn check(evidence: &Evidence, findings: &mut Findings) {
             findings.violation(history.span.to, format!("{who}: {error}"));
             continue;
         }
+        for gap in &received.gaps {
+            let is_cause = |fault: Fault| fault.reverts_database() || received.is_outlet && fault.reverts_state();
+            let has_cause =
+                history.faults.iter().any(|injected| injected.span.from <= gap.at && is_cause(injected.fault));
+            findings.expect(has_cause, gap.at, || format!("{who} was told of a restore, and there was none"));
+        }
         // The last delivery of a key counts.
         let last = BTreeMap::from_iter(received.rows.iter().enumerate().map(|(index, row)| (key(row), (index, row))));
         for (key, row) in &stored {
             findings.expect(last.contains_key(key), row.slot as Ms, || format!("{who} lacks {row:?}"));
         }
         for (key, (index, row)) in last {
-            // A restore can take a row from the database, and then the receiver is told.
-            let is_excused = index < received.before_last_gap || (row.slot as Ms) < history.span.from - AGE_MAX;
+            let is_replaced = received.gaps.iter().any(|gap| index < gap.rows_before && gap.from <= row.slot);
+            let is_archived = (row.slot as Ms) < history.span.from - AGE_MAX;
             let in_database = stored.get(&key);
-            findings.expect(is_excused || in_database == Some(&row), row.slot as Ms, || {
+            findings.expect(is_replaced || is_archived || in_database == Some(&row), row.slot as Ms, || {
                 format!("{who} has {row:?}, and was not told that the database has {in_database:?}")
             });
         }

@@ -58,7 +58,7 @@ pub const PROMISES: [Promise; 22] = [
     safety("true-counts", "Every stored count equals its source, or is marked as outdated", counts::check),
     safety(
         "whole-feed",
-        "A receiver of the feed ends with the rows of the database, or was told to fetch again",
+        "A receiver of the feed ends with the rows of the database, or was told from which slot to replace them",
         feed::check,
     ),
     safety(

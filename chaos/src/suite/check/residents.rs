@@ -1,7 +1,6 @@
 //! What was taken from residents' accounts: links and names.
 
 use super::{Evidence, Findings};
-use crate::suite::history::Span;
 
 pub fn taken_back(evidence: &Evidence, findings: &mut Findings) {
     let residents = &evidence.history.residents;
@@ -12,9 +11,6 @@ pub fn taken_back(evidence: &Evidence, findings: &mut Findings) {
     }
     let Some(named) = &residents.named_at_end else { return };
     for (account, erased) in &residents.erasures {
-        if !evidence.may_be_lost_with_journal(Span::at(*erased)) {
-            findings
-                .expect(!named.contains(account), *erased, || format!("{account} was erased, and has its name again"));
-        }
+        findings.expect(!named.contains(account), *erased, || format!("{account} was erased, and has its name again"));
     }
 }

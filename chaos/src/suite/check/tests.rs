@@ -7,11 +7,13 @@ use crate::clock::Stamp;
 use crate::judge::database::{Missed, SCHEDULED};
 use crate::ledger::{Event, MeterFacts, Request, Speaker};
 use crate::suite::fault::Fault;
-use crate::suite::history::{CommandCall, CommandEnd, History, Import, Injected, PlayedEpisode, RegisterCall, Span};
+use crate::suite::history::{
+    CommandCall, CommandEnd, FeedGap, FeedRow, History, Import, Injected, PlayedEpisode, Received, RegisterCall, Span,
+};
 
 pub(super) fn history(fault: Fault, from: Ms, to: Ms) -> History {
     let span = Span::new(from, to);
-    let reverted_at = fault.reverts_state().then_some(to);
+    let reversions = Vec::from_iter(fault.reverts_state().then_some(to));
     History {
         span: Span::new(0, 100_000),
         nodes: [1, 2].map(|node| (format!("127.0.0.{node}"), format!("node-{node}"))).into(),
@@ -22,7 +24,7 @@ pub(super) fn history(fault: Fault, from: Ms, to: Ms) -> History {
             target: "node-1".to_owned(),
             amount: None,
             span,
-            reverted_at,
+            reversions,
             error: None,
         }],
         ..History::default()
@@ -148,4 +150,28 @@ fn a_slot_may_be_longer_than_the_tables_say_only_after_a_change_that_a_restore_t
     assert_eq!(slot_ends(Fault::RestorePlant, 22_000), [14_000, 24_000, 34_000]);
     assert_eq!(slot_ends(Fault::RestorePlant, 5_000), [14_000, 22_000, 34_000]);
     assert_eq!(slot_ends(Fault::Kill, 22_000), [14_000, 22_000, 34_000]);
+}
+
+#[test]
+fn a_follower_of_the_feed_may_differ_only_in_what_a_true_gap_has_named_since() {
+    let with_gap = |fault, rows_before, from| {
+        let row = |energy| FeedRow {
+            meter_id: 1,
+            slot: 500,
+            kind: "scheduled".to_owned(),
+            read_at: 500,
+            energy_joule: Some(energy),
+            quality: None,
+        };
+        let gaps = vec![FeedGap { at: 9_500, rows_before, from }];
+        let mut history = history(fault, 1_000, 9_000);
+        history.feed.stored = vec![row(1)];
+        history.feed.received =
+            [("the reader".to_owned(), Received { rows: vec![row(2)], gaps, ..Received::default() })].into();
+        violations("whole-feed", &history, &[])
+    };
+    assert_eq!(with_gap(Fault::DatabaseDump, 1, 500), 0);
+    assert_eq!(with_gap(Fault::DatabaseDump, 1, 501), 1, "the slot is not named");
+    assert_eq!(with_gap(Fault::DatabaseDump, 0, 500), 1, "the row came after the gap");
+    assert_eq!(with_gap(Fault::Restore, 1, 500), 1, "the database did not go back");
 }

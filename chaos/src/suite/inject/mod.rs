@@ -6,9 +6,10 @@ mod machine;
 mod meters;
 mod network;
 mod operator;
+mod restore;
 mod spool_losses;
 
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
 
 use anyhow::{Context, Result};
 pub use spool_losses::acknowledge_spool_losses;
@@ -26,14 +27,14 @@ struct Injection<'a> {
     step: &'a Step,
     server: Option<&'a Server>,
     began: Cell<Ms>,
-    reverted_at: Cell<Option<Ms>>,
+    reversions: RefCell<Vec<Ms>>,
 }
 
 /// Plays a step and records it, also if it cannot be carried to its end.
 pub async fn play(bed: &Testbed, field: &Field, episode: usize, step: &Step) {
     sleep(step.after).await;
     let server = step.node.and_then(|role| bed.server(role).ok());
-    let injection = Injection { bed, step, server, began: Cell::new(now()), reverted_at: Cell::default() };
+    let injection = Injection { bed, step, server, began: Cell::new(now()), reversions: RefCell::default() };
     let done = match step.fault.group() {
         Group::Process | Group::Disk | Group::Clock => machine::inject(&injection).await,
         Group::Network => network::inject(&injection).await,
@@ -49,7 +50,7 @@ pub async fn play(bed: &Testbed, field: &Field, episode: usize, step: &Step) {
         target: server.or(joiner).map(|server| server.name.clone()).or_else(|| step.line.clone()).unwrap_or_default(),
         amount: step.amount,
         span: Span::since(injection.began.get()),
-        reverted_at: injection.reverted_at.get(),
+        reversions: injection.reversions.take(),
         error: done.err().map(|error| format!("{error:#}")),
     };
     bed.recorder.with(|history| history.faults.push(injected));
@@ -59,6 +60,11 @@ impl Injection<'_> {
     /// The step has what it had to wait for, and strikes now.
     fn begin(&self) {
         self.began.set(now());
+    }
+
+    /// All nodes have been killed, and their state goes back.
+    fn revert(&self) {
+        self.reversions.borrow_mut().push(now());
     }
 
     async fn last(&self) {

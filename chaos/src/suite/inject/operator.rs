@@ -4,8 +4,7 @@
 use anyhow::{Context, Result, bail, ensure};
 use serde_json::Value;
 
-use super::Injection;
-use crate::random::secret;
+use super::{Injection, restore};
 use crate::suite::fault::Fault;
 use crate::suite::history::{ClusterStatus, now};
 use crate::suite::retry::retry;
@@ -43,18 +42,18 @@ pub async fn inject(injection: &Injection<'_>) -> Result<()> {
             hearth(bed, &["authority", "replace", "--yes"]).await?;
             hearth(bed, &["authority", "remove-old", "--yes"]).await
         }
-        Fault::Restore | Fault::RestorePlant | Fault::Recover => revert(injection).await,
+        Fault::Restore | Fault::RestorePlant | Fault::Recover => restore::inject(injection).await,
         Fault::SwitchVersion => switch_version(injection).await,
         other => bail!("{other} is no action of an operator"),
     }
 }
 
-async fn hearth(bed: &Testbed, args: &[&str]) -> Result<()> {
+pub(super) async fn hearth(bed: &Testbed, args: &[&str]) -> Result<()> {
     retry("the operator's command", async || bed.api.hearth(args).await).await.map(drop)
 }
 
 /// Waits for a status, asked for from now on, that has a leader and of which `holds`.
-async fn until(bed: &Testbed, what: &str, holds: impl Fn(&ClusterStatus) -> bool) -> Result<ClusterStatus> {
+pub(super) async fn until(bed: &Testbed, what: &str, holds: impl Fn(&ClusterStatus) -> bool) -> Result<ClusterStatus> {
     let since = now();
     retry(what, async || {
         let status = bed.recorder.with(|history| history.statuses.last().cloned()).unwrap_or_default();
@@ -130,65 +129,6 @@ pub async fn join(bed: &Testbed, server: &Server, machine: &mut Machine, keeps_s
     machine.start(&bed.recorder)?;
     bed.api.list(&server.name, true);
     Ok(())
-}
-
-/// Kills all nodes, and makes a new cluster of one, which the others join with their spools.
-async fn revert(injection: &Injection<'_>) -> Result<()> {
-    let (bed, survivor) = (injection.bed, injection.server()?);
-    let backup = bed.dir.join(format!("{}.backup", now())).display().to_string();
-    let is_restore = injection.step.fault != Fault::Recover;
-    let dump = (injection.step.fault == Fault::RestorePlant).then(|| format!("{backup}.dump"));
-    // Only an encrypted backup has the keys of the radio meters.
-    let passphrase = bed.dir.join("passphrase").display().to_string();
-    if is_restore {
-        std::fs::write(&passphrase, secret()?).with_context(|| passphrase.clone())?;
-        hearth(bed, &["backup", "create", &backup, "--passphrase-file", &passphrase]).await?;
-    }
-    if let Some(dump) = &dump {
-        let machine = survivor.machine.lock().await;
-        retry("the dump", async || machine.node.command("database dump", &[dump]).await).await?;
-    }
-    injection.last().await;
-    let mut machines = Vec::new();
-    for server in bed.founders() {
-        machines.push((server, server.machine.lock().await));
-    }
-    for (server, machine) in &mut machines {
-        machine.kill(&bed.recorder).await?;
-        bed.api.list(&server.name, server.number == survivor.number);
-    }
-    injection.reverted_at.set(Some(now()));
-    machines.sort_by_key(|(server, _)| server.number != survivor.number);
-    let ((_, first), others) = machines.split_first_mut().context("a cluster without nodes")?;
-    if let Some(dump) = &dump {
-        let _servers = bed.database.servers.lock().await;
-        retry("the restore", async || first.node.command("database restore", &[dump, "--yes"]).await).await?;
-    }
-    if is_restore {
-        first.wipe(true)?;
-        first.node.command("backup restore", &[&backup, "--passphrase-file", &passphrase, "--yes"]).await?;
-        first.take_spool_back()?;
-    } else {
-        first.node.command("recover", &["--yes"]).await?;
-    }
-    first.start(&bed.recorder)?;
-    until(bed, "the survivor leads", |_| true).await?;
-    for (server, machine) in others {
-        join(bed, server, machine, true).await?;
-    }
-    acknowledge_restore(bed).await
-}
-
-/// This operator does not know which links were revoked since, and so revokes all.
-async fn acknowledge_restore(bed: &Testbed) -> Result<()> {
-    retry("the acknowledgement", async || {
-        let answer = bed.api.hearth(&["database", "acknowledge", "--revoke-links"]).await;
-        // An attempt that got no answer may have done it.
-        let status = until(bed, "a status", |_| true).await?;
-        ensure!(status.problems.iter().all(|(code, _)| code != "cluster-restored"), "{answer:?}");
-        Ok(())
-    })
-    .await
 }
 
 /// The first server stays on the last release: once no node does, the feature level rises, and there is no way back.

@@ -24,7 +24,9 @@ use super::schedule::{Role, Schedule};
 use crate::field::config::Config;
 use crate::field::{Field, import};
 use crate::programs::network::{self, Network};
-use crate::programs::{Cluster, Disk, Host, Mosquitto, Node, WallClock, find, free_address, has_faketime, run_tool};
+use crate::programs::{
+    Cluster, Disk, Host, Mosquitto, Node, PROFILES, WallClock, find, free_address, has_faketime, run_tool,
+};
 
 /// For something that a healthy cluster does in a few seconds.
 pub const PATIENCE: Duration = Duration::from_secs(90);
@@ -88,9 +90,11 @@ impl Testbed {
         let count = schedule.nodes + 1;
         let network = if network::is_own() { Some(Network::make(count).await?) } else { None };
         let (volatile, archive) = (dir.join("volatile"), std::path::absolute(dir.join("archive"))?);
-        for folder in [&volatile, &archive] {
+        let profiles = dir.join(PROFILES);
+        for folder in [&volatile, &archive, &profiles] {
             std::fs::create_dir_all(folder).with_context(|| folder.display().to_string())?;
         }
+        std::fs::write(profiles.join("double.toml"), include_str!("../double.toml"))?;
         if network.is_some() {
             // In memory, the speed of the machine's disk plays no part. libfaketime leaves files in /dev/shm when it is killed.
             for folder in [&volatile, Path::new("/dev/shm")] {
@@ -194,6 +198,7 @@ impl Testbed {
 
 /// Leases and elections have their default times. What takes minutes by default takes seconds here: closing slots, giving up on
 /// a valve, moving an ended command to the database, sealing a segment of the replay window, and asking a silent meter again.
+/// Slots are listed only minutes ahead: two days of them would be nearly all of a dump.
 fn settings(database: &Database, archive: &Path, dtu_listener: SocketAddr, has_mixed_versions: bool) -> String {
     // The last release does not know these.
     let newer = format!(
@@ -207,7 +212,7 @@ fn settings(database: &Database, archive: &Path, dtu_listener: SocketAddr, has_m
     format!(
         "silent_probe_slots = 4\n\n\
          [mysql]\nendpoints = {:?}\nconnect_timeout = \"1s\"\n\n\
-         [lease]\nclock_limit = \"5s\"\n\n[raft]\npropose_timeout = \"5s\"\n\n[ledger]\nevery = \"1s\"\ngrace = \"10s\"\n{counts_ahead}\n\
+         [lease]\nclock_limit = \"5s\"\n\n[raft]\npropose_timeout = \"5s\"\n\n[ledger]\nevery = \"1s\"\ngrace = \"10s\"\nahead = \"10m\"\n{counts_ahead}\n\
          [commands]\nvalve_travel = \"6s\"\n{newer}\n\
          [[dialin]]\nlisten = \"{dtu_listener}\"\nregister = [\"{{id:8d}}{{phone:11d}}\"]\nheartbeat = [\"FE\"]\n",
         database.urls

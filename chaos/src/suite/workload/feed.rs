@@ -1,5 +1,6 @@
 //! Follows the feed twice: as a reader that asks any node, and as the receiver of an outlet that refuses some deliveries.
 
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -11,11 +12,10 @@ use protocol::api::admin::readings_client::ReadingsClient;
 use protocol::codes::Message;
 use protocol::codes::error::FeedRestored;
 use serde::Deserialize;
-use serde::de::IgnoredAny;
 
 use super::Client;
 use crate::random::Random;
-use crate::suite::history::{FeedRow, Received};
+use crate::suite::history::{FeedGap, FeedRow, Received, now};
 use crate::suite::retry::retry;
 use crate::suite::testbed::Testbed;
 use crate::webhook::Webhook;
@@ -44,11 +44,16 @@ struct Reader {
 #[derive(Deserialize)]
 struct Delivery {
     readings: Vec<FeedRow>,
-    gap: Option<IgnoredAny>,
+    gap: Option<Notice>,
+}
+
+#[derive(Deserialize)]
+struct Notice {
+    parameters: BTreeMap<String, String>,
 }
 
 pub async fn prepare(bed: &Testbed) -> Result<Followers> {
-    let pushed = Arc::<Mutex<Received>>::default();
+    let pushed = Arc::new(Mutex::new(Received { is_outlet: true, ..Received::default() }));
     let received = Arc::clone(&pushed);
     let requests = Arc::new(AtomicU32::new(1));
     let takes = move |body: &[u8]| {
@@ -57,8 +62,8 @@ pub async fn prepare(bed: &Testbed) -> Result<Followers> {
             return false;
         };
         let mut received = received.lock().unwrap_or_else(PoisonError::into_inner);
-        if delivery.gap.is_some() {
-            received.before_last_gap = received.rows.len();
+        if let Some(notice) = delivery.gap {
+            note_gap(&mut received, notice.parameters.get("from").map(String::as_str));
         }
         received.rows.extend(delivery.readings);
         true
@@ -143,7 +148,7 @@ impl Followers {
                     let message = Message::from(&status);
                     ensure!(message.code == FeedRestored::CODE, "{status}");
                     message.parameter("cursor").unwrap_or_default().clone_into(&mut reader.cursor);
-                    reader.received.before_last_gap = reader.received.rows.len();
+                    note_gap(&mut reader.received, message.parameter("from"));
                 }
             }
         }
@@ -172,6 +177,12 @@ impl Followers {
         }
         Ok(outlet)
     }
+}
+
+/// A notice without the slot `from` names nothing.
+fn note_gap(received: &mut Received, from: Option<&str>) {
+    let from = from.and_then(|from| from.parse().ok()).unwrap_or(u64::MAX);
+    received.gaps.push(FeedGap { at: now(), rows_before: received.rows.len(), from });
 }
 
 fn feed_row(row: api::ExportRow) -> FeedRow {

@@ -2,12 +2,17 @@
 
 use std::time::Duration;
 
+use anyhow::Result;
 use protocol::api::admin::meters_client::MetersClient;
 use protocol::api::admin::{GetMeterRequest, ImportMetersRequest, MeterSpec};
+use tonic::Status;
 
 use super::Client;
+use crate::random::Random;
 use crate::suite::history::{Import, Span, now};
 use crate::suite::plant::{self, HOMES_LINE, INTERVAL_MAX_S, INTERVAL_S};
+use crate::suite::retry::retry;
+use crate::suite::testbed::Testbed;
 
 const ADD_PAUSE: Duration = Duration::from_secs(2);
 const CHANGE_PAUSE: Duration = Duration::from_secs(5);
@@ -21,15 +26,30 @@ pub async fn add_meters(mut client: Client<'_>, length: Duration) {
         if !client.pause(ADD_PAUSE).await {
             return;
         }
-        let disabled = || MeterSpec {
-            name: format!("disabled-{serial}"),
-            line: HOMES_LINE.to_owned(),
-            dialect: "cjt188".to_owned(),
-            address: format!("9{serial:013}"),
-            disabled: true,
-            ..MeterSpec::default()
-        };
-        import(&mut client, later.pop_if(|_| serial.is_multiple_of(every)).unwrap_or_else(disabled)).await;
+        let meter = later.pop_if(|_| serial.is_multiple_of(every)).unwrap_or_else(|| disabled(serial));
+        import(&mut client, meter).await;
+    }
+}
+
+/// Takes an id that the next restore of the same backup must not give again.
+pub async fn import_between_restores(bed: &Testbed) -> Result<()> {
+    let began = now();
+    let meter = disabled(began.cast_unsigned());
+    let mut random = Random::new(bed.seed);
+    let id = retry("an import", async || Ok(import_once(bed, &bed.api.any_node(&mut random), &meter).await?)).await?;
+    bed.recorder
+        .with(|history| history.imports.push(Import { meter: meter.name, span: Span::since(began), id: Some(id) }));
+    Ok(())
+}
+
+fn disabled(serial: u64) -> MeterSpec {
+    MeterSpec {
+        name: format!("disabled-{serial}"),
+        line: HOMES_LINE.to_owned(),
+        dialect: "cjt188".to_owned(),
+        address: format!("9{serial:013}"),
+        disabled: true,
+        ..MeterSpec::default()
     }
 }
 
@@ -44,19 +64,26 @@ pub async fn change_schedules(mut client: Client<'_>) {
 }
 
 async fn import(client: &mut Client<'_>, meter: MeterSpec) {
-    let (name, began, api) = (meter.name.clone(), now(), &client.bed.api);
-    let request = ImportMetersRequest { meters: vec![meter], ..Default::default() };
+    let began = now();
     let id = loop {
-        let node = client.any_node();
-        let imported = api.call(&node, async |console| {
-            MetersClient::new(console.clone()).import(request.clone()).await?;
-            MetersClient::new(console).get(GetMeterRequest { name: name.clone() }).await
-        });
-        match imported.await {
-            Ok(meter) => break Some(meter.id),
+        match import_once(client.bed, &client.any_node(), &meter).await {
+            Ok(id) => break Some(id),
             Err(_) if client.pause(RETRY_PAUSE).await => {}
             Err(_) => break None,
         }
     };
-    client.bed.recorder.with(|history| history.imports.push(Import { meter: name, span: Span::since(began), id }));
+    client
+        .bed
+        .recorder
+        .with(|history| history.imports.push(Import { meter: meter.name, span: Span::since(began), id }));
+}
+
+/// Returns the meter's id.
+async fn import_once(bed: &Testbed, node: &str, meter: &MeterSpec) -> Result<u64, Status> {
+    let request = ImportMetersRequest { meters: vec![meter.clone()], ..Default::default() };
+    let imported = bed.api.call(node, async |console| {
+        MetersClient::new(console.clone()).import(request).await?;
+        MetersClient::new(console).get(GetMeterRequest { name: meter.name.clone() }).await
+    });
+    Ok(imported.await?.id)
 }

@@ -23,9 +23,10 @@ pub use backlog::compare_counts;
 pub use billing::{bill_first_day, bill_last_day, bill_the_run, issued_runs};
 pub use commands::ask_for_outcomes;
 pub use feed::compare_feed;
+pub use imports::import_between_restores;
 pub use radio::read_broker_log;
 pub use registers::USER_REGISTER;
-pub use residents::names_at_end;
+pub use residents::{names_at_end, repeat_withdrawals};
 
 use super::testbed::Testbed;
 use crate::field::Field;

@@ -17,7 +17,7 @@ use tonic::{Response, Status};
 use super::Client;
 use crate::programs::Console;
 use crate::random::Random;
-use crate::suite::history::{Ms, TokenUse, now};
+use crate::suite::history::{Ms, Residents, TokenUse, now};
 use crate::suite::plant::RESIDENTS_BUILDING;
 use crate::suite::retry::retry;
 use crate::suite::testbed::Testbed;
@@ -56,7 +56,7 @@ pub async fn prepare(bed: &Testbed) -> Result<()> {
 
 /// `length` is about that of the run.
 pub async fn run(mut client: Client<'_>, length: Duration) {
-    let mut working = VecDeque::new();
+    let mut working = VecDeque::<Link>::new();
     let mut revoked = Vec::new();
     for home in (1..=HOMES).cycle() {
         if !client.pause(PAUSE.max(length / HOMES)).await {
@@ -66,10 +66,11 @@ pub async fn run(mut client: Client<'_>, length: Duration) {
         working.extend(create(&mut client, format!("R-{home}")).await.ok());
         if working.len() > LINKS
             && let Some(link) = working.pop_front()
+            && revoke(client.bed, &client.any_node(), &link.account).await.is_ok()
         {
-            revoked.extend(revoke(&mut client, link).await.ok());
+            revoked.push(RevokedLink { path: link.path, at: now() });
         }
-        let _ = erase(&mut client, format!("F-{home}")).await;
+        let _ = erase(client.bed, &client.any_node(), &format!("F-{home}")).await;
         let older = client.random.pick(&revoked);
         try_links(&mut client, revoked.iter().rev().take(TRIED).chain(older)).await;
     }
@@ -87,20 +88,32 @@ async fn create(client: &mut Client<'_>, account: String) -> Result<Link, Status
     Ok(Link { account, path: format!("/resident/{token}") })
 }
 
-async fn revoke(client: &mut Client<'_>, Link { account, path }: Link) -> Result<RevokedLink, Status> {
-    let request = AccountRequest { account };
-    let node = client.any_node();
-    client.bed.api.call(&node, async |console| DeliveryClient::new(console).revoke_links(request).await).await?;
-    Ok(RevokedLink { path, at: now() })
+async fn revoke(bed: &Testbed, node: &str, account: &str) -> Result<(), Status> {
+    let request = AccountRequest { account: account.to_owned() };
+    bed.api.call(node, async |console| DeliveryClient::new(console).revoke_links(request).await).await?;
+    bed.recorder.with(|history| history.residents.revocations.insert(account.to_owned(), now()));
+    Ok(())
 }
 
-async fn erase(client: &mut Client<'_>, account: String) -> Result<(), Status> {
-    let request = AccountRequest { account: account.clone() };
-    let node = client.any_node();
-    client.bed.api.call(&node, async |console| DeliveryClient::new(console).erase_account(request).await).await?;
-    client.bed.recorder.with(|history| {
-        history.residents.erasures.entry(account).or_insert_with(now);
+async fn erase(bed: &Testbed, node: &str, account: &str) -> Result<(), Status> {
+    let request = AccountRequest { account: account.to_owned() };
+    bed.api.call(node, async |console| DeliveryClient::new(console).erase_account(request).await).await?;
+    bed.recorder.with(|history| {
+        history.residents.erasures.entry(account.to_owned()).or_insert_with(now);
     });
+    Ok(())
+}
+
+/// Repeats the revocations and erasures that were answered from `since` on, as a person does after the restore of a whole plant.
+pub async fn repeat_withdrawals(bed: &Testbed, since: Ms) -> Result<()> {
+    let Residents { revocations, erasures, .. } = bed.recorder.with(|history| history.residents.clone());
+    let mut random = Random::new(bed.seed);
+    for (account, _) in revocations.iter().filter(|(_, at)| **at >= since) {
+        retry("a revocation", async || Ok(revoke(bed, &bed.api.any_node(&mut random), account).await?)).await?;
+    }
+    for (account, _) in erasures.iter().filter(|(_, at)| **at >= since) {
+        retry("an erasure", async || Ok(erase(bed, &bed.api.any_node(&mut random), account).await?)).await?;
+    }
     Ok(())
 }
 
