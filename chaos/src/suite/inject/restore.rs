@@ -38,6 +38,8 @@ pub async fn inject(injection: &Injection<'_>) -> Result<()> {
         hearth(bed, &["reading", "redecode", "--for", &selector, "--profile", DOUBLING_PROFILE, "--yes"]).await?;
     }
     injection.last().await;
+    // The manual says to check the clock first, and a restore refuses one that is behind.
+    let _right_clocks = bed.one_wrong_clock.lock().await;
     let mut machines = kill_all(bed, survivor).await?;
     injection.revert();
     let ((_, first), others) = machines.split_first_mut().context("a cluster without nodes")?;
