@@ -78,11 +78,12 @@ impl Slot<'_> {
                     || self.has_changed_hands() && !self.is_line_unused()
             }
             "node-stalled" => self.is_under(|fault| fault == Fault::Freeze),
-            // An owner reads such a slot, so the line has to have lost its owner, too.
+            // An owner reads such a slot, so the line has to have lost its owner, too, or the spool that reading.
             "duty-ended" => {
                 let mut imports = evidence.history.imports.iter();
                 let is_changed = imports.any(|import| import.meter == meter && import.span.meets(self.span));
-                is_changed && (is_shaken || self.has_changed_hands()) || self.is_under(Fault::reverts_state)
+                is_changed && (is_shaken || self.has_changed_hands() || self.is_lost_from_spool())
+                    || self.is_under(Fault::reverts_state)
             }
             "spool-damaged" => self.is_lost_from_spool(),
             "database-rollback" => self.may_be_lost_in_rollback(),
@@ -205,12 +206,7 @@ impl Slot<'_> {
     /// Its record can have been in a spool whose bits flipped, or that was emptied.
     fn is_lost_from_spool(&self) -> bool {
         let mut faults = self.evidence.history.faults.iter();
-        faults.any(|injected| match injected.fault {
-            Fault::FlipSpool => injected.span.widened(60_000, 0).meets(self.span),
-            Fault::EmptySpool => {
-                self.evidence.waiting_at(injected.episode, injected.span.to).is_some_and(|span| span.meets(self.span))
-            }
-            _ => false,
-        })
+        faults.any(|injected| injected.fault == Fault::FlipSpool && injected.span.widened(60_000, 0).meets(self.span))
+            || super::spool_losses::episode(self.evidence, self.span, |_| true).is_some()
     }
 }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use super::evidence::CLOCK_TOLERANCE;
 use super::{Evidence, Findings, readings};
 use crate::judge::answers::Given;
 use crate::radio::Delivery;
@@ -46,12 +47,23 @@ pub(super) fn of_delivery(evidence: &Evidence, delivery: &Delivery) -> Option<us
     episode(evidence, Span::new(delivery.began, delivery.ended), |node| own == node || own.is_empty())
 }
 
-fn episode(evidence: &Evidence, accepted: Span, is_its_node: impl Fn(&str) -> bool) -> Option<usize> {
-    let may_have_held = |injected: &&Injected| {
-        let waiting = evidence.waiting_at(injected.episode, injected.span.to);
-        waiting.is_some_and(|waiting| waiting.meets(accepted)) && is_its_node(&injected.target)
-    };
+/// The episode in which a spool was emptied that may have held what one of these nodes `accepted` then.
+pub(super) fn episode(evidence: &Evidence, accepted: Span, is_its_node: impl Fn(&str) -> bool) -> Option<usize> {
+    let may_have_held =
+        |injected: &&Injected| waiting(evidence, injected).meets(accepted) && is_its_node(&injected.target);
     emptyings(evidence).find(may_have_held).map(|injected| injected.episode)
+}
+
+/// When the records were made that waited in the spool: those of the episode, and older ones if its node last reported any.
+fn waiting(evidence: &Evidence, emptying: &Injected) -> Span {
+    let statuses = evidence.history.statuses.iter().rev().filter(|status| status.at <= emptying.span.from);
+    let mut oldest = statuses.filter(|status| !status.leader.is_empty()).filter_map(|status| {
+        let node = status.members.iter().find(|node| node.name == emptying.target && node.is_alive)?;
+        Some(if node.spooled > 0 { node.oldest_spooled.min(status.at) } else { status.at })
+    });
+    let began = evidence.history.episodes.get(emptying.episode).map_or(emptying.span.from, |episode| episode.span.from);
+    let from = oldest.next().map_or(began, |oldest| oldest.min(began));
+    Span::new(from - 2 * CLOCK_TOLERANCE, emptying.span.to)
 }
 
 fn emptyings<'a>(evidence: &Evidence<'a>) -> impl Iterator<Item = &'a Injected> {

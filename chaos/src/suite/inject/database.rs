@@ -69,22 +69,19 @@ async fn restore_dump(injection: &Injection<'_>) -> Result<()> {
     retry("the restore", async || machine.node.command("database restore", &[&file, "--yes"]).await).await.map(drop)
 }
 
-/// A dump may fail by another fault, and is then repeated. One that has met a newer partition fails the step.
+/// A dump may fail by another fault, and is then repeated. The step fails if one has met a newer partition, even if it began again.
 async fn dump_while_partitioning(injection: &Injection<'_>) -> Result<()> {
     let bed = injection.bed;
     let machine = bed.servers.first().context("a cluster without nodes")?.machine.lock().await;
     let [primary, _] = &*bed.database.servers.lock().await;
     let file = bed.dir.join("partitioning.dump").display().to_string();
     injection.begin();
+    let logged_before = std::fs::read(machine.node.log())?.len();
     let is_over = Cell::new(false);
     let dumps = async {
         let began = Instant::now();
-        let dump = async || match machine.node.command("database dump", &[&file]).await {
-            Err(error) if format!("{error:#}").contains(DEFINITION_CHANGED) => Ok(Err(error)),
-            done => done.map(|_| Ok(())),
-        };
         let done = loop {
-            let done = retry("the dump", dump).await.and_then(|done| done);
+            let done = retry("the dump", async || machine.node.command("database dump", &[&file]).await).await;
             if done.is_err() || began.elapsed() >= injection.step.lasts {
                 break done;
             }
@@ -105,6 +102,10 @@ async fn dump_while_partitioning(injection: &Injection<'_>) -> Result<()> {
         has_changed
     };
     let (dumped, has_changed) = tokio::join!(dumps, changes);
+    let log = std::fs::read(machine.node.log())?;
+    let logged = String::from_utf8_lossy(log.get(logged_before..).unwrap_or_default());
+    let met = logged.lines().find(|line| line.contains(DEFINITION_CHANGED));
+    ensure!(met.is_none(), "a snapshot has met a newer partition: {}", met.unwrap_or_default());
     dumped?;
     ensure!(has_changed, "no partition was changed");
     Ok(())
