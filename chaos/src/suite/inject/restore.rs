@@ -11,19 +11,25 @@ use super::Injection;
 use super::operator::{hearth, join, until};
 use crate::random::secret;
 use crate::suite::fault::Fault;
-use crate::suite::history::now;
+use crate::suite::history::{Ms, now};
 use crate::suite::plant::{DOUBLING_PROFILE, REDECODED_LINE};
 use crate::suite::retry::retry;
 use crate::suite::testbed::{Machine, Server, Testbed};
 use crate::suite::workload;
 
-/// The paths of what a restore needs.
+/// The files that a restore needs.
 struct Saved {
     backup: String,
     /// Only an encrypted backup has the keys of the radio meters.
     passphrase: String,
     /// For the whole plant.
-    dump: Option<String>,
+    dump: Option<Dump>,
+}
+
+struct Dump {
+    file: String,
+    /// It has every change that was answered before.
+    began: Ms,
 }
 
 /// Kills all nodes, and makes a new cluster of one, which the others join with their spools.
@@ -31,8 +37,8 @@ pub async fn inject(injection: &Injection<'_>) -> Result<()> {
     let bed = injection.bed;
     let survivor = injection.server()?;
     let saved = if injection.step.fault == Fault::Recover { None } else { Some(save(injection).await?) };
-    let has_dump = saved.as_ref().is_some_and(|saved| saved.dump.is_some());
-    if has_dump {
+    let dump = saved.as_ref().and_then(|saved| saved.dump.as_ref());
+    if dump.is_some() {
         // The restore takes these wrong values back, and those who follow the feed have to be told.
         let selector = format!("line={REDECODED_LINE}");
         hearth(bed, &["reading", "redecode", "--for", &selector, "--profile", DOUBLING_PROFILE, "--yes"]).await?;
@@ -54,11 +60,11 @@ pub async fn inject(injection: &Injection<'_>) -> Result<()> {
         first.node.command("recover", &["--yes"]).await?;
         start(bed, first).await?;
     }
+    if let Some(dump) = dump {
+        workload::repeat_withdrawals(bed, dump.began).await?;
+    }
     for (server, machine) in others {
         join(bed, server, machine, true).await?;
-    }
-    if has_dump {
-        workload::repeat_withdrawals(bed, injection.began.get()).await?;
     }
     keep_links(bed).await
 }
@@ -69,10 +75,11 @@ async fn save(injection: &Injection<'_>) -> Result<Saved> {
     let passphrase = bed.dir.join("passphrase").display().to_string();
     std::fs::write(&passphrase, secret()?).with_context(|| passphrase.clone())?;
     hearth(bed, &["backup", "create", &backup, "--passphrase-file", &passphrase]).await?;
-    let dump = (injection.step.fault == Fault::RestorePlant).then(|| format!("{backup}.dump"));
+    let dump =
+        (injection.step.fault == Fault::RestorePlant).then(|| Dump { file: format!("{backup}.dump"), began: now() });
     if let Some(dump) = &dump {
         let machine = injection.server()?.machine.lock().await;
-        retry("the dump", async || machine.node.command("database dump", &[dump]).await).await?;
+        retry("the dump", async || machine.node.command("database dump", &[&dump.file]).await).await?;
     }
     Ok(Saved { backup, passphrase, dump })
 }
@@ -95,7 +102,7 @@ async fn kill_all<'a>(bed: &'a Testbed, survivor: &Server) -> Result<Vec<(&'a Se
 async fn restore(bed: &Testbed, machine: &mut Machine, saved: &Saved) -> Result<()> {
     if let Some(dump) = &saved.dump {
         let _servers = bed.database.servers.lock().await;
-        retry("the restore", async || machine.node.command("database restore", &[dump, "--yes"]).await).await?;
+        retry("the restore", async || machine.node.command("database restore", &[&dump.file, "--yes"]).await).await?;
     }
     machine.wipe(true)?;
     machine.node.command("backup restore", &[&saved.backup, "--passphrase-file", &saved.passphrase, "--yes"]).await?;
