@@ -39,7 +39,7 @@ use base::clock::cluster_now;
 use base::config::Config;
 use base::metrics::Metrics;
 use cluster::Cluster;
-use flush::FlushService;
+use flush::{FlushService, Flusher};
 use status::leader_status::LeaderStatus;
 use status::meter_marks::MeterMarks;
 use tokio::sync::Notify;
@@ -47,7 +47,7 @@ use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
 /// For one term of leadership.
-#[derive(Debug, Clone)]
+#[derive(Debug)]
 pub struct Writer {
     pub cluster: Cluster,
     pub status: LeaderStatus,
@@ -56,7 +56,7 @@ pub struct Writer {
 }
 
 impl Writer {
-    /// `archived` is notified whenever the archive has been looked after.
+    /// Starts the tasks, and lets `flushes` drive them. `archived` is notified whenever the archive has been looked after.
     pub fn start(
         &self,
         tasks: &mut JoinSet<()>,
@@ -74,9 +74,16 @@ impl Writer {
         }
         let ((history, jobs), keep_ended) =
             (history::History::new(&self.config.mysql), self.config.commands.keep_ended);
-        let pipeline = pipeline::Pipeline::new(self.clone());
-        flushes.begin_term(pipeline.flusher(history.clone()));
-        tasks.spawn(pipeline.run(metrics, jobs, marks));
+        let pipeline = pipeline::Pipeline::new(cluster(), status(), config());
+        flushes.begin_term(Flusher {
+            cluster: cluster(),
+            status: status(),
+            history: history.clone(),
+            generations: pipeline.generations.clone(),
+            pull_now: pipeline.pull_now.clone(),
+            stop: stop(),
+        });
+        tasks.spawn(pipeline.run(metrics, jobs, marks, stop()));
         tasks.spawn(shared_ids::run(cluster(), status(), config(), stop()));
         tasks.spawn(ended_commands::run(cluster(), history.clone(), keep_ended, stop()));
         tasks.spawn(audit_log::run(cluster(), history, stop()));

@@ -35,9 +35,11 @@ mod write_loop;
 
 use std::sync::Arc;
 
+use base::config::Config;
 use base::metrics::Metrics;
 use batch_queue::batch_queue;
 use checkpoints::Checkpoints;
+use cluster::Cluster;
 use connection::Connection;
 use database_log::DatabaseLog;
 use database_report::DatabaseReport;
@@ -46,45 +48,40 @@ use protocol::api::admin::DatabaseStatus;
 use protocol::api::admin::database_status::State as DatabaseState;
 pub(super) use replay::{Generation, Generations};
 use spool_puller::{SpoolPullers, WaitingRecords};
+use status::leader_status::LeaderStatus;
 use status::meter_marks::MeterMarks;
 use tokio::sync::{mpsc, watch};
+use tokio_util::sync::CancellationToken;
 use write_loop::WriteLoop;
 
-use crate::Writer;
-use crate::flush::Flusher;
-use crate::history::{History, HistoryJob};
+use crate::history::HistoryJob;
 
 /// The pipeline of one term, before it runs.
 pub(super) struct Pipeline {
-    writer: Writer,
+    cluster: Cluster,
+    leader_status: LeaderStatus,
+    config: Arc<Config>,
     checkpoints: Checkpoints,
-    generations: Generations,
-    pull_now: watch::Sender<()>,
+    pub(super) generations: Generations,
+    /// Ends the pauses of the pullers.
+    pub(super) pull_now: watch::Sender<()>,
 }
 
 impl Pipeline {
-    pub(super) fn new(writer: Writer) -> Self {
-        let (checkpoints, generations) = Checkpoints::new(DatabaseLog::new(writer.cluster.clone()));
-        Self { writer, checkpoints, generations, pull_now: watch::Sender::new(()) }
+    pub(super) fn new(cluster: Cluster, leader_status: LeaderStatus, config: Arc<Config>) -> Self {
+        let (checkpoints, generations) = Checkpoints::new(DatabaseLog::new(cluster.clone()));
+        Self { cluster, leader_status, config, checkpoints, generations, pull_now: watch::Sender::new(()) }
     }
 
-    /// Returns what flushes this pipeline, whose connection takes the jobs of `history`.
-    pub(super) fn flusher(&self, history: History) -> Flusher {
-        let Writer { cluster, status, stop, .. } = self.writer.clone();
-        Flusher {
-            cluster,
-            status,
-            history,
-            generations: self.generations.clone(),
-            pull_now: self.pull_now.clone(),
-            stop,
-        }
-    }
-
-    /// Writes until the term ends, also what comes for the `archive`. `marks` is told those of each newest reading.
-    pub(super) async fn run(self, metrics: Metrics, archive: mpsc::Receiver<HistoryJob>, marks: MeterMarks) {
-        let Self { writer, checkpoints, generations, pull_now } = self;
-        let Writer { cluster, status: leader_status, config, stop } = writer;
+    /// Writes until `stop`, also what comes for the `archive`. `marks` is told those of each newest reading.
+    pub(super) async fn run(
+        self,
+        metrics: Metrics,
+        archive: mpsc::Receiver<HistoryJob>,
+        marks: MeterMarks,
+        stop: CancellationToken,
+    ) {
+        let Self { cluster, leader_status, config, checkpoints, generations, pull_now } = self;
         if config.mysql.endpoints.is_empty() {
             leader_status
                 .set_database(DatabaseStatus { state: DatabaseState::None.into(), ..DatabaseStatus::default() });
