@@ -23,17 +23,19 @@ pub fn stored_once(evidence: &Evidence, findings: &mut Findings) {
     add(findings, &missing);
     add(findings, &evidence.matched.doubled);
     add(findings, &evidence.pushed.doubled());
-    spool_losses::check(evidence, findings);
+    let missing_polls =
+        |episode| unstored(evidence, |one| spool_losses::of_reading(evidence, one) == Some(episode)).missing.len();
+    spool_losses::check(evidence, findings, missing_polls);
 }
 
 /// Of so many accepted readings, these have no row.
-pub(super) struct Unstored {
+struct Unstored {
     checked: usize,
-    pub(super) missing: Vec<Finding>,
+    missing: Vec<Finding>,
 }
 
 /// Looks for the rows of the accepted readings that are `chosen`.
-pub(super) fn unstored(evidence: &Evidence, chosen: impl Fn(&Given) -> bool) -> Unstored {
+fn unstored(evidence: &Evidence, chosen: impl Fn(&Given) -> bool) -> Unstored {
     let mut given = evidence.given.clone();
     let nameless = stored_without_name(evidence);
     let is_nameless = |one: &Given| nameless.contains(&(one.meter.as_str(), one.values.volume_millilitre));

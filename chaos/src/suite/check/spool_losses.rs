@@ -3,19 +3,18 @@
 use std::collections::BTreeSet;
 
 use super::evidence::CLOCK_TOLERANCE;
-use super::{Evidence, Findings, readings};
+use super::{Evidence, Findings};
 use crate::judge::answers::Given;
 use crate::radio::Delivery;
 use crate::suite::fault::Fault;
 use crate::suite::history::{Injected, Span};
 
-/// No more readings are missing of an episode than hearth has reported as lost in it.
-pub(super) fn check(evidence: &Evidence, findings: &mut Findings) {
+/// No more readings are missing of an episode than hearth has reported as lost in it. `missing_polls` counts the polled ones of an episode.
+pub(super) fn check(evidence: &Evidence, findings: &mut Findings, missing_polls: impl Fn(usize) -> usize) {
     let history = evidence.history;
     let episodes: BTreeSet<_> = emptyings(evidence).map(|injected| injected.episode).collect();
     for episode in episodes {
-        let polled = readings::unstored(evidence, |reading| of_reading(evidence, reading) == Some(episode));
-        let missing = polled.missing.len() + unstored_slots(evidence, episode);
+        let missing = missing_polls(episode) + unstored_slots(evidence, episode);
         let reported = history.spool_losses.get(&episode).copied().unwrap_or(0);
         let at = history.episodes.get(episode).map_or(0, |episode| episode.span.from);
         findings.expect(missing as u64 <= reported, at, || {

@@ -39,6 +39,9 @@ pub async fn play(bed: &Testbed, field: &Field, episode: usize, step: &Step) {
         Group::Process | Group::Disk | Group::Clock => machine::inject(&injection).await,
         Group::Network => network::inject(&injection).await,
         Group::Database => database::inject(&injection).await,
+        Group::Operator if matches!(step.fault, Fault::Restore | Fault::RestorePlant | Fault::Recover) => {
+            restore::inject(&injection).await
+        }
         Group::Operator => operator::inject(&injection).await,
         Group::Meters => meters::inject(&injection, field).await,
         Group::Broker => broker::inject(&injection).await,

@@ -4,7 +4,7 @@
 use anyhow::{Context, Result, bail, ensure};
 use serde_json::Value;
 
-use super::{Injection, restore};
+use super::Injection;
 use crate::suite::fault::Fault;
 use crate::suite::history::{ClusterStatus, now};
 use crate::suite::retry::retry;
@@ -42,7 +42,6 @@ pub async fn inject(injection: &Injection<'_>) -> Result<()> {
             hearth(bed, &["authority", "replace", "--yes"]).await?;
             hearth(bed, &["authority", "remove-old", "--yes"]).await
         }
-        Fault::Restore | Fault::RestorePlant | Fault::Recover => restore::inject(injection).await,
         Fault::SwitchVersion => switch_version(injection).await,
         other => bail!("{other} is no action of an operator"),
     }

@@ -35,6 +35,8 @@ struct Dump {
 /// Kills all nodes, and makes a new cluster of one, which the others join with their spools.
 pub async fn inject(injection: &Injection<'_>) -> Result<()> {
     let bed = injection.bed;
+    let _only = bed.one_operator.lock().await;
+    injection.begin();
     let survivor = injection.server()?;
     let saved = if injection.step.fault == Fault::Recover { None } else { Some(save(injection).await?) };
     let dump = saved.as_ref().and_then(|saved| saved.dump.as_ref());
