@@ -5,8 +5,8 @@
 
 use std::time::Duration;
 
-use super::UnixMillis;
 use super::recovery::LastIds;
+use super::{State, UnixMillis};
 
 /// 2026-01-01.
 const EPOCH: UnixMillis = UnixMillis(1_767_225_600_000);
@@ -94,11 +94,18 @@ pub fn run_delay(number: u64, now: UnixMillis) -> Duration {
     if delay <= RUN_DELAY_MAX { delay } else { Duration::ZERO }
 }
 
-/// Returns the id of a command that is `skipped` above `last`, or a lower one if that would outrun the clock.
-pub(super) fn skip_commands(last: u64, skipped: u64, now: UnixMillis) -> u64 {
-    let wanted = last.saturating_add(skipped);
-    let by_clock = Unit::Microsecond.since_epoch(now);
-    if last < by_clock { wanted.min(by_clock) } else { wanted }
+impl State {
+    /// Skips the command ids that an unverified state may have lost, since valves must move while the database is away. It skips as many
+    /// as the cluster is old in milliseconds: no lost history has come that far, unless it averaged a thousand commands a second. It
+    /// stops at the clock, which no history has passed.
+    pub(super) fn skip_unverified_command_ids(&mut self, at: UnixMillis) {
+        let Some(unverified) = self.recovery.unverified else { return };
+        let age_ms = at.0.saturating_sub(self.membership.created_at.0);
+        let by_age = unverified.last_command.saturating_add(age_ms);
+        let by_clock = Unit::Microsecond.since_epoch(at);
+        let skipped = if unverified.last_command < by_clock { by_age.min(by_clock) } else { by_age };
+        self.commands.next_command = self.commands.next_command.max(skipped);
+    }
 }
 
 #[cfg(test)]

@@ -14,7 +14,6 @@ mod restore;
 use protocol::meter::{Action, CommandId, MeterId};
 
 use super::command::{Command, Outcome};
-use super::numbering::skip_commands;
 use super::{Entry, LogPosition, Reply, State, UnixMillis};
 
 /// How the state relates to the database.
@@ -141,16 +140,6 @@ impl State {
         let held =
             |unverified: Unverified| self.commands.commands.values().filter(move |command| unverified.holds(command));
         self.recovery.unverified.into_iter().flat_map(held)
-    }
-
-    /// Valves must move while the database is away. An unverified state skips as many command ids as the cluster is old in
-    /// milliseconds: no lost history has come that far, unless it averaged a thousand commands a second.
-    pub(super) fn skip_unverified_command_ids(&mut self, at: UnixMillis) {
-        if let Some(unverified) = self.recovery.unverified {
-            let age_ms = at.0.saturating_sub(self.membership.created_at.0);
-            let skipped = skip_commands(unverified.last_command, age_ms, at);
-            self.commands.next_command = self.commands.next_command.max(skipped);
-        }
     }
 
     pub(super) fn change_recovery(&mut self, position: LogPosition, at: UnixMillis, change: &RecoveryChange) -> Reply {
