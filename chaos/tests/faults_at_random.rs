@@ -38,7 +38,7 @@ fn a_minute_of_faults_breaks_no_promise_and_exercises_every_one() {
     let Some(()) = has_programs() else { return };
     let dir = tempfile::tempdir().unwrap().keep();
     let (code, summary) = chaos(
-        "run --seed 1 --minutes 1.1 --faults freeze,cut-peers,power-loss-all,database-replica,restore-plant,kill",
+        "run --seed 1 --minutes 1.2 --faults freeze,cut-peers,power-loss-all,database-replica,restore-plant,kill",
         &dir,
         None,
     );
