@@ -78,11 +78,11 @@ impl Slot<'_> {
                     || self.has_changed_hands() && !self.is_line_unused()
             }
             "node-stalled" => self.is_under(|fault| fault == Fault::Freeze),
-            // An owner reads such a slot, so the line has to have lost its owner, too, or the spool that reading.
+            // An owner reads such a slot, so the line has to have lost its owner, too, or an emptied spool held its reading.
             "duty-ended" => {
                 let mut imports = evidence.history.imports.iter();
                 let is_changed = imports.any(|import| import.meter == meter && import.span.meets(self.span));
-                is_changed && (is_shaken || self.has_changed_hands() || self.is_lost_from_spool())
+                is_changed && (is_shaken || self.has_changed_hands() || self.is_in_emptied_spool())
                     || self.is_under(Fault::reverts_state)
             }
             "spool-damaged" => self.is_lost_from_spool(),
@@ -207,6 +207,11 @@ impl Slot<'_> {
     fn is_lost_from_spool(&self) -> bool {
         let mut faults = self.evidence.history.faults.iter();
         faults.any(|injected| injected.fault == Fault::FlipSpool && injected.span.widened(60_000, 0).meets(self.span))
-            || super::spool_losses::episode(self.evidence, self.span, |_| true).is_some()
+            || self.is_in_emptied_spool()
+    }
+
+    /// Whether its record can have been in a spool that was emptied.
+    fn is_in_emptied_spool(&self) -> bool {
+        super::spool_losses::episode(self.evidence, self.span, |_| true).is_some()
     }
 }
