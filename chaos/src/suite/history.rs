@@ -145,7 +145,7 @@ pub struct FeedGap {
     pub at: Ms,
     /// So many rows had arrived before it.
     pub rows_before: usize,
-    /// Those from this slot on are to be replaced by an export.
+    /// The first slot whose readings are to be replaced by an export.
     pub from: u64,
 }
 

@@ -28,7 +28,7 @@ pub fn stored_once(evidence: &Evidence, findings: &mut Findings) {
     spool_losses::check(evidence, findings, missing_polls);
 }
 
-/// Of so many accepted readings, these have no row.
+/// The accepted readings that have no row, and how many were checked.
 struct Unstored {
     checked: usize,
     missing: Vec<Finding>,

@@ -40,7 +40,7 @@ pub(super) fn of_reading(evidence: &Evidence, reading: &Given) -> Option<usize> 
     episode(evidence, span, |node| evidence.with_meter(&reading.meter, span).any(|exchange| exchange.node == node))
 }
 
-/// The same for an acknowledged delivery. The broker does not say which node has acknowledged.
+/// The episode in which the spool was emptied that may have held this delivery. The broker does not say which node has acknowledged.
 pub(super) fn of_delivery(evidence: &Evidence, delivery: &Delivery) -> Option<usize> {
     let own = delivery.acknowledged_by.as_ref()?;
     episode(evidence, Span::new(delivery.began, delivery.ended), |node| own == node || own.is_empty())

@@ -127,7 +127,7 @@ impl BillingStore {
         Ok((keys.iter().map(|key| String::from_utf8_lossy(key).into_owned()).collect(), total))
     }
 
-    /// Of the accounts that were erased or have had links revoked, at most `limit` that changed last, and not before `since`.
+    /// Returns the contacts of accounts that were erased or had links revoked: the `limit` that changed last, and none from before `since`.
     pub async fn contacts_with_withdrawals(
         &mut self,
         since: u64,

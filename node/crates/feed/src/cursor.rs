@@ -29,7 +29,7 @@ struct Mark {
     token: u32,
     /// When the batch was committed, Unix seconds.
     at_s: u64,
-    /// Of those pages, and at most `at_s`.
+    /// The oldest slot of those pages, Unix seconds; at most `at_s`.
     oldest_slot_s: u64,
 }
 
@@ -56,7 +56,7 @@ impl Mark {
         batches.iter().copied().find(|batch| batch.batch == self.batch && batch.token as u32 == self.token)
     }
 
-    /// Without its token.
+    /// Returns the number and time of the mark's batch, without its token.
     fn position(self) -> FeedPosition {
         FeedPosition { batch: self.batch, at: self.at_s.saturating_mul(1_000), ..FeedPosition::default() }
     }

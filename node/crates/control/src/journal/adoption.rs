@@ -42,7 +42,7 @@ pub async fn adopt(cluster: &Cluster, store: &mut BillingStore) -> Result<(), Jo
     Ok(store.commit().await?)
 }
 
-/// The same in the open transaction. No other change commits until that ends.
+/// Adopts what is due in the open transaction. No other change commits until that ends.
 pub async fn adopt_in_transaction(cluster: &Cluster, store: &mut BillingStore) -> Result<(), JournalError> {
     if cluster.state().state.level < FeatureLevel::ADOPTED_CHANGES {
         return Ok(());

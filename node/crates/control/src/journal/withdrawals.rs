@@ -29,7 +29,7 @@ pub(super) enum Action {
     RemoveEmail,
     /// Raises the generation of the account's links to this one, and erases the account if it had a lower one.
     KeepErased(u32),
-    /// The same without the erasure.
+    /// Raises the generation of the account's links to this one.
     KeepRevoked(u32),
 }
 
