@@ -23,7 +23,7 @@ use crate::ledger::{Speaker, Values};
 use crate::partitions::split_first_partition;
 use crate::programs::{Cluster, MariaDb};
 use crate::random::mix;
-use crate::town::{DAY_S, Town, date};
+use crate::town::{Climate, DAY_S, Town, date};
 
 const METERS_IN_A_BUILDING: u32 = 40;
 const DAYS_AGO: u32 = 20;
@@ -67,7 +67,7 @@ pub async fn run(hearth: &Path, options: &Options, seed: u64, dir: &Path) -> Res
     let mut conn = Conn::new(Opts::from_url(&server.url())?).await.context("the database")?;
     let has_days = "SELECT COUNT(*) > 1 FROM information_schema.partitions WHERE table_name = 'missed'";
     until(&mut conn, has_days).await?;
-    let town = Town::settle(field(options, seed, dir)?, Stamp::now(), DAYS_AGO + 1, 1.0..2.0);
+    let town = Town::settle(field(options, seed, dir)?, Climate::Winter, Stamp::now(), DAYS_AGO + 1, 1.0..2.0);
     let day = town.today - i64::from(DAYS_AGO) * DAY_S;
     split_first_partition(&mut conn, [[date(day), date(day + DAY_S)]].into_iter()).await?;
     write_day(&mut conn, &town, day).await?;

@@ -19,9 +19,10 @@ use tokio::time::{MissedTickBehavior, interval};
 
 use super::client::NodeProcesses;
 use super::events::EventLog;
-use super::operations::{Demo, Operation};
+use super::operations::{ANY, Demo, Operation};
 use super::screen::{Content, draw};
 use super::signals::StopSignals;
+use super::supply::Change;
 use super::valves::Valves;
 use super::view::View;
 
@@ -46,6 +47,7 @@ enum Key {
     Restart,
     Add,
     Database,
+    Supply,
     Valve,
     Quit,
 }
@@ -60,6 +62,7 @@ const fn key(code: KeyCode, modifiers: KeyModifiers) -> Option<Key> {
         KeyCode::Char('r') => Some(Key::Restart),
         KeyCode::Char('a') => Some(Key::Add),
         KeyCode::Char('d') => Some(Key::Database),
+        KeyCode::Char('s') => Some(Key::Supply),
         KeyCode::Char('v') => Some(Key::Valve),
         KeyCode::Char('q') => Some(Key::Quit),
         _ => None,
@@ -187,6 +190,7 @@ impl Screen {
             Key::Restart => self.ask_for(Some(Operation::RestartAll)),
             Key::Add => self.ask_for(Some(Operation::AddNode)),
             Key::Database => self.ask_for(None),
+            Key::Supply => self.ask_for(Some(Operation::Supply { station: ANY.to_owned(), change: Change::Toggle })),
             Key::Valve => self.move_next_valve(),
             Key::Quit => {}
         }
@@ -223,7 +227,7 @@ mod tests {
 
     #[test]
     fn every_key_of_the_screen_stands_for_something_and_control_c_quits() {
-        for letter in "klradvq".chars() {
+        for letter in "klradsvq".chars() {
             assert!(key(KeyCode::Char(letter), KeyModifiers::NONE).is_some(), "{letter}");
         }
         assert_eq!(key(KeyCode::Char('c'), KeyModifiers::CONTROL), Some(Key::Quit));

@@ -25,6 +25,7 @@ mod screen;
 mod script;
 mod signals;
 mod spare;
+mod supply;
 mod valves;
 mod view;
 
@@ -37,6 +38,7 @@ use humantime_serde::re::humantime::parse_duration;
 
 use crate::field::generate::Numbers;
 use crate::judge::Report;
+use crate::town::Climate;
 use directory::Directory;
 use events::{EventLog, print_line};
 use operations::{Demo, Plan};
@@ -82,6 +84,9 @@ pub struct Args {
     /// Days of readings before today; 0 also leaves out households, weather and the tariff
     #[arg(long, default_value_t = 62, value_parser = clap::value_parser!(u32).range(..=365))]
     history_days: u32,
+    /// The town's weather over the year
+    #[arg(long, value_enum, default_value_t = Climate::Seasons)]
+    climate: Climate,
     /// More settings for every node, as in its configuration
     #[arg(long, value_name = "FILE")]
     settings: Option<PathBuf>,
@@ -168,7 +173,7 @@ fn plan(args: &Args) -> Result<Plan> {
     let read = |file: &PathBuf| std::fs::read_to_string(file).with_context(|| format!("settings {}", file.display()));
     let settings = args.settings.as_ref().map(read).transpose()?.unwrap_or_default();
     let radio_buildings = args.radio_buildings.unwrap_or(lines / LINES_PER_RADIO_BUILDING) as usize;
-    Ok(Plan { hearth, nodes, field, radio_buildings, history_days: args.history_days, settings })
+    Ok(Plan { hearth, nodes, field, radio_buildings, climate: args.climate, history_days: args.history_days, settings })
 }
 
 /// Shows the demo, plays the script or waits; the inner result is how that went.

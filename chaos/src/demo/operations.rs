@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!   open:    database | (field, first node --> others join) --> lines and meters imported --> see `past`
-//!   perform: add, kill and restart nodes, stop and start the database, move a valve
+//!   perform: add, kill and restart nodes, stop and start the database, move a valve, let a supply fail
 //!   close:   see `ending`
 //! ```
 
@@ -26,14 +26,14 @@ use super::gateways::Gateways;
 use super::past::{Findings, Past};
 use super::valves::Valves;
 use super::view::{ClusterView, View, Watcher};
-use super::{schedules, spare};
+use super::{schedules, spare, supply};
 use crate::clock::{MICROS_PER_SECOND, Stamp};
 use crate::field::Field;
 use crate::field::generate::{self, Numbers};
 use crate::programs::{Cluster, Host, MariaDb, node_address};
 use crate::radio::Record;
 use crate::random::secret;
-use crate::town::Town;
+use crate::town::{Climate, Town};
 
 /// For the first node to lead.
 const LEAD_LIMIT: Duration = Duration::from_secs(30);
@@ -56,8 +56,8 @@ const BUFFER_POOL_MIB: u32 = 64;
 /// When the faults of the town began.
 const FAULTS_DAYS_AGO: Range<f64> = 5.0..14.0;
 
-/// Stands for a meter that has a valve.
-const ANY: &str = "any";
+/// Stands for a meter that has a valve, or for a station.
+pub(super) const ANY: &str = "any";
 
 /// Something to be done to the cluster, by a script or by a key.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -83,6 +83,12 @@ pub(super) enum Operation {
         /// Where to.
         action: Action,
     },
+    /// A station's supply fails, or comes back.
+    Supply {
+        /// Its name, or [`ANY`].
+        station: String,
+        change: supply::Change,
+    },
 }
 
 /// What a demo is made of.
@@ -95,6 +101,7 @@ pub(super) struct Plan {
     /// The simulated field; its directory and whom its units call are added here.
     pub(super) field: Numbers,
     pub(super) radio_buildings: usize,
+    pub(super) climate: Climate,
     pub(super) history_days: u32,
     /// More settings for every node.
     pub(super) settings: String,
@@ -158,7 +165,7 @@ impl Demo {
         let node_settings: Vec<_> = called.iter().map(|units| settings(&database, *units, &more)).collect();
         let numbers = Numbers { dir: directory.path().join("field"), call: called, ..plan.field.clone() };
         let began = Stamp::now();
-        let town = Town::settle(generate::config(&numbers)?, began, plan.history_days, FAULTS_DAYS_AGO);
+        let town = Town::settle(generate::config(&numbers)?, plan.climate, began, plan.history_days, FAULTS_DAYS_AGO);
         let town = Arc::new(town.with_district(plan.radio_buildings));
         let mut cluster = Cluster::new(&plan.hearth, directory.path());
         let processes = NodeProcesses::default();
@@ -261,6 +268,7 @@ impl Demo {
                 let meter = if meter == ANY { first()? } else { meter };
                 self.valves.operate(&meter, action).await
             }
+            Operation::Supply { station, change } => supply::change(&self.town, &station, change, &self.events),
         };
         self.processes.update(self.cluster.nodes());
         done

@@ -24,7 +24,8 @@ use super::view::ClusterView;
 /// A view older than this is called old.
 const OLD: Duration = Duration::from_secs(2);
 /// The keys, as shown.
-const KEYS: &str = " ↑↓ select  k kill  l kill leader  r restart all  a add a node  d database off/on  v valve  q quit";
+const KEYS: &str =
+    " ↑↓ select  k kill  l kill leader  r restart all  a add node  d database  s supply  v valve  q quit";
 
 /// What is drawn.
 #[derive(Debug)]

@@ -15,6 +15,7 @@ use tokio::time::sleep;
 
 use super::events::EventLog;
 use super::operations::{Demo, Operation};
+use super::supply::Change;
 use super::view::{ClusterView, wall_now};
 
 /// For so many rows to be stored.
@@ -51,6 +52,7 @@ Script, one step a line; empty lines and lines with # are passed over:
   restart all                     start every killed node again
   stop database, start database
   valve METER close | open        and wait until the meter itself has done it; METER may be `any`
+  supply STATION fail | restore   the station's water falls to 30 °C, or is hot again; STATION may be `any`
   pause DURATION                  15s, 2m ..
 Each await has a time limit; a step that fails ends the demo with exit code 1.
 
@@ -135,6 +137,12 @@ fn operation(words: &[&str]) -> Option<Operation> {
         ["start", "database"] => Some(Operation::StartDatabase),
         ["valve", meter, "close"] => Some(Operation::Valve { meter: (*meter).to_owned(), action: Action::ValveClose }),
         ["valve", meter, "open"] => Some(Operation::Valve { meter: (*meter).to_owned(), action: Action::ValveOpen }),
+        ["supply", station @ .., "fail"] => {
+            Some(Operation::Supply { station: station.join(" "), change: Change::Fail })
+        }
+        ["supply", station @ .., "restore"] => {
+            Some(Operation::Supply { station: station.join(" "), change: Change::Restore })
+        }
         _ => None,
     }
 }
@@ -284,6 +292,14 @@ mod tests {
                 Step::Operation(Operation::Valve { meter: "M1".to_owned(), action: Action::ValveClose }),
             ),
             ("valve M1 open", Step::Operation(Operation::Valve { meter: "M1".to_owned(), action: Action::ValveOpen })),
+            (
+                "supply Mill 2 fail",
+                Step::Operation(Operation::Supply { station: "Mill 2".into(), change: Change::Fail }),
+            ),
+            (
+                "supply any restore",
+                Step::Operation(Operation::Supply { station: "any".into(), change: Change::Restore }),
+            ),
             ("pause 15s", Step::Pause(Duration::from_secs(15))),
         ];
         for (text, step) in steps {

@@ -79,7 +79,9 @@ mod tests {
     use std::collections::HashSet;
 
     use super::*;
-    use crate::field::load::{Consumer, Curve, Scale, Wave};
+    use crate::field::curve::{Curve, Wave};
+    use crate::field::load::{Consumer, Scale};
+    use crate::field::supply::Supply;
 
     const NOW: i64 = 1_800_000_000;
     const STEPS: Resolution =
@@ -88,8 +90,9 @@ mod tests {
     /// 1 kW, behind a meter that counts this share of it from [`NOW`] on.
     fn gauge(counted: Amounts) -> Gauge {
         let supply = Curve { mean: 70.0, waves: vec![Wave { amplitude: 5.0, period_s: 9_000.0, rises_at: 0.0 }] };
-        let home = Consumer { power: Curve { mean: 1000.0, waves: Vec::new() }, cooling: 30.0, scale: Scale::NEUTRAL };
-        let load = Load::new(&Arc::new(supply), vec![Arc::new(home)], BIRTH_S as f64);
+        let power = Curve::constant(1000.0);
+        let home = Consumer { usual_power: power.clone(), power, cooling: 30.0, scale: Scale::NEUTRAL };
+        let load = Load::new(&Arc::new(Supply::new(supply)), vec![Arc::new(home)], BIRTH_S as f64);
         Gauge::new(Arc::new(Load { counted: Scale::change(NOW as f64, counted), ..load }), STEPS)
     }
 

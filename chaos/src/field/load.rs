@@ -3,54 +3,14 @@
 //!
 //! Times are Unix seconds.
 
-use std::f64::consts::TAU;
 use std::sync::Arc;
 
-use super::physics::{BIRTH_S, JOULE_PER_ML_K};
+use super::curve::Curve;
+use super::physics::JOULE_PER_ML_K;
+use super::supply::Supply;
 
-/// The share of a consumer's mean flow that does not follow its load.
+/// The share of a consumer's usual flow that does not follow its load.
 const STEADY_FLOW: f64 = 0.4;
-
-/// A sine wave.
-#[derive(Debug, Clone, Copy, PartialEq)]
-pub struct Wave {
-    pub amplitude: f64,
-    pub period_s: f64,
-    /// A moment at which it rises through zero.
-    pub rises_at: f64,
-}
-
-impl Wave {
-    fn angle(&self, at: f64) -> f64 {
-        TAU * (at - self.rises_at) / self.period_s
-    }
-}
-
-/// A mean with waves around it.
-#[derive(Debug, Clone, PartialEq)]
-pub struct Curve {
-    pub mean: f64,
-    pub waves: Vec<Wave>,
-}
-
-impl Curve {
-    /// A curve around `mean` that has this one's waves, times `slope`.
-    #[must_use]
-    pub fn follower(&self, mean: f64, slope: f64) -> Self {
-        let waves = self.waves.iter().map(|wave| Wave { amplitude: slope * wave.amplitude, ..*wave }).collect();
-        Self { mean, waves }
-    }
-
-    pub fn at(&self, at: f64) -> f64 {
-        self.mean + self.waves.iter().map(|wave| wave.amplitude * wave.angle(at).sin()).sum::<f64>()
-    }
-
-    /// An antiderivative, which is near zero when the registers began.
-    pub fn integral(&self, at: f64) -> f64 {
-        let of_wave = |wave: &Wave| wave.amplitude * wave.period_s / TAU * wave.angle(at).cos();
-        self.mean * (at - BIRTH_S as f64) - self.waves.iter().map(of_wave).sum::<f64>()
-    }
-}
 
 /// Heat and water: as totals in J and mL, or as rates in W and mL/s.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
@@ -109,31 +69,32 @@ impl Scale {
 pub struct Consumer {
     /// W, never below zero.
     pub power: Curve,
-    /// K, at the mean power.
+    /// W: the power without its swings by weather and habit.
+    pub usual_power: Curve,
+    /// K, at the usual power.
     pub cooling: f64,
     pub scale: Scale,
 }
 
 impl Consumer {
-    /// Flow is linear in power, and so volume is in energy. `steady` is the heat at the mean power.
+    /// Flow is linear in power, and so volume is in energy. `steady` is the heat at the usual power.
     fn amounts(&self, heat: f64, steady: f64) -> Amounts {
         Amounts { heat, water: (STEADY_FLOW * steady + (1.0 - STEADY_FLOW) * heat) / JOULE_PER_ML_K / self.cooling }
     }
 
     fn rates(&self, at: f64) -> Amounts {
-        self.scale.rates(at, self.amounts(self.power.at(at), self.power.mean))
+        self.scale.rates(at, self.amounts(self.power.at(at), self.usual_power.at(at)))
     }
 
     fn totals(&self, at: f64) -> Amounts {
-        self.scale.totals(at, |at| self.amounts(self.power.integral(at), self.power.mean * (at - BIRTH_S as f64)))
+        self.scale.totals(at, |at| self.amounts(self.power.integral(at), self.usual_power.integral(at)))
     }
 }
 
 /// Everything behind one meter, and how the meter errs.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Load {
-    /// °C.
-    pub supply: Arc<Curve>,
+    pub supply: Arc<Supply>,
     pub consumers: Vec<Arc<Consumer>>,
     /// What had passed before the meter was installed.
     pub before_meter: Amounts,
@@ -146,21 +107,31 @@ pub struct Load {
 
 impl Load {
     /// Behind a sound meter with an open valve, which showed zero when it was `installed`.
-    pub fn new(supply: &Arc<Curve>, consumers: Vec<Arc<Consumer>>, installed: f64) -> Self {
+    pub fn new(supply: &Arc<Supply>, consumers: Vec<Arc<Consumer>>, installed: f64) -> Self {
         let (supply, before_meter) = (Arc::clone(supply), passed(&consumers, installed));
         Self { supply, consumers, before_meter, counted: Scale::NEUTRAL, swapped_from: None, closed_from: None }
     }
 
     /// What the meter's registers show.
     pub fn totals(&self, at: f64) -> Amounts {
-        self.counted.totals(at, |at| passed(&self.consumers, at).with(self.before_meter, |all, before| all - before))
+        self.counted.totals(at, |at| {
+            let wanted = passed(&self.consumers, at).with(self.before_meter, |all, before| all - before);
+            let lost = self.supply.heat_lost(at, |at| passed(&self.consumers, at).heat);
+            Amounts { heat: wanted.heat - lost, ..wanted }
+        })
+    }
+
+    /// The power and flow that its consumers take from a sound supply.
+    pub fn wanted(&self, at: f64) -> Amounts {
+        Amounts::sum(self.consumers.iter().map(|consumer| consumer.rates(at)))
     }
 
     /// The meter's power and flow, and its supply and return temperature.
     pub fn moment(&self, at: f64) -> (Amounts, [f64; 2]) {
-        let rates = Amounts::sum(self.consumers.iter().map(|consumer| consumer.rates(at)));
+        let wanted = self.wanted(at);
+        let rates = Amounts { heat: self.supply.power(at, wanted.heat), ..wanted };
         let cooling = if rates.water > 0.0 { rates.heat / JOULE_PER_ML_K / rates.water } else { 0.0 };
-        let supply = self.supply.at(at);
+        let supply = self.supply.celsius(at);
         let is_swapped = self.swapped_from.is_some_and(|from| at >= from);
         let sensors = if is_swapped { [supply - cooling, supply] } else { [supply, supply - cooling] };
         (self.counted.rates(at, rates), sensors)

@@ -12,6 +12,7 @@
 pub mod calendar;
 pub mod cjt188;
 pub mod config;
+pub mod curve;
 pub mod dialin;
 pub mod faults;
 pub mod gauge;
@@ -30,6 +31,7 @@ pub mod reply;
 pub mod request_scanner;
 pub mod responder;
 mod stalls;
+pub mod supply;
 pub mod tcp;
 pub mod telnet;
 pub mod terminal;

@@ -30,7 +30,7 @@ use crate::pages::{Pages, Times};
 use crate::programs::{Cluster, MariaDb, Node};
 use crate::town::analysis::request_analysis;
 use crate::town::history::History;
-use crate::town::{DAY_S, Town, date};
+use crate::town::{Climate, DAY_S, Town, date};
 use delay::Delay;
 use detection::Detection;
 
@@ -95,7 +95,8 @@ pub async fn run(hearth: &Path, options: &Options, seed: u64, dir: &Path) -> Res
     let mut database = MariaDb::running(&dir.join("database"), options.pool_mib).await?;
     let url = database.url();
     let mut cluster = Cluster::start_with(&hearth, dir, &[format!("\n[mysql]\nendpoints = [\"{url}\"]\n")]).await?;
-    let town = Arc::new(Town::settle(field(options.meters, seed, dir)?, Stamp::now(), options.days, FAULTS_DAYS_AGO));
+    let field = field(options.meters, seed, dir)?;
+    let town = Arc::new(Town::settle(field, Climate::Winter, Stamp::now(), options.days, FAULTS_DAYS_AGO));
     let live = Config { lines: town.config.lines.iter().take(LIVE_LINES).cloned().collect(), ..town.config.clone() };
     let field = Field::open(&live).await?;
     eprintln!("importing {} meters", options.meters);

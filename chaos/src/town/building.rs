@@ -4,13 +4,15 @@ use std::sync::Arc;
 
 use super::faults::Fault;
 use super::names::{self, Labels};
-use super::weather::DAY;
-use crate::field::load::{Amounts, Consumer, Curve, Load, Scale, Wave};
+use super::weather::{DAY, Weather};
+use crate::field::curve::{Curve, Wave};
+use crate::field::load::{Amounts, Consumer, Load, Scale};
+use crate::field::supply::Supply;
 use crate::random::Random;
 
 /// The last of a building's meters is its main meter, if it has so many.
 const METERS_FOR_MAIN: usize = 6;
-/// Heating and hot water together end at this outdoor temperature.
+/// A winter's heat is in proportion to the distance of the outdoor temperature from this one.
 const BALANCE_CELSIUS: f64 = 20.0;
 /// A tenant's habits: share of the mean power, and the shortest and longest period in days. With the mildest weather they
 /// leave the power above zero.
@@ -42,20 +44,28 @@ pub(super) struct Site {
 #[derive(Debug)]
 pub(super) struct Builder<'a> {
     pub(super) random: Random,
-    pub(super) outdoor: &'a Curve,
-    pub(super) supply: Arc<Curve>,
+    weather: &'a Weather,
+    /// Of the station that was begun last.
+    supply: Arc<Supply>,
     /// The last midnight.
-    pub(super) today: f64,
+    today: f64,
     /// When all meters showed zero.
-    pub(super) installed: f64,
+    installed: f64,
 }
 
 /// A fault, and when it begins.
 pub(super) type Onset = Option<(Fault, f64)>;
 
-impl Builder<'_> {
-    /// A site for each of `meters`. A fault of the main meter is left out where there is none.
-    pub(super) fn building(&mut self, meters: usize, onset: Onset) -> Vec<Site> {
+impl<'a> Builder<'a> {
+    pub(super) fn new(random: Random, weather: &'a Weather, today: i64, installed: f64) -> Self {
+        Self { random, weather, supply: Arc::new(Supply::new(weather.supply())), today: today as f64, installed }
+    }
+
+    /// A site for each of `meters`, in the building with this number. A fault of the main meter is left out where there is none.
+    pub(super) fn building(&mut self, number: usize, meters: usize, onset: Onset) -> Vec<Site> {
+        if number.is_multiple_of(names::STATION_BUILDINGS) {
+            self.supply = Arc::new(Supply::new(self.weather.supply()));
+        }
         let homes = meters - usize::from(meters >= METERS_FOR_MAIN);
         let (watt_per_m2_kelvin, cooling) = (self.random.within(0.9..1.9), self.random.within(29.0..35.0));
         let faulty = self.random.number() as usize % homes.max(1);
@@ -81,23 +91,31 @@ impl Builder<'_> {
             (_, Some((fault, from))) => fault.consumed(from),
             _ => Scale::NEUTRAL,
         };
-        let consumer =
-            Consumer { power: self.power(watt_per_kelvin), cooling: cooling + self.random.within(-3.0..3.0), scale };
+        let power = self.winter_power(watt_per_kelvin);
+        let cooling = cooling + self.random.within(-3.0..3.0);
+        let consumer = self.consumer(&power, cooling, scale);
         let begin_of = |wanted| onset.filter(|(fault, _)| *fault == wanted).map(|(_, from)| from);
         let load = Load {
             counted: onset.map_or(Scale::NEUTRAL, |(fault, from)| fault.counted(from)),
             swapped_from: begin_of(Fault::Swapped),
             closed_from: vacated.or(begin_of(Fault::LeakingValve)),
-            ..Load::new(&self.supply, vec![Arc::new(consumer)], self.installed)
+            ..Load::new(&self.supply, vec![consumer], self.installed)
         };
         let household = Household { area_m2: area_m2 as u32, tenant: names::tenant(self.random.number()), vacated };
         let fault = onset.map(|(fault, _)| fault);
         Site { labels: names::home(number), household: Some(household), load: Arc::new(load), fault }
     }
 
-    fn power(&mut self, watt_per_kelvin: f64) -> Curve {
-        let mut power =
-            self.outdoor.follower(watt_per_kelvin * (BALANCE_CELSIUS - self.outdoor.mean), -watt_per_kelvin);
+    /// A consumer that takes `winter_power`, scaled by the season.
+    fn consumer(&self, winter_power: &Curve, cooling: f64, scale: Scale) -> Arc<Consumer> {
+        let season = &self.weather.season;
+        let usual_power = Curve::constant(winter_power.mean).times(season);
+        Arc::new(Consumer { power: winter_power.times(season), usual_power, cooling, scale })
+    }
+
+    fn winter_power(&mut self, watt_per_kelvin: f64) -> Curve {
+        let outdoor = &self.weather.winter;
+        let mut power = outdoor.follower(watt_per_kelvin * (BALANCE_CELSIUS - outdoor.mean), -watt_per_kelvin);
         for (share, shortest, longest) in HABITS {
             let period_s = self.random.within(shortest..longest) * DAY;
             power.waves.push(Wave {
@@ -112,12 +130,13 @@ impl Builder<'_> {
     /// It counts the homes and the losses of the pipes.
     fn main_meter(&mut self, homes: &[Site], cooling: f64, onset: Onset) -> Site {
         let mut consumers: Vec<_> = homes.iter().flat_map(|home| home.load.consumers.iter().cloned()).collect();
-        let watt: f64 = consumers.iter().map(|home| home.power.mean).sum();
+        let Weather { winter, season } = self.weather;
+        let watt: f64 = consumers.iter().map(|home| home.usual_power.mean / season.mean).sum();
+        let lost_share = self.random.within(0.05..0.11);
         let like_homes = |watt: f64, scale| {
-            let power = self.outdoor.follower(watt, -watt / (BALANCE_CELSIUS - self.outdoor.mean));
-            Arc::new(Consumer { power, cooling, scale })
+            self.consumer(&winter.follower(watt, -watt / (BALANCE_CELSIUS - winter.mean)), cooling, scale)
         };
-        consumers.push(like_homes(watt * self.random.within(0.05..0.11), Scale::NEUTRAL));
+        consumers.push(like_homes(watt * lost_share, Scale::NEUTRAL));
         consumers.extend(onset.and_then(|(fault, from)| fault.added(from)).map(|scale| like_homes(watt, scale)));
         let (load, fault) =
             (Arc::new(Load::new(&self.supply, consumers, self.installed)), onset.map(|(fault, _)| fault));

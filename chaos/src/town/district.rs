@@ -11,6 +11,7 @@ use super::building::Site;
 use super::names::{self, Labels};
 use super::{DAY_S, date, stamp};
 use crate::field::calendar::Civil;
+use crate::field::curve::Curve;
 use crate::field::gauge::Gauge;
 use crate::field::load::Load;
 use crate::field::physics::Resolution;
@@ -53,12 +54,14 @@ pub struct Device {
     pub position: f64,
     /// By how much its home is warmer than others that take as much heat, in hundredths of a kelvin.
     room_offset: i16,
+    /// The factor on a winter's heat.
+    season: Curve,
     pub(super) labels: Labels,
     pub(super) load: Arc<Load>,
 }
 
 /// `first` is the number of the first of `buildings` in the town. The first heat meter lacks its key.
-pub(super) fn devices(seed: u64, first: usize, buildings: &[Vec<Site>]) -> Vec<Device> {
+pub(super) fn devices(seed: u64, season: &Curve, first: usize, buildings: &[Vec<Site>]) -> Vec<Device> {
     let mut devices = Vec::new();
     let mut add = |kind: Kind, registration, position, labels, site: &Site| {
         let (number, load) = (devices.len() as u32, Arc::clone(&site.load));
@@ -66,7 +69,8 @@ pub(super) fn devices(seed: u64, first: usize, buildings: &[Vec<Site>]) -> Vec<D
         let registration = if number == 0 { Registration::WithoutKey } else { registration };
         let transmitter = Transmitter::new(seed, FIRST_SERIAL + number, kind.medium());
         let room_offset = if number == COLD_SENSOR { -500 } else { (number * 7 % 5) as i16 * 50 - 100 };
-        devices.push(Device { name, kind, registration, transmitter, position, room_offset, labels, load });
+        let season = season.clone();
+        devices.push(Device { name, kind, registration, transmitter, position, room_offset, season, labels, load });
     };
     for (number, sites) in buildings.iter().enumerate() {
         let position = (number as f64 + 0.5) / buildings.len() as f64;
@@ -151,10 +155,11 @@ impl Device {
         ]
     }
 
-    /// A home is the warmer, the more heat it takes.
+    /// A home is the warmer, the more heat it takes for the season.
     fn measure_room(&self, sent: &mut Telegram) -> Vec<Record> {
-        let (rates, _) = self.load.moment((sent.at / 1_000) as f64);
-        let hundredths = (1_700.0 + 600.0 * rates.heat / (rates.heat + 1_500.0)) as i16 + self.room_offset;
+        let at = (sent.at / 1_000) as f64;
+        let watt = self.load.wanted(at).heat / self.season.at(at);
+        let hundredths = (1_700.0 + 600.0 * watt / (watt + 1_500.0)) as i16 + self.room_offset;
         sent.extra.insert("room_temp".to_owned(), (i64::from(hundredths) * 10).into());
         vec![Record::room_temp(hundredths)]
     }

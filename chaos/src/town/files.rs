@@ -47,8 +47,9 @@ impl Town {
     }
 
     fn weather(&self, from: i64) -> String {
+        let outdoor = self.weather.outdoor();
         (from..self.today).step_by(DAY_S as usize).fold("day,temperature\n".to_owned(), |mut csv, day| {
-            let [begin, end] = [day, day + DAY_S].map(|at| self.outdoor.integral(at as f64));
+            let [begin, end] = [day, day + DAY_S].map(|at| outdoor.integral(at as f64));
             let _ = writeln!(csv, "{},{:.1}", date(day), (end - begin) / weather::DAY);
             csv
         })
@@ -57,7 +58,7 @@ impl Town {
 
 pub(super) async fn import(billing: &mut BillingClient<Console>, kind: &str, csv: String) -> Result<()> {
     let (kind, file_name) = (kind.to_owned(), format!("{kind}.csv"));
-    // The town has winter all year, which hearth takes for a wrong unit unless it is told.
+    // A town may have winter all year, which hearth takes for a wrong unit unless it is told.
     let temperature_unit = "C".to_owned();
     let request = ImportFileRequest {
         kind,

@@ -32,12 +32,14 @@ use crate::clock::{MICROS_PER_SECOND, Stamp};
 use crate::field::calendar::Civil;
 use crate::field::config::Config;
 use crate::field::import;
-use crate::field::load::Curve;
+use crate::field::supply::Supply;
 use crate::radio::Source;
 use crate::random::Random;
 use building::{Builder, Site};
 use district::{Device, Kind, Registration};
 use faults::Fault;
+pub use weather::Climate;
+use weather::Weather;
 
 pub const DAY_S: i64 = 86_400;
 /// Before the history begins. Older main meters would outgrow the eight digits of CJ/T 188.
@@ -54,7 +56,7 @@ pub struct Town {
     pub today: i64,
     /// Empty if it has none.
     pub district: Vec<Device>,
-    outdoor: Curve,
+    weather: Weather,
     /// When all meters showed zero.
     installed: f64,
     /// Those of the lines, and then those of the district.
@@ -72,13 +74,12 @@ pub struct Planted<'a> {
 
 impl Town {
     /// One building of each station gets a fault, which began so many `days_ago`, counted from the last midnight.
-    pub fn settle(mut config: Config, now: Stamp, history_days: u32, days_ago: Range<f64>) -> Self {
+    pub fn settle(mut config: Config, climate: Climate, now: Stamp, history_days: u32, days_ago: Range<f64>) -> Self {
         let today = (now.wall / MICROS_PER_SECOND).div_euclid(DAY_S) * DAY_S;
         let mut random = Random::new(config.seed);
-        let outdoor = weather::outdoor(&mut random);
-        let supply = Arc::new(weather::supply(&outdoor));
+        let weather = Weather::new(climate, &mut random);
         let installed = (today - (i64::from(history_days) + INSTALLED_DAYS_BEFORE) * DAY_S) as f64;
-        let mut builder = Builder { random, outdoor: &outdoor, supply, today: today as f64, installed };
+        let mut builder = Builder::new(random, &weather, today, installed);
         let mut faults = Fault::ALL.into_iter().cycle();
         let mut buildings = Vec::new();
         for (number, line) in config.lines.iter_mut().enumerate() {
@@ -86,7 +87,7 @@ impl Town {
             let fault = (in_station == station % names::STATION_BUILDINGS).then(|| faults.next()).flatten();
             let from = today as f64 - builder.random.within(days_ago.clone()) * weather::DAY;
             let from = from - fault.map_or(0.0, Fault::days_earlier) * weather::DAY;
-            let sites = builder.building(line.named.len(), fault.map(|fault| (fault, from)));
+            let sites = builder.building(number, line.named.len(), fault.map(|fault| (fault, from)));
             for (meter, site) in line.named.iter_mut().zip(&sites) {
                 meter.mbus.kilowatt_hours = meter.dialect == "mbus";
                 meter.load = Some(Arc::clone(&site.load));
@@ -94,21 +95,28 @@ impl Town {
             }
             buildings.push(sites);
         }
-        Self { config, today, district: Vec::new(), outdoor, installed, buildings }
+        Self { config, today, district: Vec::new(), weather, installed, buildings }
     }
 
     /// Adds so many buildings without faults, from a new station on. The others stay as they are.
     #[must_use]
     pub fn with_district(mut self, buildings: usize) -> Self {
-        let Self { today, installed, ref outdoor, config: Config { seed, .. }, .. } = self;
-        let supply = Arc::new(weather::supply(outdoor));
-        let mut builder = Builder { random: Random::new(!seed), outdoor, supply, today: today as f64, installed };
-        let added: Vec<_> = (0..buildings).map(|_| builder.building(district::HEAT_METERS, None)).collect();
+        let Self { today, installed, ref weather, config: Config { seed, .. }, .. } = self;
+        let mut builder = Builder::new(Random::new(!seed), weather, today, installed);
+        let added: Vec<_> =
+            (0..buildings).map(|number| builder.building(number, district::HEAT_METERS, None)).collect();
         let first = self.buildings.len().next_multiple_of(names::STATION_BUILDINGS);
-        self.district = district::devices(seed, first, &added);
+        self.district = district::devices(seed, &weather.season, first, &added);
         self.buildings.resize(first, Vec::new());
         self.buildings.extend(added);
         self
+    }
+
+    /// The name and the supply of each station that has a meter.
+    pub fn stations(&self) -> impl Iterator<Item = (String, &Supply)> {
+        self.buildings.chunks(names::STATION_BUILDINGS).enumerate().filter_map(|(number, buildings)| {
+            Some((names::station(number), &*buildings.iter().flatten().next()?.load.supply))
+        })
     }
 
     /// What hearth is told of the district.

@@ -67,12 +67,16 @@ fn numbered(names: &[&'static str], number: usize) -> String {
     }
 }
 
+pub(super) fn station(number: usize) -> String {
+    numbered(&STATIONS, number)
+}
+
 pub(super) fn building(number: usize) -> Labels {
     let station = number / STATION_BUILDINGS;
     let region = if (station / REGION_STATIONS).is_multiple_of(2) { "north" } else { "south" };
     vec![
         ("region", region.to_owned()),
-        ("station", numbered(&STATIONS, station)),
+        ("station", self::station(station)),
         ("community", numbered(&STREETS, station)),
         ("building", format!("{} {}", nth(&TREES, number), nth(&HOUSES, number))),
     ]

@@ -9,8 +9,8 @@ import type { Readable } from "node:stream";
 /** Built by `make programs`. */
 export const HEARTH = process.env.HEARTH_BIN ?? new URL("../../../target/debug/hearth", import.meta.url).pathname;
 const SIZE = ["--lines", "3", "--meters", "12", "--serial", "1", "--dialin", "0", "--interval-s", "5", "--history-days", "0"];
-/** Two buildings with main meters, households and a past. */
-export const TOWN = ["--lines", "2", "--meters", "16", "--serial", "0", "--dialin", "0", "--history-days", "30"];
+/** Two buildings with main meters, households and a past. It is winter there, since a cold building is found only then. */
+export const TOWN = ["--lines", "2", "--meters", "16", "--serial", "0", "--dialin", "0", "--history-days", "30", "--climate", "winter"];
 const LONGEST = "10m";
 
 export const USER = "dispatcher";
