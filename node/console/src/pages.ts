@@ -8,6 +8,7 @@ import { AccountPage } from "./pages/billing/account/AccountPage";
 import { Billing } from "./pages/billing/Billing";
 import { Explain } from "./pages/billing/explain/Explain";
 import { Commands } from "./pages/commands/Commands";
+import { Compare } from "./pages/compare/Compare";
 import { Findings } from "./pages/findings/Findings";
 import { Heat } from "./pages/heat/Heat";
 import { Import } from "./pages/import/Import";
@@ -59,6 +60,7 @@ export const GROUPS: readonly Group[] = [
     title: ["Heat", "热量", "Wärme"],
     pages: [
       { path: at.heat(), title: ["Heat", "热量", "Wärme"], about: ["energy temperature cooling unit", "能耗 温度 温差 单位", "Energie Temperatur Spreizung Einheit"], key: "h", View: Heat },
+      { path: at.compare(), title: ["Compare", "对比", "Vergleich"], about: ["chart year before", "图表 同比 去年同期", "Diagramm Vorjahr"], key: "v", View: Compare },
       { path: at.findings(), title: ["Findings", "诊断", "Befunde"], about: ["faults work list", "故障 工单", "Störungen Arbeitsliste"], key: "f", View: Findings },
     ],
   },

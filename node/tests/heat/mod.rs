@@ -1,6 +1,7 @@
 //! Heat figures and findings, on real nodes and a real database.
 
 mod commands;
+mod comparison;
 mod derived;
 mod labels;
 mod names;

@@ -15,6 +15,8 @@ export const at = {
   today: () => "/today",
   /** `colour` and `by` name the figures by which homes are coloured and places sorted. */
   heat: (of: Subject & { colour?: string; by?: string } = {}) => where("/heat", of),
+  /** Begins a comparison with one subject; an empty place is the whole plant. */
+  compare: (first?: Subject) => (first ? `/compare?${new URLSearchParams(first.meter ? { meter: first.meter } : { place: first.place ?? "" })}` : "/compare"),
   findings: (of: Subject = {}) => where("/findings", of),
   finding: (id: number | string) => `/findings/${name(id)}`,
   /** Meters that are silent because of a cause, by its subject. */

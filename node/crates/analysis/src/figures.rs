@@ -18,7 +18,7 @@ use super::selection::Selection;
 use super::tree::add_to;
 use super::wording::{amount, degrees};
 
-const DAYS_USUAL: u32 = 30;
+pub(crate) const DAYS_USUAL: u32 = 30;
 const DAYS_MAX: u32 = 400;
 /// Meters that are named for one place.
 const NAMES_MAX: usize = 20;
@@ -144,16 +144,8 @@ impl Report {
             }
         };
         needed.add_up(store, both, depth, take).await?;
-        if let Some(whole) = &selection.whole {
-            let take = |place: Place, days: Vec<Sums>| {
-                if place.depth() == depth {
-                    add_to(&mut self.total, &days);
-                }
-            };
-            whole.add_up(store, both, depth, take).await?;
-        }
-        if !selection.units.is_empty() {
-            self.total = store.sum_of_units(&selection.units, self.both).await?;
+        if selection.whole.is_some() {
+            self.total = selection.total(store, both).await?;
         }
         Ok(())
     }

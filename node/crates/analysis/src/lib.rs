@@ -12,6 +12,7 @@
 
 pub mod alarms;
 mod analyser;
+pub mod comparison;
 pub mod figures;
 pub mod labels;
 mod pass;

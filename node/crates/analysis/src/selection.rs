@@ -10,13 +10,14 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use billing::{BUILDING, Place};
+use billing::{BUILDING, Days, Place};
+use heat::Sums;
 use heat_store::{HeatStore, Members, Places};
 use mysql::{DatabaseError, MeterCondition};
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::PLACES;
 
-use super::tree::{HOME, Sources, UNIT};
+use super::tree::{HOME, Sources, UNIT, add_to};
 
 /// Its [`Place::depth`].
 const STATION: usize = 2;
@@ -144,6 +145,26 @@ impl Selection {
         let stored = whole.into_iter().map(|site| site.place).collect();
         let is_partial = depth < BUILDING || depth == HOME;
         Ok(Self { depth, parts: Sources { stored, members, is_partial }, ..Self::default() })
+    }
+
+    /// The sums of all that was asked for, one for each day of `period`.
+    pub async fn total(&self, store: &mut HeatStore, period: Days) -> Result<Vec<Sums>, DatabaseError> {
+        if !self.units.is_empty() {
+            return store.sum_of_units(&self.units, period).await;
+        }
+        let mut total = vec![Sums::default(); period.each().len()];
+        let take = |place: Place, days: Vec<Sums>| {
+            if place.depth() == self.depth {
+                add_to(&mut total, &days);
+            }
+        };
+        self.whole.as_ref().unwrap_or(&self.parts).add_up(store, period, self.depth, take).await?;
+        Ok(total)
+    }
+
+    /// How many meters and places [`Self::total`] adds up.
+    pub fn total_parts(&self) -> usize {
+        self.whole.as_ref().unwrap_or(&self.parts).len() + self.units.len()
     }
 
     /// The asked place, unless there are several or none.

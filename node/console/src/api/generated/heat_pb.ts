@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file heat.proto.
  */
 export const file_heat: GenFile = /*@__PURE__*/
-  fileDesc("CgpoZWF0LnByb3RvEg9oZWFydGguYWRtaW4udjEihgEKDkdldEhlYXRSZXF1ZXN0EhAKCHNlbGVjdG9yGAEgASgJEg0KBW1ldGVyGAIgASgJEgwKBGZyb20YAyABKAkSCgoCdG8YBCABKAkSDAoEZGF5cxgFIAEoDRIMCgR1bml0GAYgASgJEg4KBm9mZnNldBgHIAEoDRINCgVsaW1pdBgIIAEoDSKUBAoMR2V0SGVhdFJlcGx5EgwKBHVuaXQYASABKAkSDAoEZnJvbRgCIAEoCRIKCgJ0bxgDIAEoCRIVCg1wcmV2aW91c19mcm9tGAQgASgJEisKBXRvdGFsGAUgASgLMhwuaGVhcnRoLmFkbWluLnYxLkhlYXRPZlBsYWNlEiYKBGRheXMYBiADKAsyGC5oZWFydGguYWRtaW4udjEuSGVhdERheRIvCg1wcmV2aW91c19kYXlzGAcgAygLMhguaGVhcnRoLmFkbWluLnYxLkhlYXREYXkSHAoPb3V0ZG9vcl9jZWxzaXVzGAggASgBSACIAQESJQoYcHJldmlvdXNfb3V0ZG9vcl9jZWxzaXVzGAkgASgBSAGIAQESLAoGcGxhY2VzGAogAygLMhwuaGVhcnRoLmFkbWluLnYxLkhlYXRPZlBsYWNlEhQKDHBsYWNlc190b3RhbBgLIAEoDRIrCgVob21lcxgMIAMoCzIcLmhlYXJ0aC5hZG1pbi52MS5IZWF0T2ZQbGFjZRIrCgViZWxvdxgNIAEoCzIcLmhlYXJ0aC5hZG1pbi52MS5IZWF0RmlndXJlcxIrCghhbmFseXNpcxgOIAEoCzIZLmhlYXJ0aC5hZG1pbi52MS5BbmFseXNpc0ISChBfb3V0ZG9vcl9jZWxzaXVzQhsKGV9wcmV2aW91c19vdXRkb29yX2NlbHNpdXMiyAIKC0hlYXRPZlBsYWNlEg0KBWxhYmVsGAEgASgJEgwKBG5hbWUYAiABKAkSEAoIc2VsZWN0b3IYAyABKAkSNgoFcGxhY2UYBCADKAsyJy5oZWFydGguYWRtaW4udjEuSGVhdE9mUGxhY2UuUGxhY2VFbnRyeRItCgdmaWd1cmVzGAUgASgLMhwuaGVhcnRoLmFkbWluLnYxLkhlYXRGaWd1cmVzEi4KCHByZXZpb3VzGAYgASgLMhwuaGVhcnRoLmFkbWluLnYxLkhlYXRGaWd1cmVzEhMKBmNoYW5nZRgHIAEoAUgAiAEBEg4KBm1ldGVycxgIIAMoCRIVCg1vcGVuX2ZpbmRpbmdzGAkgASgNGiwKClBsYWNlRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4AUIJCgdfY2hhbmdlIs8DCgtIZWF0RmlndXJlcxITCgZlbmVyZ3kYASABKAFIAIgBARIZCgxlbmVyZ3lfam91bGUYAiABKBJIAYgBARIVCghwb3dlcl9rdxgDIAEoAUgCiAEBEhYKCXZvbHVtZV9tMxgEIAEoAUgDiAEBEhsKDnN1cHBseV9jZWxzaXVzGAUgASgBSASIAQESGwoOcmV0dXJuX2NlbHNpdXMYBiABKAFIBYgBARIbCg5jb29saW5nX2tlbHZpbhgHIAEoAUgGiAEBEhcKCmt3aF9wZXJfbTIYCCABKAFIB4gBARIXCg9lc3RpbWF0ZWRfc2hhcmUYCSABKAESHgoWZXN0aW1hdGVkX3ZvbHVtZV9zaGFyZRgKIAEoARIMCgRkYXlzGAsgASgNEisKBXJvb21zGAwgASgLMhwuaGVhcnRoLmFkbWluLnYxLlJvb21GaWd1cmVzQgkKB19lbmVyZ3lCDwoNX2VuZXJneV9qb3VsZUILCglfcG93ZXJfa3dCDAoKX3ZvbHVtZV9tM0IRCg9fc3VwcGx5X2NlbHNpdXNCEQoPX3JldHVybl9jZWxzaXVzQhEKD19jb29saW5nX2tlbHZpbkINCgtfa3doX3Blcl9tMiKYAQoLUm9vbUZpZ3VyZXMSEQoJaG9tZV9kYXlzGAEgASgEEhQKDG1lYW5fY2Vsc2l1cxgCIAEoARIWCg50YXJnZXRfY2Vsc2l1cxgDIAEoARIMCgRjb2xkGAQgASgEEgwKBGNvb2wYBSABKAQSEQoJb25fdGFyZ2V0GAYgASgEEgwKBHdhcm0YByABKAQSCwoDaG90GAggASgEIncKB0hlYXREYXkSCwoDZGF5GAEgASgJEi0KB2ZpZ3VyZXMYAiABKAsyHC5oZWFydGguYWRtaW4udjEuSGVhdEZpZ3VyZXMSHAoPb3V0ZG9vcl9jZWxzaXVzGAMgASgBSACIAQFCEgoQX291dGRvb3JfY2Vsc2l1cyIYChZHZXRIZWF0U2V0dGluZ3NSZXF1ZXN0IhwKDEhlYXRTZXR0aW5ncxIMCgR1bml0GAEgASgJIhQKEkdldEFuYWx5c2lzUmVxdWVzdCJACghBbmFseXNpcxIRCglmaXJzdF9kYXkYASABKAkSEAoIbGFzdF9kYXkYAiABKAkSDwoHd2FpdGluZxgDIAEoBCIwCg5BbmFseXNlUmVxdWVzdBIQCghzZWxlY3RvchgBIAEoCRIMCgRmcm9tGAIgASgJIo4BChNMaXN0RmluZGluZ3NSZXF1ZXN0EhAKCHNlbGVjdG9yGAEgASgJEg0KBW1ldGVyGAIgASgJEgwKBGtpbmQYAyABKAkSDQoFc3RhdGUYBCABKAkSDgoGb2Zmc2V0GAUgASgNEg0KBWxpbWl0GAYgASgNEgwKBHVuaXQYByABKAkSDAoEc29ydBgIIAEoCSL0AgoRTGlzdEZpbmRpbmdzUmVwbHkSKgoIZmluZGluZ3MYASADKAsyGC5oZWFydGguYWRtaW4udjEuRmluZGluZxINCgV0b3RhbBgCIAEoBBI8CgVraW5kcxgDIAMoCzItLmhlYXJ0aC5hZG1pbi52MS5MaXN0RmluZGluZ3NSZXBseS5LaW5kc0VudHJ5EisKCGFuYWx5c2lzGAQgASgLMhkuaGVhcnRoLmFkbWluLnYxLkFuYWx5c2lzEj4KBnZpc2l0cxgFIAMoCzIuLmhlYXJ0aC5hZG1pbi52MS5MaXN0RmluZGluZ3NSZXBseS5WaXNpdHNFbnRyeRosCgpLaW5kc0VudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoBDoCOAEaSwoLVmlzaXRzRW50cnkSCwoDa2V5GAEgASgJEisKBXZhbHVlGAIgASgLMhwuaGVhcnRoLmFkbWluLnYxLlZpc2l0Q291bnRzOgI4ASIzCgtWaXNpdENvdW50cxIRCgljb25maXJtZWQYASABKAQSEQoJZGlzbWlzc2VkGAIgASgEIi0KEUdldEZpbmRpbmdSZXF1ZXN0EgoKAmlkGAEgASgEEgwKBHVuaXQYAiABKAkipQUKB0ZpbmRpbmcSCgoCaWQYASABKAQSDAoEa2luZBgCIAEoCRI8CgpwYXJhbWV0ZXJzGAMgAygLMiguaGVhcnRoLmFkbWluLnYxLkZpbmRpbmcuUGFyYW1ldGVyc0VudHJ5EgwKBHdoYXQYBCABKAkSDQoFY2hlY2sYBSABKAkSDQoFc3RhdGUYBiABKAkSDQoFc2luY2UYByABKAkSEAoIbGFzdF9kYXkYCCABKAkSEQoJb3BlbmVkX2F0GAkgASgEEhEKCWNsb3NlZF9hdBgKIAEoBBIQCghtZXRlcl9pZBgLIAEoBBINCgVtZXRlchgMIAEoCRIMCgRsaW5lGA0gASgJEjQKBmxhYmVscxgOIAMoCzIkLmhlYXJ0aC5hZG1pbi52MS5GaW5kaW5nLkxhYmVsc0VudHJ5EgwKBHBhdGgYDyABKAkSDAoEY29zdBgQIAEoARIMCgR1bml0GBEgASgJEhMKC2Nvc3RfYW1vdW50GBIgASgJEhAKCGN1cnJlbmN5GBMgASgJEhAKCHdhdGVyX20zGBQgASgBEisKCGV2aWRlbmNlGBUgASgLMhkuaGVhcnRoLmFkbWluLnYxLkV2aWRlbmNlEiUKBWFsYXJtGBYgASgLMhYuaGVhcnRoLmFkbWluLnYxLkFsYXJtEiYKBnZpc2l0cxgXIAMoCzIWLmhlYXJ0aC5hZG1pbi52MS5WaXNpdBISCgppbmRpY2F0aW9uGBggASgJEhUKDWN1c3RvbWVyX2Nvc3QYGSABKAkaMQoPUGFyYW1ldGVyc0VudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAEaLQoLTGFiZWxzRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASI9CgVWaXNpdBIOCgZyZXN1bHQYASABKAkSDAoEbm90ZRgCIAEoCRIKCgJieRgDIAEoCRIKCgJhdBgEIAEoBCJECghFdmlkZW5jZRIMCgR1bml0GAEgASgJEioKBGRheXMYAiADKAsyHC5oZWFydGguYWRtaW4udjEuRXZpZGVuY2VEYXkiXAoLRXZpZGVuY2VEYXkSCwoDZGF5GAEgASgJEhIKBXZhbHVlGAIgASgBSACIAQESFQoIZXhwZWN0ZWQYAyABKAFIAYgBAUIICgZfdmFsdWVCCwoJX2V4cGVjdGVkIjUKGUFja25vd2xlZGdlRmluZGluZ1JlcXVlc3QSCgoCaWQYASABKAQSDAoEbm90ZRgCIAEoCSI+ChJSZWNvcmRWaXNpdFJlcXVlc3QSCgoCaWQYASABKAQSDgoGcmVzdWx0GAIgASgJEgwKBG5vdGUYAyABKAkiigEKFUV4cG9ydEZpbmRpbmdzUmVxdWVzdBI2CghmaW5kaW5ncxgBIAEoCzIkLmhlYXJ0aC5hZG1pbi52MS5MaXN0RmluZGluZ3NSZXF1ZXN0Eg4KBmZvcm1hdBgCIAEoCRIQCghsYW5ndWFnZRgDIAEoCRIXCg9ieXRlX29yZGVyX21hcmsYBCABKAgy9gYKBEhlYXQSTwoHR2V0SGVhdBIfLmhlYXJ0aC5hZG1pbi52MS5HZXRIZWF0UmVxdWVzdBodLmhlYXJ0aC5hZG1pbi52MS5HZXRIZWF0UmVwbHkiBIDOGAISXwoPR2V0SGVhdFNldHRpbmdzEicuaGVhcnRoLmFkbWluLnYxLkdldEhlYXRTZXR0aW5nc1JlcXVlc3QaHS5oZWFydGguYWRtaW4udjEuSGVhdFNldHRpbmdzIgSAzhgCElUKD1NldEhlYXRTZXR0aW5ncxIdLmhlYXJ0aC5hZG1pbi52MS5IZWF0U2V0dGluZ3MaHS5oZWFydGguYWRtaW4udjEuSGVhdFNldHRpbmdzIgSAzhgEElMKC0dldEFuYWx5c2lzEiMuaGVhcnRoLmFkbWluLnYxLkdldEFuYWx5c2lzUmVxdWVzdBoZLmhlYXJ0aC5hZG1pbi52MS5BbmFseXNpcyIEgM4YAhJLCgdBbmFseXNlEh8uaGVhcnRoLmFkbWluLnYxLkFuYWx5c2VSZXF1ZXN0GhkuaGVhcnRoLmFkbWluLnYxLkFuYWx5c2lzIgSAzhgEEl4KDExpc3RGaW5kaW5ncxIkLmhlYXJ0aC5hZG1pbi52MS5MaXN0RmluZGluZ3NSZXF1ZXN0GiIuaGVhcnRoLmFkbWluLnYxLkxpc3RGaW5kaW5nc1JlcGx5IgSAzhgCElAKCkdldEZpbmRpbmcSIi5oZWFydGguYWRtaW4udjEuR2V0RmluZGluZ1JlcXVlc3QaGC5oZWFydGguYWRtaW4udjEuRmluZGluZyIEgM4YAhJgChJBY2tub3dsZWRnZUZpbmRpbmcSKi5oZWFydGguYWRtaW4udjEuQWNrbm93bGVkZ2VGaW5kaW5nUmVxdWVzdBoYLmhlYXJ0aC5hZG1pbi52MS5GaW5kaW5nIgSAzhgDElIKC1JlY29yZFZpc2l0EiMuaGVhcnRoLmFkbWluLnYxLlJlY29yZFZpc2l0UmVxdWVzdBoYLmhlYXJ0aC5hZG1pbi52MS5GaW5kaW5nIgSAzhgDElsKDkV4cG9ydEZpbmRpbmdzEiYuaGVhcnRoLmFkbWluLnYxLkV4cG9ydEZpbmRpbmdzUmVxdWVzdBoZLmhlYXJ0aC5hZG1pbi52MS5MaXN0UGFydCIEgM4YAjABYgZwcm90bzM", [file_admin, file_rules]);
+  fileDesc("CgpoZWF0LnByb3RvEg9oZWFydGguYWRtaW4udjEihgEKDkdldEhlYXRSZXF1ZXN0EhAKCHNlbGVjdG9yGAEgASgJEg0KBW1ldGVyGAIgASgJEgwKBGZyb20YAyABKAkSCgoCdG8YBCABKAkSDAoEZGF5cxgFIAEoDRIMCgR1bml0GAYgASgJEg4KBm9mZnNldBgHIAEoDRINCgVsaW1pdBgIIAEoDSKUBAoMR2V0SGVhdFJlcGx5EgwKBHVuaXQYASABKAkSDAoEZnJvbRgCIAEoCRIKCgJ0bxgDIAEoCRIVCg1wcmV2aW91c19mcm9tGAQgASgJEisKBXRvdGFsGAUgASgLMhwuaGVhcnRoLmFkbWluLnYxLkhlYXRPZlBsYWNlEiYKBGRheXMYBiADKAsyGC5oZWFydGguYWRtaW4udjEuSGVhdERheRIvCg1wcmV2aW91c19kYXlzGAcgAygLMhguaGVhcnRoLmFkbWluLnYxLkhlYXREYXkSHAoPb3V0ZG9vcl9jZWxzaXVzGAggASgBSACIAQESJQoYcHJldmlvdXNfb3V0ZG9vcl9jZWxzaXVzGAkgASgBSAGIAQESLAoGcGxhY2VzGAogAygLMhwuaGVhcnRoLmFkbWluLnYxLkhlYXRPZlBsYWNlEhQKDHBsYWNlc190b3RhbBgLIAEoDRIrCgVob21lcxgMIAMoCzIcLmhlYXJ0aC5hZG1pbi52MS5IZWF0T2ZQbGFjZRIrCgViZWxvdxgNIAEoCzIcLmhlYXJ0aC5hZG1pbi52MS5IZWF0RmlndXJlcxIrCghhbmFseXNpcxgOIAEoCzIZLmhlYXJ0aC5hZG1pbi52MS5BbmFseXNpc0ISChBfb3V0ZG9vcl9jZWxzaXVzQhsKGV9wcmV2aW91c19vdXRkb29yX2NlbHNpdXMiyAIKC0hlYXRPZlBsYWNlEg0KBWxhYmVsGAEgASgJEgwKBG5hbWUYAiABKAkSEAoIc2VsZWN0b3IYAyABKAkSNgoFcGxhY2UYBCADKAsyJy5oZWFydGguYWRtaW4udjEuSGVhdE9mUGxhY2UuUGxhY2VFbnRyeRItCgdmaWd1cmVzGAUgASgLMhwuaGVhcnRoLmFkbWluLnYxLkhlYXRGaWd1cmVzEi4KCHByZXZpb3VzGAYgASgLMhwuaGVhcnRoLmFkbWluLnYxLkhlYXRGaWd1cmVzEhMKBmNoYW5nZRgHIAEoAUgAiAEBEg4KBm1ldGVycxgIIAMoCRIVCg1vcGVuX2ZpbmRpbmdzGAkgASgNGiwKClBsYWNlRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4AUIJCgdfY2hhbmdlIs8DCgtIZWF0RmlndXJlcxITCgZlbmVyZ3kYASABKAFIAIgBARIZCgxlbmVyZ3lfam91bGUYAiABKBJIAYgBARIVCghwb3dlcl9rdxgDIAEoAUgCiAEBEhYKCXZvbHVtZV9tMxgEIAEoAUgDiAEBEhsKDnN1cHBseV9jZWxzaXVzGAUgASgBSASIAQESGwoOcmV0dXJuX2NlbHNpdXMYBiABKAFIBYgBARIbCg5jb29saW5nX2tlbHZpbhgHIAEoAUgGiAEBEhcKCmt3aF9wZXJfbTIYCCABKAFIB4gBARIXCg9lc3RpbWF0ZWRfc2hhcmUYCSABKAESHgoWZXN0aW1hdGVkX3ZvbHVtZV9zaGFyZRgKIAEoARIMCgRkYXlzGAsgASgNEisKBXJvb21zGAwgASgLMhwuaGVhcnRoLmFkbWluLnYxLlJvb21GaWd1cmVzQgkKB19lbmVyZ3lCDwoNX2VuZXJneV9qb3VsZUILCglfcG93ZXJfa3dCDAoKX3ZvbHVtZV9tM0IRCg9fc3VwcGx5X2NlbHNpdXNCEQoPX3JldHVybl9jZWxzaXVzQhEKD19jb29saW5nX2tlbHZpbkINCgtfa3doX3Blcl9tMiKYAQoLUm9vbUZpZ3VyZXMSEQoJaG9tZV9kYXlzGAEgASgEEhQKDG1lYW5fY2Vsc2l1cxgCIAEoARIWCg50YXJnZXRfY2Vsc2l1cxgDIAEoARIMCgRjb2xkGAQgASgEEgwKBGNvb2wYBSABKAQSEQoJb25fdGFyZ2V0GAYgASgEEgwKBHdhcm0YByABKAQSCwoDaG90GAggASgEIncKB0hlYXREYXkSCwoDZGF5GAEgASgJEi0KB2ZpZ3VyZXMYAiABKAsyHC5oZWFydGguYWRtaW4udjEuSGVhdEZpZ3VyZXMSHAoPb3V0ZG9vcl9jZWxzaXVzGAMgASgBSACIAQFCEgoQX291dGRvb3JfY2Vsc2l1cyIYChZHZXRIZWF0U2V0dGluZ3NSZXF1ZXN0IhwKDEhlYXRTZXR0aW5ncxIMCgR1bml0GAEgASgJIhQKEkdldEFuYWx5c2lzUmVxdWVzdCJACghBbmFseXNpcxIRCglmaXJzdF9kYXkYASABKAkSEAoIbGFzdF9kYXkYAiABKAkSDwoHd2FpdGluZxgDIAEoBCIwCg5BbmFseXNlUmVxdWVzdBIQCghzZWxlY3RvchgBIAEoCRIMCgRmcm9tGAIgASgJIq4BCg5Db21wYXJlUmVxdWVzdBIxCghzdWJqZWN0cxgBIAMoCzIfLmhlYXJ0aC5hZG1pbi52MS5Db21wYXJlU3ViamVjdBIQCghxdWFudGl0eRgCIAEoCRIMCgRmcm9tGAMgASgJEgoKAnRvGAQgASgJEgwKBGRheXMYBSABKA0SDAoEc3RlcBgGIAEoCRITCgt5ZWFyX2JlZm9yZRgHIAEoCBIMCgR1bml0GAggASgJIjEKDkNvbXBhcmVTdWJqZWN0Eg0KBW1ldGVyGAEgASgJEhAKCHNlbGVjdG9yGAIgASgJIuMBCgxDb21wYXJlUmVwbHkSDAoEdW5pdBgBIAEoCRIMCgRmcm9tGAIgASgJEgoKAnRvGAMgASgJEgwKBHN0ZXAYBCABKAkSFgoOcG9zc2libGVfc3RlcHMYBSADKAkSLAoFc3RlcHMYBiADKAsyHS5oZWFydGguYWRtaW4udjEuQ29tcGFyZWRTdGVwEi8KBnNlcmllcxgHIAMoCzIfLmhlYXJ0aC5hZG1pbi52MS5Db21wYXJlZFNlcmllcxIOCgZpc19zdW0YCCABKAgSFgoOaXNfdGVtcGVyYXR1cmUYCSABKAgiQQoMQ29tcGFyZWRTdGVwEg0KBWJlZ2luGAEgASgEEgsKA2VuZBgCIAEoBBIVCg1lYXJsaWVyX2JlZ2luGAMgASgEIpkDCg5Db21wYXJlZFNlcmllcxIwCgdzdWJqZWN0GAEgASgLMh8uaGVhcnRoLmFkbWluLnYxLkNvbXBhcmVTdWJqZWN0EjkKBXBsYWNlGAIgAygLMiouaGVhcnRoLmFkbWluLnYxLkNvbXBhcmVkU2VyaWVzLlBsYWNlRW50cnkSLgoGdmFsdWVzGAMgAygLMh4uaGVhcnRoLmFkbWluLnYxLkNvbXBhcmVkVmFsdWUSLQoFdG90YWwYBCABKAsyHi5oZWFydGguYWRtaW4udjEuQ29tcGFyZWRWYWx1ZRI2Cg5lYXJsaWVyX3ZhbHVlcxgFIAMoCzIeLmhlYXJ0aC5hZG1pbi52MS5Db21wYXJlZFZhbHVlEjUKDWVhcmxpZXJfdG90YWwYBiABKAsyHi5oZWFydGguYWRtaW4udjEuQ29tcGFyZWRWYWx1ZRITCgZjaGFuZ2UYByABKAFIAIgBARosCgpQbGFjZUVudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAFCCQoHX2NoYW5nZSJaCg1Db21wYXJlZFZhbHVlEhIKBXZhbHVlGAEgASgBSACIAQESEgoKaXNfcGFydGlhbBgCIAEoCBIXCg9lc3RpbWF0ZWRfc2hhcmUYAyABKAFCCAoGX3ZhbHVlIo4BChNMaXN0RmluZGluZ3NSZXF1ZXN0EhAKCHNlbGVjdG9yGAEgASgJEg0KBW1ldGVyGAIgASgJEgwKBGtpbmQYAyABKAkSDQoFc3RhdGUYBCABKAkSDgoGb2Zmc2V0GAUgASgNEg0KBWxpbWl0GAYgASgNEgwKBHVuaXQYByABKAkSDAoEc29ydBgIIAEoCSL0AgoRTGlzdEZpbmRpbmdzUmVwbHkSKgoIZmluZGluZ3MYASADKAsyGC5oZWFydGguYWRtaW4udjEuRmluZGluZxINCgV0b3RhbBgCIAEoBBI8CgVraW5kcxgDIAMoCzItLmhlYXJ0aC5hZG1pbi52MS5MaXN0RmluZGluZ3NSZXBseS5LaW5kc0VudHJ5EisKCGFuYWx5c2lzGAQgASgLMhkuaGVhcnRoLmFkbWluLnYxLkFuYWx5c2lzEj4KBnZpc2l0cxgFIAMoCzIuLmhlYXJ0aC5hZG1pbi52MS5MaXN0RmluZGluZ3NSZXBseS5WaXNpdHNFbnRyeRosCgpLaW5kc0VudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoBDoCOAEaSwoLVmlzaXRzRW50cnkSCwoDa2V5GAEgASgJEisKBXZhbHVlGAIgASgLMhwuaGVhcnRoLmFkbWluLnYxLlZpc2l0Q291bnRzOgI4ASIzCgtWaXNpdENvdW50cxIRCgljb25maXJtZWQYASABKAQSEQoJZGlzbWlzc2VkGAIgASgEIi0KEUdldEZpbmRpbmdSZXF1ZXN0EgoKAmlkGAEgASgEEgwKBHVuaXQYAiABKAkipQUKB0ZpbmRpbmcSCgoCaWQYASABKAQSDAoEa2luZBgCIAEoCRI8CgpwYXJhbWV0ZXJzGAMgAygLMiguaGVhcnRoLmFkbWluLnYxLkZpbmRpbmcuUGFyYW1ldGVyc0VudHJ5EgwKBHdoYXQYBCABKAkSDQoFY2hlY2sYBSABKAkSDQoFc3RhdGUYBiABKAkSDQoFc2luY2UYByABKAkSEAoIbGFzdF9kYXkYCCABKAkSEQoJb3BlbmVkX2F0GAkgASgEEhEKCWNsb3NlZF9hdBgKIAEoBBIQCghtZXRlcl9pZBgLIAEoBBINCgVtZXRlchgMIAEoCRIMCgRsaW5lGA0gASgJEjQKBmxhYmVscxgOIAMoCzIkLmhlYXJ0aC5hZG1pbi52MS5GaW5kaW5nLkxhYmVsc0VudHJ5EgwKBHBhdGgYDyABKAkSDAoEY29zdBgQIAEoARIMCgR1bml0GBEgASgJEhMKC2Nvc3RfYW1vdW50GBIgASgJEhAKCGN1cnJlbmN5GBMgASgJEhAKCHdhdGVyX20zGBQgASgBEisKCGV2aWRlbmNlGBUgASgLMhkuaGVhcnRoLmFkbWluLnYxLkV2aWRlbmNlEiUKBWFsYXJtGBYgASgLMhYuaGVhcnRoLmFkbWluLnYxLkFsYXJtEiYKBnZpc2l0cxgXIAMoCzIWLmhlYXJ0aC5hZG1pbi52MS5WaXNpdBISCgppbmRpY2F0aW9uGBggASgJEhUKDWN1c3RvbWVyX2Nvc3QYGSABKAkaMQoPUGFyYW1ldGVyc0VudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAEaLQoLTGFiZWxzRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASI9CgVWaXNpdBIOCgZyZXN1bHQYASABKAkSDAoEbm90ZRgCIAEoCRIKCgJieRgDIAEoCRIKCgJhdBgEIAEoBCJECghFdmlkZW5jZRIMCgR1bml0GAEgASgJEioKBGRheXMYAiADKAsyHC5oZWFydGguYWRtaW4udjEuRXZpZGVuY2VEYXkiXAoLRXZpZGVuY2VEYXkSCwoDZGF5GAEgASgJEhIKBXZhbHVlGAIgASgBSACIAQESFQoIZXhwZWN0ZWQYAyABKAFIAYgBAUIICgZfdmFsdWVCCwoJX2V4cGVjdGVkIjUKGUFja25vd2xlZGdlRmluZGluZ1JlcXVlc3QSCgoCaWQYASABKAQSDAoEbm90ZRgCIAEoCSI+ChJSZWNvcmRWaXNpdFJlcXVlc3QSCgoCaWQYASABKAQSDgoGcmVzdWx0GAIgASgJEgwKBG5vdGUYAyABKAkiigEKFUV4cG9ydEZpbmRpbmdzUmVxdWVzdBI2CghmaW5kaW5ncxgBIAEoCzIkLmhlYXJ0aC5hZG1pbi52MS5MaXN0RmluZGluZ3NSZXF1ZXN0Eg4KBmZvcm1hdBgCIAEoCRIQCghsYW5ndWFnZRgDIAEoCRIXCg9ieXRlX29yZGVyX21hcmsYBCABKAgyxwcKBEhlYXQSTwoHR2V0SGVhdBIfLmhlYXJ0aC5hZG1pbi52MS5HZXRIZWF0UmVxdWVzdBodLmhlYXJ0aC5hZG1pbi52MS5HZXRIZWF0UmVwbHkiBIDOGAISTwoHQ29tcGFyZRIfLmhlYXJ0aC5hZG1pbi52MS5Db21wYXJlUmVxdWVzdBodLmhlYXJ0aC5hZG1pbi52MS5Db21wYXJlUmVwbHkiBIDOGAISXwoPR2V0SGVhdFNldHRpbmdzEicuaGVhcnRoLmFkbWluLnYxLkdldEhlYXRTZXR0aW5nc1JlcXVlc3QaHS5oZWFydGguYWRtaW4udjEuSGVhdFNldHRpbmdzIgSAzhgCElUKD1NldEhlYXRTZXR0aW5ncxIdLmhlYXJ0aC5hZG1pbi52MS5IZWF0U2V0dGluZ3MaHS5oZWFydGguYWRtaW4udjEuSGVhdFNldHRpbmdzIgSAzhgEElMKC0dldEFuYWx5c2lzEiMuaGVhcnRoLmFkbWluLnYxLkdldEFuYWx5c2lzUmVxdWVzdBoZLmhlYXJ0aC5hZG1pbi52MS5BbmFseXNpcyIEgM4YAhJLCgdBbmFseXNlEh8uaGVhcnRoLmFkbWluLnYxLkFuYWx5c2VSZXF1ZXN0GhkuaGVhcnRoLmFkbWluLnYxLkFuYWx5c2lzIgSAzhgEEl4KDExpc3RGaW5kaW5ncxIkLmhlYXJ0aC5hZG1pbi52MS5MaXN0RmluZGluZ3NSZXF1ZXN0GiIuaGVhcnRoLmFkbWluLnYxLkxpc3RGaW5kaW5nc1JlcGx5IgSAzhgCElAKCkdldEZpbmRpbmcSIi5oZWFydGguYWRtaW4udjEuR2V0RmluZGluZ1JlcXVlc3QaGC5oZWFydGguYWRtaW4udjEuRmluZGluZyIEgM4YAhJgChJBY2tub3dsZWRnZUZpbmRpbmcSKi5oZWFydGguYWRtaW4udjEuQWNrbm93bGVkZ2VGaW5kaW5nUmVxdWVzdBoYLmhlYXJ0aC5hZG1pbi52MS5GaW5kaW5nIgSAzhgDElIKC1JlY29yZFZpc2l0EiMuaGVhcnRoLmFkbWluLnYxLlJlY29yZFZpc2l0UmVxdWVzdBoYLmhlYXJ0aC5hZG1pbi52MS5GaW5kaW5nIgSAzhgDElsKDkV4cG9ydEZpbmRpbmdzEiYuaGVhcnRoLmFkbWluLnYxLkV4cG9ydEZpbmRpbmdzUmVxdWVzdBoZLmhlYXJ0aC5hZG1pbi52MS5MaXN0UGFydCIEgM4YAjABYgZwcm90bzM", [file_admin, file_rules]);
 
 /**
  * @generated from message hearth.admin.v1.GetHeatRequest
@@ -450,6 +450,238 @@ export const AnalyseRequestSchema: GenMessage<AnalyseRequest> = /*@__PURE__*/
   messageDesc(file_heat, 10);
 
 /**
+ * @generated from message hearth.admin.v1.CompareRequest
+ */
+export type CompareRequest = Message<"hearth.admin.v1.CompareRequest"> & {
+  /**
+   * @generated from field: repeated hearth.admin.v1.CompareSubject subjects = 1;
+   */
+  subjects: CompareSubject[];
+
+  /**
+   * @generated from field: string quantity = 2;
+   */
+  quantity: string;
+
+  /**
+   * @generated from field: string from = 3;
+   */
+  from: string;
+
+  /**
+   * @generated from field: string to = 4;
+   */
+  to: string;
+
+  /**
+   * @generated from field: uint32 days = 5;
+   */
+  days: number;
+
+  /**
+   * @generated from field: string step = 6;
+   */
+  step: string;
+
+  /**
+   * @generated from field: bool year_before = 7;
+   */
+  yearBefore: boolean;
+
+  /**
+   * @generated from field: string unit = 8;
+   */
+  unit: string;
+};
+
+/**
+ * Describes the message hearth.admin.v1.CompareRequest.
+ * Use `create(CompareRequestSchema)` to create a new message.
+ */
+export const CompareRequestSchema: GenMessage<CompareRequest> = /*@__PURE__*/
+  messageDesc(file_heat, 11);
+
+/**
+ * @generated from message hearth.admin.v1.CompareSubject
+ */
+export type CompareSubject = Message<"hearth.admin.v1.CompareSubject"> & {
+  /**
+   * @generated from field: string meter = 1;
+   */
+  meter: string;
+
+  /**
+   * @generated from field: string selector = 2;
+   */
+  selector: string;
+};
+
+/**
+ * Describes the message hearth.admin.v1.CompareSubject.
+ * Use `create(CompareSubjectSchema)` to create a new message.
+ */
+export const CompareSubjectSchema: GenMessage<CompareSubject> = /*@__PURE__*/
+  messageDesc(file_heat, 12);
+
+/**
+ * @generated from message hearth.admin.v1.CompareReply
+ */
+export type CompareReply = Message<"hearth.admin.v1.CompareReply"> & {
+  /**
+   * @generated from field: string unit = 1;
+   */
+  unit: string;
+
+  /**
+   * @generated from field: string from = 2;
+   */
+  from: string;
+
+  /**
+   * @generated from field: string to = 3;
+   */
+  to: string;
+
+  /**
+   * @generated from field: string step = 4;
+   */
+  step: string;
+
+  /**
+   * @generated from field: repeated string possible_steps = 5;
+   */
+  possibleSteps: string[];
+
+  /**
+   * @generated from field: repeated hearth.admin.v1.ComparedStep steps = 6;
+   */
+  steps: ComparedStep[];
+
+  /**
+   * @generated from field: repeated hearth.admin.v1.ComparedSeries series = 7;
+   */
+  series: ComparedSeries[];
+
+  /**
+   * @generated from field: bool is_sum = 8;
+   */
+  isSum: boolean;
+
+  /**
+   * @generated from field: bool is_temperature = 9;
+   */
+  isTemperature: boolean;
+};
+
+/**
+ * Describes the message hearth.admin.v1.CompareReply.
+ * Use `create(CompareReplySchema)` to create a new message.
+ */
+export const CompareReplySchema: GenMessage<CompareReply> = /*@__PURE__*/
+  messageDesc(file_heat, 13);
+
+/**
+ * @generated from message hearth.admin.v1.ComparedStep
+ */
+export type ComparedStep = Message<"hearth.admin.v1.ComparedStep"> & {
+  /**
+   * @generated from field: uint64 begin = 1;
+   */
+  begin: number;
+
+  /**
+   * @generated from field: uint64 end = 2;
+   */
+  end: number;
+
+  /**
+   * @generated from field: uint64 earlier_begin = 3;
+   */
+  earlierBegin: number;
+};
+
+/**
+ * Describes the message hearth.admin.v1.ComparedStep.
+ * Use `create(ComparedStepSchema)` to create a new message.
+ */
+export const ComparedStepSchema: GenMessage<ComparedStep> = /*@__PURE__*/
+  messageDesc(file_heat, 14);
+
+/**
+ * @generated from message hearth.admin.v1.ComparedSeries
+ */
+export type ComparedSeries = Message<"hearth.admin.v1.ComparedSeries"> & {
+  /**
+   * @generated from field: hearth.admin.v1.CompareSubject subject = 1;
+   */
+  subject?: CompareSubject | undefined;
+
+  /**
+   * @generated from field: map<string, string> place = 2;
+   */
+  place: { [key: string]: string };
+
+  /**
+   * @generated from field: repeated hearth.admin.v1.ComparedValue values = 3;
+   */
+  values: ComparedValue[];
+
+  /**
+   * @generated from field: hearth.admin.v1.ComparedValue total = 4;
+   */
+  total?: ComparedValue | undefined;
+
+  /**
+   * @generated from field: repeated hearth.admin.v1.ComparedValue earlier_values = 5;
+   */
+  earlierValues: ComparedValue[];
+
+  /**
+   * @generated from field: hearth.admin.v1.ComparedValue earlier_total = 6;
+   */
+  earlierTotal?: ComparedValue | undefined;
+
+  /**
+   * @generated from field: optional double change = 7;
+   */
+  change?: number | undefined;
+};
+
+/**
+ * Describes the message hearth.admin.v1.ComparedSeries.
+ * Use `create(ComparedSeriesSchema)` to create a new message.
+ */
+export const ComparedSeriesSchema: GenMessage<ComparedSeries> = /*@__PURE__*/
+  messageDesc(file_heat, 15);
+
+/**
+ * @generated from message hearth.admin.v1.ComparedValue
+ */
+export type ComparedValue = Message<"hearth.admin.v1.ComparedValue"> & {
+  /**
+   * @generated from field: optional double value = 1;
+   */
+  value?: number | undefined;
+
+  /**
+   * @generated from field: bool is_partial = 2;
+   */
+  isPartial: boolean;
+
+  /**
+   * @generated from field: double estimated_share = 3;
+   */
+  estimatedShare: number;
+};
+
+/**
+ * Describes the message hearth.admin.v1.ComparedValue.
+ * Use `create(ComparedValueSchema)` to create a new message.
+ */
+export const ComparedValueSchema: GenMessage<ComparedValue> = /*@__PURE__*/
+  messageDesc(file_heat, 16);
+
+/**
  * @generated from message hearth.admin.v1.ListFindingsRequest
  */
 export type ListFindingsRequest = Message<"hearth.admin.v1.ListFindingsRequest"> & {
@@ -499,7 +731,7 @@ export type ListFindingsRequest = Message<"hearth.admin.v1.ListFindingsRequest">
  * Use `create(ListFindingsRequestSchema)` to create a new message.
  */
 export const ListFindingsRequestSchema: GenMessage<ListFindingsRequest> = /*@__PURE__*/
-  messageDesc(file_heat, 11);
+  messageDesc(file_heat, 17);
 
 /**
  * @generated from message hearth.admin.v1.ListFindingsReply
@@ -536,7 +768,7 @@ export type ListFindingsReply = Message<"hearth.admin.v1.ListFindingsReply"> & {
  * Use `create(ListFindingsReplySchema)` to create a new message.
  */
 export const ListFindingsReplySchema: GenMessage<ListFindingsReply> = /*@__PURE__*/
-  messageDesc(file_heat, 12);
+  messageDesc(file_heat, 18);
 
 /**
  * @generated from message hearth.admin.v1.VisitCounts
@@ -558,7 +790,7 @@ export type VisitCounts = Message<"hearth.admin.v1.VisitCounts"> & {
  * Use `create(VisitCountsSchema)` to create a new message.
  */
 export const VisitCountsSchema: GenMessage<VisitCounts> = /*@__PURE__*/
-  messageDesc(file_heat, 13);
+  messageDesc(file_heat, 19);
 
 /**
  * @generated from message hearth.admin.v1.GetFindingRequest
@@ -580,7 +812,7 @@ export type GetFindingRequest = Message<"hearth.admin.v1.GetFindingRequest"> & {
  * Use `create(GetFindingRequestSchema)` to create a new message.
  */
 export const GetFindingRequestSchema: GenMessage<GetFindingRequest> = /*@__PURE__*/
-  messageDesc(file_heat, 14);
+  messageDesc(file_heat, 20);
 
 /**
  * @generated from message hearth.admin.v1.Finding
@@ -717,7 +949,7 @@ export type Finding = Message<"hearth.admin.v1.Finding"> & {
  * Use `create(FindingSchema)` to create a new message.
  */
 export const FindingSchema: GenMessage<Finding> = /*@__PURE__*/
-  messageDesc(file_heat, 15);
+  messageDesc(file_heat, 21);
 
 /**
  * @generated from message hearth.admin.v1.Visit
@@ -749,7 +981,7 @@ export type Visit = Message<"hearth.admin.v1.Visit"> & {
  * Use `create(VisitSchema)` to create a new message.
  */
 export const VisitSchema: GenMessage<Visit> = /*@__PURE__*/
-  messageDesc(file_heat, 16);
+  messageDesc(file_heat, 22);
 
 /**
  * @generated from message hearth.admin.v1.Evidence
@@ -771,7 +1003,7 @@ export type Evidence = Message<"hearth.admin.v1.Evidence"> & {
  * Use `create(EvidenceSchema)` to create a new message.
  */
 export const EvidenceSchema: GenMessage<Evidence> = /*@__PURE__*/
-  messageDesc(file_heat, 17);
+  messageDesc(file_heat, 23);
 
 /**
  * @generated from message hearth.admin.v1.EvidenceDay
@@ -798,7 +1030,7 @@ export type EvidenceDay = Message<"hearth.admin.v1.EvidenceDay"> & {
  * Use `create(EvidenceDaySchema)` to create a new message.
  */
 export const EvidenceDaySchema: GenMessage<EvidenceDay> = /*@__PURE__*/
-  messageDesc(file_heat, 18);
+  messageDesc(file_heat, 24);
 
 /**
  * @generated from message hearth.admin.v1.AcknowledgeFindingRequest
@@ -820,7 +1052,7 @@ export type AcknowledgeFindingRequest = Message<"hearth.admin.v1.AcknowledgeFind
  * Use `create(AcknowledgeFindingRequestSchema)` to create a new message.
  */
 export const AcknowledgeFindingRequestSchema: GenMessage<AcknowledgeFindingRequest> = /*@__PURE__*/
-  messageDesc(file_heat, 19);
+  messageDesc(file_heat, 25);
 
 /**
  * @generated from message hearth.admin.v1.RecordVisitRequest
@@ -847,7 +1079,7 @@ export type RecordVisitRequest = Message<"hearth.admin.v1.RecordVisitRequest"> &
  * Use `create(RecordVisitRequestSchema)` to create a new message.
  */
 export const RecordVisitRequestSchema: GenMessage<RecordVisitRequest> = /*@__PURE__*/
-  messageDesc(file_heat, 20);
+  messageDesc(file_heat, 26);
 
 /**
  * @generated from message hearth.admin.v1.ExportFindingsRequest
@@ -879,7 +1111,7 @@ export type ExportFindingsRequest = Message<"hearth.admin.v1.ExportFindingsReque
  * Use `create(ExportFindingsRequestSchema)` to create a new message.
  */
 export const ExportFindingsRequestSchema: GenMessage<ExportFindingsRequest> = /*@__PURE__*/
-  messageDesc(file_heat, 21);
+  messageDesc(file_heat, 27);
 
 /**
  * @generated from service hearth.admin.v1.Heat
@@ -892,6 +1124,14 @@ export const Heat: GenService<{
     methodKind: "unary";
     input: typeof GetHeatRequestSchema;
     output: typeof GetHeatReplySchema;
+  },
+  /**
+   * @generated from rpc hearth.admin.v1.Heat.Compare
+   */
+  compare: {
+    methodKind: "unary";
+    input: typeof CompareRequestSchema;
+    output: typeof CompareReplySchema;
   },
   /**
    * @generated from rpc hearth.admin.v1.Heat.GetHeatSettings

@@ -6,11 +6,13 @@ import { asked } from "../../browser/address";
 import { at, type Subject } from "../../browser/places";
 import { Answered } from "../../parts/Answered";
 import { Blank } from "../../parts/Blank";
+import { CompareLink } from "../../parts/CompareLink";
 import { Head } from "../../parts/Head";
 import { Crumbs, wholePlant } from "../../parts/heat/Crumbs";
 import { HEAT } from "../../parts/heat/example";
 import { Within } from "../../parts/heat/Within";
 import { FigureRow } from "../../parts/heat/FigureRow";
+import { askedPeriod, Period } from "../../parts/heat/Period";
 import { Rooms } from "../../parts/heat/Rooms";
 import { TopFindings } from "../../parts/heat/Summaries";
 import { CatchingUp, useAnalysed } from "../../parts/heat/useAnalysed";
@@ -20,7 +22,6 @@ import { Analyse } from "./Analyse";
 import { answer, remarks } from "./answer";
 import { Charts } from "./Charts";
 import { Homes } from "./Homes";
-import { askedPeriod, Period } from "./Period";
 import { Places } from "./Places";
 import { askedOffset, pageSize } from "./pages";
 import { Unit } from "./Unit";
@@ -48,10 +49,11 @@ function HeatOf({ place, meter }: Required<Subject>) {
           <a class="btn" href={meter ? at.meter(meter) : at.plant(place)}>
             {meter ? w.meterPage : w.readings}
           </a>
+          <CompareLink place={place} meter={meter} />
           <Unit />
         </Head>
       </Crumbs>
-      <Period heat={heat.value} />
+      <Period shown={heat.value} />
       <Answered of={heat} example={HEAT}>
         {(heat) => <Shown heat={heat} subject={{ place, meter }} />}
       </Answered>

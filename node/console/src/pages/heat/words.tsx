@@ -55,14 +55,7 @@ export const w = words({
   nothing: ["No heat figures in this period.", "该时段没有热量数据。", "Keine Wärmewerte in diesem Zeitraum."],
 
   // the period
-  period: ["Period", "时间范围", "Zeitraum"],
-  day: ["1 day", "1 天", "1 Tag"],
-  week: ["7 days", "7 天", "7 Tage"],
-  month: ["30 days", "30 天", "30 Tage"],
-  lastMonth: ["Last month", "上月", "Vormonat"],
-  year: ["1 year", "1 年", "1 Jahr"],
   first: ["First day", "开始日期", "Erster Tag"],
-  last: ["Last day", "结束日期", "Letzter Tag"],
   readings: ["Overview", "概览", "Übersicht"],
   meterPage: ["Open meter", "查看热表", "Zum Zähler"],
 

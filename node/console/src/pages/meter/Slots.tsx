@@ -7,7 +7,7 @@ import { dayBegins, dayNumber } from "../../format/zoned";
 import { Drawing, Paths } from "../../parts/Drawing";
 import { Say } from "../../parts/Mark";
 import { edge, outcomes } from "../../parts/strips";
-import { dayName } from "./dayName";
+import { dayName } from "../../parts/dayName";
 import { type SlotDay, byDay, slots } from "./slotDays";
 import { w } from "./words";
 

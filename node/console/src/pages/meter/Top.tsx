@@ -10,6 +10,7 @@ import { missedName } from "../../codes/missed";
 import { exactly, when } from "../../format/time";
 import { Act } from "../../parts/Act";
 import { Ask } from "../../parts/Ask";
+import { CompareLink } from "../../parts/CompareLink";
 import { EnterReading, readingWords } from "../../parts/EnterReading";
 import type { Fact } from "../../parts/Facts";
 import { Head } from "../../parts/Head";
@@ -71,6 +72,7 @@ export function Top({ meter, isRadio, tenancy, readings, commands, onSubmit }: P
                 {readingWords.enter}
               </Act>
             )}
+            <CompareLink meter={name} />
           </div>
         </Head>
       </Placed>

@@ -116,7 +116,6 @@ export const w = words({
 
   // slots
   slots: ["Slots", "抄读记录", "Ablesetermine"],
-  today: ["Today", "今天", "Heute"],
   onTime: ["on time", "按时", "pünktlich"],
   late: ["late", "延迟", "verspätet"],
   filled: ["backfilled", "补抄", "nachgeholt"],

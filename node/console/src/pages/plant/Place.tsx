@@ -11,6 +11,7 @@ import { Act } from "../../parts/Act";
 import { AddMeter } from "../../parts/AddMeter";
 import { Answered } from "../../parts/Answered";
 import { Blank } from "../../parts/Blank";
+import { CompareLink } from "../../parts/CompareLink";
 import { Head } from "../../parts/Head";
 import { BuildingFindings, HeatSummary, TopFindings } from "../../parts/heat/Summaries";
 import { HomeAccounts } from "../../parts/HomeAccounts";
@@ -59,6 +60,7 @@ export function PlaceView({ selector, places }: { selector: string; places: Answ
           <a class="btn" href={selector ? `${at.commands()}?${new URLSearchParams({ for: selector })}` : at.commands()}>
             {w.commands}
           </a>
+          <CompareLink place={selector} />
           <AddMeter labels={labels} />
         </Head>
       </Placed>

@@ -1,5 +1,6 @@
 //! The service Heat. It reads what the leader's [analysis] has stored.
 
+mod comparison;
 mod findings;
 mod progress;
 mod work_list;
@@ -13,6 +14,7 @@ use protocol::api::admin as api;
 use protocol::api::admin::heat_server::Heat;
 use protocol::coded;
 use protocol::codes::Message;
+use raft_store::state::State;
 use raft_store::state::plant::Selector;
 use tokio::sync::SemaphorePermit;
 use tonic::Status;
@@ -34,6 +36,7 @@ impl Heat for Admin {
 
     calls! {
         get_heat(api::GetHeatRequest) -> api::GetHeatReply = heat;
+        compare(api::CompareRequest) -> api::CompareReply = comparison;
         get_heat_settings(api::GetHeatSettingsRequest) -> api::HeatSettings = heat_settings;
         set_heat_settings(api::HeatSettings) -> api::HeatSettings = change_heat_settings;
         get_analysis(api::GetAnalysisRequest) -> api::Analysis = get_analysis;
@@ -58,8 +61,7 @@ impl Admin {
         let store = &mut *self.heat_store().await?;
         let unit = progress::unit(store, &request.unit).await?;
         let analysis = progress::analysis(store).await?;
-        let analysed_to = analysis.last_day.parse().and_then(Date::tomorrow).unwrap_or_else(|_| self.today());
-        let period = period(&request, analysed_to).map_err(Message::invalid_argument)?;
+        let period = period(&request, self.analysed_to(&analysis)).map_err(Message::invalid_argument)?;
         let limit = if request.limit == 0 { PLACES_MAX } else { request.limit.min(PLACES_MAX) };
         let wanted = request.offset as usize..request.offset as usize + limit as usize;
         let search = self.add_connections(store, meter.is_none() && Selection::is_search(&selected)).await;
@@ -71,11 +73,7 @@ impl Admin {
             ),
         };
         let selection = selection.map_err(failed)?;
-        if selection.parts.is_empty() && self.area().is_none() {
-            for (label, value) in asked.iter().flat_map(Selector::terms) {
-                self.check_value(&state, label, value).await?;
-            }
-        }
+        self.refuse_unknown_place(&state, asked.as_ref(), &selection).await?;
         let (page, children) = if meter.is_some() { (Vec::new(), 0) } else { selection.children(wanted) };
         let _permits = self.add_connections(store, search.is_none() && selection.is_large(&page)).await;
         let mut report = Report::new(store, &self.zone(), unit, period, asked).await.map_err(failed)?;
@@ -86,6 +84,26 @@ impl Admin {
         let to = period.to.to_string();
         let places_total = children as u32;
         Ok(api::GetHeatReply { from, to, places_total, analysis: Some(analysis), ..reply })
+    }
+
+    /// The day after the last analysed one; today while there is none.
+    fn analysed_to(&self, analysis: &api::Analysis) -> Date {
+        analysis.last_day.parse().and_then(Date::tomorrow).unwrap_or_else(|_| self.today())
+    }
+
+    /// Fails if nothing is selected because no meter has one of the asked labels. A user with an area learns nothing of labels.
+    async fn refuse_unknown_place(
+        &self,
+        state: &State,
+        asked: Option<&Selector>,
+        selection: &Selection,
+    ) -> Result<(), Status> {
+        if selection.parts.is_empty() && selection.units.is_empty() && self.area().is_none() {
+            for (label, value) in asked.into_iter().flat_map(Selector::terms) {
+                self.check_value(state, label, value).await?;
+            }
+        }
+        Ok(())
     }
 
     async fn add_connections(&self, store: &mut HeatStore, is_wanted: bool) -> Option<SemaphorePermit<'_>> {

@@ -15,7 +15,7 @@ import { type Plot, plots, points } from "./curves";
 import { type Block, type Frame, LEFT, ROOM, drawBlocks, drawLines } from "./draw";
 import { type Gap, gaps } from "./gaps";
 import { Tip } from "./Tip";
-import { times } from "./times";
+import { times } from "../../../parts/times";
 import type { Used } from "./used";
 
 const HEIGHT = 112;

@@ -6,7 +6,7 @@ import { missedName } from "../../../codes/missed";
 import { when } from "../../../format/time";
 import { type Quantity, decimalsOf, measured, unitOf } from "../../../parts/measured";
 import { number } from "../../../format/number";
-import { dayName } from "../dayName";
+import { dayName } from "../../../parts/dayName";
 import { w } from "../words";
 import type { Used } from "./used";
 

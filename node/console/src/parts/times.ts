@@ -1,8 +1,8 @@
 // The beginnings of hours and days on the charts, by the plant's calendar.
-import { plantZone } from "../../../format/clock";
-import { at } from "../../../format/time";
-import { dayBegins, dayNumber } from "../../../format/zoned";
-import { dayName } from "../dayName";
+import { plantZone } from "../format/clock";
+import { at } from "../format/time";
+import { dayBegins, dayNumber } from "../format/zoned";
+import { dayName } from "./dayName";
 
 const MINUTE = 60_000;
 const DAY = 86_400_000;
@@ -38,7 +38,5 @@ export function times(from: number, to: number, most: number): Time[] {
   }
   const midnights = days(from, to).filter((moment) => moment >= from && moment <= to);
   const each = Math.ceil((DAY_WIDTH * midnights.length) / most);
-  return midnights
-    .filter((_, index) => (midnights.length - 1 - index) % each === 0)
-    .map((moment) => ({ at: moment, text: dayName(moment) }));
+  return midnights.filter((_, index) => (midnights.length - 1 - index) % each === 0).map((moment) => ({ at: moment, text: dayName(moment) }));
 }

@@ -1,10 +1,21 @@
 // The period stands in the address: ?days=7 up to the last analysed day, or ?from=2026-11-01&to=2026-11-30 with both days.
-import type { GetHeatReply } from "../../api/generated/heat_pb";
+import "./period.css";
 import { asked, changed, go } from "../../browser/address";
 import { now, plantZone } from "../../format/clock";
 import { dayAfter, dayBefore, lastMonth } from "../../format/days";
-import { ValueInput } from "../../parts/ValueInput";
-import { w } from "./words";
+import { words } from "../../language/words";
+import { ValueInput } from "../ValueInput";
+
+const w = words({
+  period: ["Period", "时间范围", "Zeitraum"],
+  day: ["1 day", "1 天", "1 Tag"],
+  week: ["7 days", "7 天", "7 Tage"],
+  month: ["30 days", "30 天", "30 Tage"],
+  lastMonth: ["Last month", "上月", "Vormonat"],
+  year: ["1 year", "1 年", "1 Jahr"],
+  first: ["First day", "开始日期", "Erster Tag"],
+  last: ["Last day", "结束日期", "Letzter Tag"],
+});
 
 type Asked = Partial<Record<"days" | "from" | "to", string>>;
 
@@ -15,9 +26,11 @@ export function askedPeriod(): { days: number; from: string; to: string } {
   return { days: /^\d{1,4}$/.test(days) ? Number(days) : 0, from, to: dayAfter(last) };
 }
 
-const linkTo = ({ days, from, to }: Asked): string => changed({ days, from, to });
+/** A step that was chosen may not suit another period. */
+const linkTo = ({ days, from, to }: Asked): string => changed({ days, from, to, step: undefined });
 
-export function Period({ heat }: { heat?: GetHeatReply }) {
+/** `shown` is the period of the answer. */
+export function Period({ shown }: { shown?: { from: string; to: string } }) {
   const month = lastMonth(now(), plantZone.value);
   const presets: [string, Asked][] = [
     [w.day, { days: "1" }],
@@ -26,7 +39,7 @@ export function Period({ heat }: { heat?: GetHeatReply }) {
     [w.lastMonth, { from: month.first, to: month.last }],
     [w.year, { days: "365" }],
   ];
-  const days = { from: asked("from", heat?.from ?? ""), to: asked("to", dayBefore(heat?.to ?? "")) };
+  const days = { from: asked("from", shown?.from ?? ""), to: asked("to", dayBefore(shown?.to ?? "")) };
   const day = (name: "from" | "to", label: string) => (
     <ValueInput label={label} kind="day" isBare value={days[name]} onValue={(day) => day && go(linkTo({ ...days, [name]: day }), true)} />
   );

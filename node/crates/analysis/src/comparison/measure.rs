@@ -1,0 +1,110 @@
+//! The quantities that can be compared, and where each is read from.
+
+use billing::Unit;
+use heat::{RoomDay, Sums};
+use mysql::ExportedRow;
+use protocol::meter::{ExtraQuantity, Measurement, Quantity};
+
+use crate::wording::{amount, degrees};
+
+const HOUR_SECONDS: f64 = 3_600.0;
+/// mW in a kW, and mL in a m³.
+const MILLION: f64 = 1e6;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Measure {
+    Energy,
+    EnergyPerArea,
+    Volume,
+    Power,
+    Flow,
+    Supply,
+    Return,
+    Difference,
+    Room,
+}
+
+impl Measure {
+    pub const NAMED: [(&str, Self); 9] = [
+        ("energy", Self::Energy),
+        ("energy_per_area", Self::EnergyPerArea),
+        ("volume", Self::Volume),
+        ("power", Self::Power),
+        ("flow", Self::Flow),
+        ("supply_temp", Self::Supply),
+        ("return_temp", Self::Return),
+        ("temp_difference", Self::Difference),
+        ("room_temp", Self::Room),
+    ];
+
+    pub const fn is_sum(self) -> bool {
+        matches!(self, Self::Energy | Self::EnergyPerArea | Self::Volume)
+    }
+
+    pub const fn is_temperature(self) -> bool {
+        matches!(self, Self::Supply | Self::Return | Self::Difference | Self::Room)
+    }
+
+    pub fn unit(self, energy: Unit) -> &'static str {
+        match self {
+            Self::Energy => energy.name(),
+            Self::EnergyPerArea => "kWh/m²",
+            Self::Volume => "m³",
+            Self::Power => "kW",
+            Self::Flow => "m³/h",
+            Self::Supply | Self::Return | Self::Room => "°C",
+            Self::Difference => "K",
+        }
+    }
+
+    /// Its value over days with these sums, which last so many seconds.
+    pub fn of_days(self, sums: &Sums, seconds: u64, energy_unit: Unit) -> Option<f64> {
+        let figures = sums.figures(seconds);
+        let volume = figures.volume.map(|volume| amount(Unit::M3, volume));
+        match self {
+            Self::Energy => figures.energy.map(|energy| amount(energy_unit, energy)),
+            Self::EnergyPerArea => figures.energy_per_area.map(|energy| amount(Unit::KWH, energy)),
+            Self::Volume => volume,
+            Self::Power => figures.power.map(|milliwatt| milliwatt as f64 / MILLION),
+            Self::Flow => volume.map(|volume| volume * HOUR_SECONDS / seconds as f64),
+            Self::Supply => figures.supply.map(degrees),
+            Self::Return => figures.return_.map(degrees),
+            Self::Difference => figures.cooling.map(degrees),
+            Self::Room => sums.rooms.means().map(|(mean, _)| degrees(mean)),
+        }
+    }
+
+    /// The share of [`Self::of_days`] that rests on estimates.
+    pub fn estimated_share(self, sums: &Sums, seconds: u64) -> f64 {
+        let figures = sums.figures(seconds);
+        match self {
+            Self::Energy | Self::EnergyPerArea | Self::Power => figures.estimated_share,
+            Self::Volume | Self::Flow => figures.estimated_volume_share,
+            Self::Difference => figures.estimated_share.max(figures.estimated_volume_share),
+            Self::Supply | Self::Return | Self::Room => 0.0,
+        }
+    }
+
+    /// Its value in one reading, unless that lacks it or no meter can show it.
+    pub fn of_reading(self, row: &ExportedRow) -> Option<f64> {
+        let read = |quantity: Quantity| {
+            let (_, value) = Quantity::ALL.into_iter().zip(row.values).find(|(known, _)| *known == quantity)?;
+            value.filter(|value| Measurement { quantity, value: *value }.is_plausible())
+        };
+        match self {
+            Self::Energy | Self::EnergyPerArea | Self::Volume => None,
+            Self::Power => Some(read(Quantity::Power)? as f64 / MILLION),
+            Self::Flow => Some(read(Quantity::Flow)? as f64 / MILLION),
+            Self::Supply => read(Quantity::SupplyTemp).map(degrees),
+            Self::Return => read(Quantity::ReturnTemp).map(degrees),
+            Self::Difference => read(Quantity::TempDifference)
+                .or_else(|| Some(read(Quantity::SupplyTemp)? - read(Quantity::ReturnTemp)?))
+                .map(degrees),
+            Self::Room => {
+                let mut extras = ExtraQuantity::ALL.into_iter().zip(row.extra_values);
+                let (_, value) = extras.find(|(known, _)| *known == ExtraQuantity::RoomTemp)?;
+                value.filter(|value| RoomDay::PLAUSIBLE.contains(value)).map(degrees)
+            }
+        }
+    }
+}
