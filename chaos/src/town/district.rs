@@ -25,6 +25,8 @@ pub(super) const RESOLUTION: Resolution =
     Resolution { energy: 3_600_000, volume: 1_000, power: 1_000, flow: 1_000, temperature: 10, time: 3_600 };
 /// The number of the room sensor whose home is too cold: that of the second home.
 const COLD_SENSOR: u32 = 5;
+/// What rooms would have without any heating, in hundredths of a degree.
+const SUMMER_ROOM: f64 = 2_250.0;
 const FIRST_SERIAL: u32 = 61_000_001;
 const JOULE_PER_UNIT: f64 = 10.0 * 3_600_000.0;
 
@@ -155,11 +157,13 @@ impl Device {
         ]
     }
 
-    /// A home is the warmer, the more heat it takes for the season.
+    /// A home is the warmer, the more heat it takes for the season. Towards summer all homes become alike.
     fn measure_room(&self, sent: &mut Telegram) -> Vec<Record> {
         let at = (sent.at / 1_000) as f64;
-        let watt = self.load.wanted(at).heat / self.season.at(at);
-        let hundredths = (1_700.0 + 600.0 * watt / (watt + 1_500.0)) as i16 + self.room_offset;
+        let season = self.season.at(at);
+        let watt = self.load.wanted(at).heat / season;
+        let in_winter = 1_700.0 + 600.0 * watt / (watt + 1_500.0) + f64::from(self.room_offset);
+        let hundredths = (in_winter + (SUMMER_ROOM - in_winter) * (1.0 - season).max(0.0)) as i16;
         sent.extra.insert("room_temp".to_owned(), (i64::from(hundredths) * 10).into());
         vec![Record::room_temp(hundredths)]
     }
