@@ -1,7 +1,7 @@
 // A heating engineer in the demo's town: one building of eight meters, one of which is stuck.
 import { beforeAll, expect, test } from "vitest";
 import { TOWN } from "./demo";
-import { downloaded, fitsPhone, isLoaded, isUsable, press, reads, send, textOf, visits, WORKBOOK } from "./visitor";
+import { click, downloaded, fill, fitsPhone, isLoaded, isUsable, press, reads, send, textOf, visits, WORKBOOK } from "./visitor";
 
 const visitor = visits(undefined, undefined, TOWN);
 const BUILDING = new URLSearchParams({ place: "region=north,station=Harbour,community=Quay Road,building=Alder House" });
@@ -50,6 +50,29 @@ test("a building's homes are coloured by a figure, and the plant's unit counts o
   await page.goto(`${visitor.demo.address}/meters/line-001-m001`);
   await reads(page, ".vals", "GJ");
   await reads(page, ".figures", "GJ");
+});
+
+test("a meter is compared with its neighbours, and the address keeps the choice", async () => {
+  const page = await visitor.logIn("/meters/line-002-m001");
+  await press(page, "Compare", ".act");
+  await fill(page, "main", { add: "birch" });
+  for (const meter of ["line-002-m002", "line-002-m003"]) await press(page, meter, ".offers");
+  await fill(page, "main", { quantity: "supply_temp" });
+  await press(page, "7 days");
+  await page.reload();
+  await reads(page, ".compare-options [aria-current]", "Hours");
+  await reads(page, ".compare-totals tbody tr:nth-child(3)", "line-002-m003");
+  await page.hover(".pointer");
+  await reads(page, ".readout", "line-002-m002");
+  await isUsable(page);
+  await fitsPhone(page);
+
+  await page.goto(`${visitor.demo.address}/compare?${BUILDING}&meter=mistyped&days=40&before=year`);
+  await reads(page, "[role=alert]", "meter mistyped does not exist");
+  await click(page, "[aria-label='Remove mistyped']");
+  await reads(page, ".compare-totals", "There are no values of the year before.");
+  // The town has 30 days of readings.
+  expect(await downloaded(page, "Download CSV", "main")).toMatch(/Alder House \[\w+\],.*\r\n([^,]+,,\r\n)+([^,]+,[\d.]+,\r\n)+$/);
 });
 
 test("a user with an area sees only its heat and its findings", async () => {

@@ -13,20 +13,27 @@ const MONTH_WIDTH = 1.6;
 
 const middle = ({ begin, end }: ComparedStep): number => (begin + end) / 2;
 
+const dayInYear = (moment: number): string => yearlyText(dayOf(moment, plantZone.value).slice(5));
+
+/** Times of day, with the day in place of midnight. */
+const hourTimes = (from: number, to: number, most: number): Time[] =>
+  times(from, to, most).map(({ at, text }) => ({ at, text: text === "00:00" ? dayInYear(at) : text }));
+
 /** The names of every so many days or months. */
 function stepTimes({ step, steps }: CompareReply, most: number): Time[] {
   const isLong = step === "month" || steps.length > 366;
   const each = Math.ceil(((isLong ? MONTH_WIDTH : 1) * steps.length) / most);
-  const name = (begin: number) => (isLong ? stepName(step, begin) : yearlyText(dayOf(begin, plantZone.value).slice(5)));
+  const name = (begin: number) => (isLong ? stepName(step, begin) : dayInYear(begin));
   return steps.filter((_, index) => index % each === each >> 1).map((one) => ({ at: middle(one), text: name(one.begin) }));
 }
 
 export function Chart({ comparison, title }: { comparison: CompareReply; title: string }) {
-  const { unit, step, steps, series, isTemperature } = comparison;
+  const { unit, step, steps, series, isSum, isTemperature } = comparison;
   const from = steps[0]?.begin ?? 0;
   const to = steps.at(-1)?.end ?? 1;
   const print = printer(unit, allValues(comparison));
-  const points = (values: readonly ComparedValue[]) => values.map(({ value, isPartial }, index) => ({ at: middle(steps[index]!), value, isPartial }));
+  const points = (values: readonly ComparedValue[]) =>
+    values.map(({ value, isPartial }, index) => ({ at: middle(steps[index]!), value, isPartial: isSum && isPartial }));
   const earlier = series.map(({ earlierValues }, look) => ({ look, isDashed: true, points: points(earlierValues) }));
   const lines = [...earlier, ...series.map(({ values }, look) => ({ look, points: points(values) }))];
   const tip = (moment: number): Tip | undefined => {
@@ -55,6 +62,6 @@ export function Chart({ comparison, title }: { comparison: CompareReply; title: 
     );
     return { at: middle(pointed), content };
   };
-  const under = (most: number) => (step === "hour" ? times(from, to, most) : stepTimes(comparison, most));
+  const under = (most: number) => (step === "hour" ? hourTimes(from, to, most) : stepTimes(comparison, most));
   return <LineChart label={w.chart(title)} from={from} to={to} lines={lines} isFromZero={!isTemperature} times={under} tip={tip} />;
 }

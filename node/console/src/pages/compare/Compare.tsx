@@ -35,7 +35,7 @@ export function Compare() {
   const subjects = subjectsIn(query());
   return (
     <>
-      <Head title={w.title} answer={subjects.length === 0 ? w.begin : undefined} />
+      {subjects.length === 0 ? <Head title={w.title} answer={w.begin} /> : <Head title={w.title} />}
       <Subjects subjects={subjects} />
       {subjects.length > 0 && <Comparison subjects={subjects} />}
     </>
@@ -96,6 +96,7 @@ function Result({ answer }: { answer: Answer<Compared> }) {
     return (
       <p class="note miss said" role="alert">
         {failure.text}
+        {failure.kind === "not-found" && <span class="compare-remedy">{w.removeIt}</span>}
       </p>
     );
   }

@@ -34,6 +34,7 @@ export const w = words({
     "此期间没有数据，请更换时间范围或对比项。每天的数据在当天结束后生成；热表还可按小时查看今天的数据。",
     "In diesem Zeitraum gibt es keine Werte. Wählen Sie einen anderen Zeitraum oder eine andere Größe. Tageswerte gibt es nach Tagesende; Zähler haben auch die Stunden von heute.",
   ],
+  removeIt: ["Remove it above to see the others.", "请在上方将其移除，即可查看其余各项。", "Entfernen Sie den Eintrag oben, um die übrigen zu sehen."],
   noEarlier: ["There are no values of the year before.", "去年同期没有数据。", "Aus dem Vorjahr gibt es keine Werte."],
   subject: ["Meter or place", "热表或位置", "Zähler oder Ort"],
   sum: ["Total", "合计", "Summe"],
@@ -41,9 +42,9 @@ export const w = words({
   change: ["Change", "同比", "Änderung"],
   estimated: (share: string) => [`${share} estimated`, `估算占 ${share}`, `${share} geschätzt`],
   partial: [
-    "* Some of its days or hours have no value. In the chart, such a month has a hollow mark.",
-    "* 部分日期或小时没有数据。图中这样的月份用空心标记。",
-    "* Einige Tage oder Stunden haben keinen Wert. Im Diagramm hat ein solcher Monat eine hohle Marke.",
+    "* Not all of its days or hours are counted. In the chart, the sum of such a month stands apart as a hollow mark.",
+    "* 未包含全部日期或小时。图中这类月份的合计以空心标记单独显示。",
+    "* Nicht alle Tage oder Stunden sind enthalten. Im Diagramm steht die Summe eines solchen Monats einzeln, als hohle Marke.",
   ],
   paired: [
     "The change counts only the days or hours that have a value in both years.",

@@ -154,7 +154,7 @@ function Pointer({ from, to, left, tip }: Pick<Props, "from" | "to" | "tip"> & {
 /** A piece of a line with its mark, for legends. */
 export function Swatch({ look, isDashed }: Omit<Line, "points">) {
   return (
-    <svg class={`swatch series look-${look} ${isDashed ? "dashed" : ""}`} width="28" height="12" aria-hidden="true">
+    <svg class={`line-key series look-${look} ${isDashed ? "dashed" : ""}`} width="28" height="12" aria-hidden="true">
       <path class="line" d="M1 6h26" />
       <path class="marks" d={markPath(look, 14, 6)} />
     </svg>

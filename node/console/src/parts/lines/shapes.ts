@@ -4,7 +4,7 @@ export interface Point {
   at: number;
   /** Absent: the line has a gap here. */
   value?: number;
-  /** It rests on less than the others do, and gets a hollow mark. */
+  /** It rests on less than the others do, so it stands apart from the line, with a hollow mark. */
   isPartial?: boolean;
 }
 
@@ -29,14 +29,16 @@ const SHAPES = [
 ];
 
 /** The least distance between two marks of an unbroken line, px. */
-const MARK_EVERY = 96;
+const MARK_EVERY = 72;
 
 const tenths = (pixels: number): number => Math.round(10 * pixels) / 10;
 
 export const markPath = (look: number, x: number, y: number): string => `M${tenths(x)} ${tenths(y)}${SHAPES[look % SHAPES.length]}`;
 
+const isOnLine = (spot?: Spot): boolean => spot?.y !== undefined && !spot.isPartial;
+
 export function linePath(spots: readonly Spot[]): string {
-  const step = ({ x, y }: Spot, index: number) => (y === undefined ? "" : `${spots[index - 1]?.y === undefined ? "M" : "L"}${tenths(x)} ${tenths(y)}`);
+  const step = (spot: Spot, index: number) => (isOnLine(spot) ? `${isOnLine(spots[index - 1]) ? "L" : "M"}${tenths(spot.x)} ${tenths(spot.y ?? 0)}` : "");
   return spots.map(step).join("");
 }
 
@@ -45,7 +47,7 @@ export function markedSpots(spots: readonly Spot[], look: number): Required<Spot
   const marked: Required<Spot>[] = [];
   let next = (spots[0]?.x ?? 0) + (look * MARK_EVERY) / SHAPES.length;
   for (const [index, { x, y, isPartial = false }] of spots.entries()) {
-    const isAlone = spots[index - 1]?.y === undefined && spots[index + 1]?.y === undefined;
+    const isAlone = !isOnLine(spots[index - 1]) && !isOnLine(spots[index + 1]);
     if (y === undefined || !(isAlone || isPartial || x >= next)) continue;
     marked.push({ x, y, isPartial });
     next = x + MARK_EVERY;
