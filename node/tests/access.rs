@@ -25,7 +25,7 @@ use crate::harness::access::{self, Console};
 use crate::harness::{Node, cluster, complaint, eventually, hearth, run};
 use crate::server::Server;
 
-const PASSWORD: &str = "a password of a test";
+pub const PASSWORD: &str = "a password of a test";
 /// A removed token or node is refused everywhere within this.
 const REVOKED_WITHIN: Duration = Duration::from_secs(1);
 

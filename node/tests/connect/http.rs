@@ -1,9 +1,11 @@
+use protocol::api::admin::LoginRequest;
+use protocol::api::admin::access_client::AccessClient;
 use protocol::api::json_calls::{JSON_CALLS, Reply};
 use serde_json::json;
 use tonic::Code;
 
 use super::{anonymous_curl, curl, fetch, json};
-use crate::access::{call, console_token, user};
+use crate::access::{PASSWORD, call, console_token, user};
 use crate::export::{fill, plant};
 use crate::harness::{Node, access, cluster, complaint, run};
 
@@ -38,6 +40,9 @@ async fn every_call_has_the_verdict_of_grpc_for_every_role() {
     calls.sort_by_key(|json_call| json_call.name.contains("Authorit"));
     let mut verdicts = std::collections::BTreeSet::new();
     for token in &tokens {
+        // Each round sends four wrong passwords. A right one resets their count, which would delay calls from the fifth on.
+        let login = LoginRequest { user: "viewer".to_owned(), password: PASSWORD.to_owned() };
+        AccessClient::new(node.console_with("")).login(login).await.expect("a login");
         let http = client(node);
         let console = node.console_with(token);
         for json_call in &calls {
@@ -54,13 +59,11 @@ async fn every_call_has_the_verdict_of_grpc_for_every_role() {
                     .expect("a status")
                     .replace('-', ""),
             };
-            // Each wrong password counts towards a delay, so the second of two can be the first that is put off.
-            let is_put_off = by_grpc == Code::Unauthenticated && status == 429 && json_call.name.starts_with("Access/");
             // The node may renew its certificate between the two calls, which is the precondition of this one.
             let is_renewed =
                 json_call.name == "Access/RemoveOldAuthorities" && by_grpc == Code::FailedPrecondition && status == 200;
             assert!(
-                is_put_off || is_renewed || by_http == format!("{by_grpc:?}").to_lowercase(),
+                is_renewed || by_http == format!("{by_grpc:?}").to_lowercase(),
                 "{}: {by_http}, {by_grpc:?}",
                 json_call.name
             );

@@ -76,7 +76,8 @@ async fn a_format_that_one_node_learns_of_one_meter_serves_all_also_after_a_rest
         [(3, 10), (2, 20)].map(|(hours, kwh)| [heard(&one.compact(&records(kwh)), network.ago(hours, 0), "roof")]);
     assert_eq!(network.post(1, &compact[0]).await, "0|0|0|1|0 format-unknown");
     assert_eq!(network.post(0, &[heard(&other.clear(&records(7)), network.ago(1, 0), "roof")]).await, "1|0|0|0|0");
-    network.assert_past("reading", one, KWH, &["3|10"]).await;
+    // The leader decodes a kept telegram in its own time, which a flush does not await.
+    network.expect_past("reading", one, KWH, &["3|10"]).await;
     network.nodes[1].kill();
     network.nodes[1].start();
     network.nodes[1].ready().await;

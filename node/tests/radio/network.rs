@@ -99,7 +99,8 @@ impl Network {
         pick(&receipt, "stored skipped unregistered undecoded refused") + &codes.collect::<String>()
     }
 
-    /// Flushes, after which `query` has to give these rows, with `|` between their cells.
+    /// Flushes, after which `query` has to give these rows, with `|` between their cells. What the leader makes of stored rows later,
+    /// such as the reading of a kept telegram, needs [`Self::expect`].
     pub async fn assert_stored(&self, query: &str, rows: &[impl AsRef<str>]) {
         self.nodes[0].flush().await;
         let found = self.server.sql(query).expect(query).replace('\t', "|");

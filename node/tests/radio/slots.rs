@@ -146,6 +146,6 @@ async fn a_meter_that_sends_only_dated_values_is_read_with_their_date_also_when_
     network.add_key("2", &KEY);
     let row = format!("{}|8000|1", (network.hour - midnight) / HOUR);
     for meter in [clear, locked] {
-        network.assert_past("reading", meter, &format!("{KWH}, read_at = slot"), &[&row]).await;
+        network.expect_past("reading", meter, &format!("{KWH}, read_at = slot"), &[&row]).await;
     }
 }
