@@ -73,6 +73,8 @@ bugs! {
     FeedSkipsLate = "feed-skips-late",
     /// An outlet's cursor advances although its receiver has not acknowledged.
     OutletUnacknowledged = "outlet-unacknowledged",
+    /// A new leader judges alarm rules only by the readings of its own term.
+    RuleHistoryLost = "rule-history-lost",
     /// Changes of billing data are kept only in the database.
     JournalSkipped = "journal-skipped",
     /// A delivery is acknowledged while its records still wait in memory.

@@ -130,6 +130,7 @@ impl fmt::Display for state::Entry {
             Self::ReportUnits { .. } => "report-units",
             Self::SetCalendar { .. } => "set-calendar",
             Self::ChangeRadio { .. } => "change-radio",
+            Self::SetAlarmRule { .. } => "set-alarm-rule",
             Self::ChangeOutlet { .. } => "change-outlet",
             Self::SetPolicy { .. } => "set-policy",
             Self::RemovePolicy { .. } => "remove-policy",

@@ -870,6 +870,47 @@ fn entries_about_spools_and_states_of_version_12_stay_readable_and_are_written_t
 }
 
 #[test]
+fn entries_about_alarm_rules_and_states_with_them_stay_readable_and_are_written_the_same() {
+    use raft_store::state::alarm_rules::AlarmRule;
+    use raft_store::state::alarms::{AlarmChange, Severity};
+
+    let mut state = State { level: FeatureLevel::ALARM_RULES, ..state_with_fleet() };
+    let (number, alarm) = state.alarms.alarms.get_min().cloned().unwrap();
+    let rule = AlarmRule {
+        selector: Some("station=S1".parse().unwrap()),
+        quantity: "supply_temp".into(),
+        is_upper_limit: false,
+        limit: -5_000,
+        clears_at: 55_000,
+        duration_ms: 1_800_000,
+        severity: Severity::Critical,
+        only_in_season: true,
+        only_while_flowing: false,
+        set_by: "li".into(),
+        set_at: UnixMillis(31),
+    };
+    let trouble = raft_store::state::alarms::Trouble { code: "rule-broken".into(), ..alarm.trouble };
+    let changes = vec![
+        AlarmChange::OpenAt { trouble, is_told: true, opened_at: UnixMillis(32) },
+        AlarmChange::Retime { number, since: UnixMillis(33), opened_at: UnixMillis(34) },
+        AlarmChange::Remind { number: state.alarms.last_number + 1 },
+        AlarmChange::EndAt { number, ended_at: UnixMillis(35) },
+    ];
+    for (name, entry) in [
+        ("set-alarm-rule", Entry::SetAlarmRule { name: "cold".into(), rule: Some(rule) }),
+        ("set-alarm-rule remove", Entry::SetAlarmRule { name: "other".into(), rule: None }),
+        ("change-alarms of rules", Entry::ChangeAlarms { at: UnixMillis(36), term: None, changes }),
+    ] {
+        assert_frozen(&format!("entry {name}"), &entry, codec::encode_entry, codec::decode_entry);
+        assert_eq!(entry.level(), FeatureLevel::ALARM_RULES);
+        common::run(&mut state, &entry);
+    }
+    assert_frozen("state of version 12 with alarm rules", &state, codec::encode_state, codec::decode_state);
+    state.alarm_rules = Default::default();
+    assert_eq!(codec::encode_state(&state).unwrap()[6], 12, "an older release knows no reminder");
+}
+
+#[test]
 fn a_flipped_bit_anywhere_is_refused() {
     let bytes = codec::encode_snapshot(&image(full_state())).unwrap();
     for at in 0..bytes.len() {

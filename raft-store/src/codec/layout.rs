@@ -73,7 +73,7 @@ macro_rules! same {
         }
     )+};
 }
-same!(u8, u16, u32, u64, bool, String, [u8; 7], [u8; 8], [u8; 32]);
+same!(u8, u16, u32, u64, i64, bool, String, [u8; 7], [u8; 8], [u8; 32]);
 
 macro_rules! number {
     ($($type:ident),+) => {$(

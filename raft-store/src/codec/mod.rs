@@ -13,6 +13,7 @@ mod layout;
 mod state_versions;
 mod v10_restores;
 mod v11_outlets;
+mod v12_alarm_rules;
 mod v12_spools;
 mod v1_duties;
 mod v1_entry;

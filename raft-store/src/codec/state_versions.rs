@@ -13,7 +13,7 @@
 //!               or have two stop bits
 //!   version 10  the same, what is in doubt after a restore, and the scopes of lost keys
 //!   version 11  the same, and the outlets
-//!   version 12  the same, and what the spools have lost
+//!   version 12  the same, what the spools have lost, alarm rules, and reminders among the events of alarms
 //! ```
 //!
 //! A state is written in the first version that has everything it has: one state has one sequence of bytes, and an older
@@ -40,6 +40,7 @@ use super::v9_inventory::Inventory;
 use super::v9_radio::{KeyScope, Radio};
 use super::v10_restores::Restores;
 use super::v11_outlets::Outlets;
+use super::v12_alarm_rules::AlarmRules;
 use super::v12_spools::Spools;
 use super::{CodecError, Kind, Versioned, from_bytes, v1_raft, v1_state, write_layout};
 use crate::state::level::FeatureLevel;
@@ -64,6 +65,7 @@ type Version6 = (u32, Recovery, Database, Servers);
 
 type Version9 = (Inventory, Codes, Radio);
 type Version10 = (Restores, List<KeyScope>);
+type Version12 = (Spools, AlarmRules);
 
 /// What version 6 and each later one add.
 type Added = (Version6, Option<Identities>, Option<ValveRules>, Option<Version9>);
@@ -79,6 +81,10 @@ fn version_9(state: &State) -> Version9 {
 
 fn version_10(state: &State) -> Version10 {
     (state.restores.to_layout(), List(state.radio.lost_keys.iter().map(HasLayout::to_layout).collect()))
+}
+
+fn version_12(state: &State) -> Version12 {
+    (state.spools.to_layout(), state.alarm_rules.to_layout())
 }
 
 /// Comes after [`complete`].
@@ -100,7 +106,9 @@ fn check_version(state: &State, written: u16) -> Result<(), CodecError> {
 
 fn version(state: &State) -> u16 {
     let has_doubts = state.restores != restores::Restores::default() || !state.radio.lost_keys.is_empty();
+    let has_reminders = || state.alarms.events.values().any(|event| event.kind == alarms::EventKind::Reminder);
     match () {
+        () if state.level >= FeatureLevel::ALARM_RULES && (!state.alarm_rules.all.is_empty() || has_reminders()) => 12,
         () if state.level >= FeatureLevel::SPOOL_LOSSES && state.spools != spools::Spools::default() => 12,
         () if state.level >= FeatureLevel::FEED && !state.outlets.all.is_empty() => 11,
         () if state.level >= FeatureLevel::RESTORES && has_doubts => 10,
@@ -188,7 +196,7 @@ macro_rules! versions {
                                         match version {
                                             10 => write_layout(out, version_10),
                                             11 => write_layout(out, (version_10, $state.outlets.to_layout())),
-                                            _ => write_layout(out, (version_10, $state.outlets.to_layout(), $state.spools.to_layout())),
+                                            _ => write_layout(out, (version_10, $state.outlets.to_layout(), version_12(&$state))),
                                         }
                                     }
                                 }
@@ -248,8 +256,8 @@ macro_rules! versions {
                             let (earlier, later, outlets) = if version == 11 {
                                 from_bytes::<Whole11>(Self::KIND, payload)?
                             } else {
-                                let (earlier, spools) = from_bytes::<(Whole11, Spools)>(Self::KIND, payload)?;
-                                of_version_12 = Some(spools);
+                                let (earlier, newest) = from_bytes::<(Whole11, Version12)>(Self::KIND, payload)?;
+                                of_version_12 = Some(newest);
                                 earlier
                             };
                             of_version_10 = Some(later);
@@ -268,7 +276,8 @@ macro_rules! versions {
                 if let Some(outlets) = of_version_11 {
                     $state.outlets = HasLayout::from_layout(outlets)?;
                 }
-                if let Some(spools) = of_version_12 {
+                if let Some((spools, alarm_rules)) = of_version_12 {
+                    $state.alarm_rules = HasLayout::from_layout(alarm_rules)?;
                     $state.spools = HasLayout::from_layout(spools)?;
                 }
                 check_version(&$state, version)?;

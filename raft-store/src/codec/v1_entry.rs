@@ -15,6 +15,7 @@ use super::v8_valve_rules::Demands;
 use super::v9_inventory::InventoryChange;
 use super::v9_radio::RadioChange;
 use super::v11_outlets::OutletChange;
+use super::v12_alarm_rules::AlarmRule;
 use super::{CodecError, Kind, from_bytes};
 use crate::state::plant::schedule::Schedule;
 use crate::state::plant::{self, Selector, calendar};
@@ -69,6 +70,7 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Entry = state::E
     ChangeInventory { term: Option<u64>, change: InventoryChange },
     ChangeRadio { change: RadioChange },
     ChangeOutlet { name: String, change: OutletChange },
+    SetAlarmRule { name: String, rule: Option<AlarmRule> },
 });
 
 layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Reply = state::Reply {

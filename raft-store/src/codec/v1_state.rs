@@ -56,6 +56,7 @@ impl HasLayout for state::State {
             restores: _,
             outlets: _,
             spools: _,
+            alarm_rules: _,
         } = self;
         State {
             membership: membership.to_layout(),

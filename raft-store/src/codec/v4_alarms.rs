@@ -54,7 +54,7 @@ layout_struct!(Silence = alarms::Silence {
 
 layout_enum!(
     #[derive(Debug, Clone, PartialEq, Encode, Decode)]
-    EventKind = alarms::EventKind { Opened, Worse, Acknowledged, Ended }
+    EventKind = alarms::EventKind { Opened, Worse, Acknowledged, Ended, Reminder }
 );
 
 layout_struct!(Event = alarms::Event { at: u64, kind: EventKind, number: u64, alarm: Alarm });
@@ -69,4 +69,8 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] AlarmChange = al
     RemoveSilence(number: u64),
     AddChannel(name: String),
     Sent { channel: String, upto: u64 },
+    OpenAt { trouble: Trouble, is_told: bool, opened_at: u64 },
+    EndAt { number: u64, ended_at: u64 },
+    Retime { number: u64, since: u64, opened_at: u64 },
+    Remind { number: u64 },
 });

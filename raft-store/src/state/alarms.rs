@@ -15,6 +15,7 @@ use protocol::coded;
 use protocol::codes::{alarm, finding};
 use protocol::meter::LineId;
 
+use super::level::FeatureLevel;
 use super::plant::Selector;
 use super::{Refused, Reply, UnixMillis};
 
@@ -36,6 +37,16 @@ pub enum Severity {
     Warning,
     /// Readings are missing, or soon will be.
     Critical,
+}
+
+impl Severity {
+    /// Its word in the API and in notifications.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Warning => "warning",
+            Self::Critical => "critical",
+        }
+    }
 }
 
 /// What is wrong.
@@ -71,6 +82,22 @@ impl Trouble {
     /// Whether the heat analysis opens and ends such alarms.
     pub fn is_of_findings(&self) -> bool {
         self.meter_of_finding().is_some() || self.code == alarm::FindingsWithoutAlarm::CODE
+    }
+
+    /// The name of the alarm rule, if one has raised it.
+    pub fn rule(&self) -> Option<&str> {
+        let is_of_rule = self.is_broken_rule() || self.code == alarm::RuleAlarmsNotListed::CODE;
+        self.thing.get("rule").filter(|_| is_of_rule).map(String::as_str)
+    }
+
+    /// Whether a meter or a place breaks an alarm rule.
+    pub fn is_broken_rule(&self) -> bool {
+        self.code == alarm::RuleBroken::CODE
+    }
+
+    /// The name of the meter, if this is a finding or the alarm of a rule for one meter.
+    pub fn meter(&self) -> Option<&str> {
+        self.meter_of_finding().or_else(|| self.rule().and(self.thing.get("meter")).map(String::as_str))
     }
 
     /// Whether both are the same alarm.
@@ -155,6 +182,8 @@ pub enum EventKind {
     Acknowledged,
     /// It ended.
     Ended,
+    /// It is critical, and still nobody looks after it.
+    Reminder,
 }
 
 /// Something to tell.
@@ -221,6 +250,55 @@ pub enum AlarmChange {
         /// The event.
         upto: u64,
     },
+    /// Like `Open`, for an alarm that takes its times from readings.
+    OpenAt {
+        /// What is wrong.
+        trouble: Trouble,
+        /// Whether people are told.
+        is_told: bool,
+        /// The time of the reading that opened it.
+        opened_at: UnixMillis,
+    },
+    /// Ends an alarm that takes its times from readings.
+    EndAt {
+        /// The alarm.
+        number: u64,
+        /// The time of the reading that ended it.
+        ended_at: UnixMillis,
+    },
+    /// Corrects the times of an open alarm, after a late or changed reading.
+    Retime {
+        /// The alarm.
+        number: u64,
+        /// The time of the first reading that broke its rule.
+        since: UnixMillis,
+        /// The time of the reading that opened it.
+        opened_at: UnixMillis,
+    },
+    /// An alarm that nobody has acknowledged is told again.
+    Remind {
+        /// The alarm.
+        number: u64,
+    },
+}
+
+impl AlarmChange {
+    pub(super) const fn level(&self) -> FeatureLevel {
+        match self {
+            Self::OpenAt { .. } | Self::EndAt { .. } | Self::Retime { .. } | Self::Remind { .. } => {
+                FeatureLevel::ALARM_RULES
+            }
+            Self::Open { .. }
+            | Self::Update { .. }
+            | Self::Tell { .. }
+            | Self::End { .. }
+            | Self::Acknowledge { .. }
+            | Self::AddSilence(_)
+            | Self::RemoveSilence(_)
+            | Self::AddChannel(_)
+            | Self::Sent { .. } => FeatureLevel::LOWEST,
+        }
+    }
 }
 
 /// All alarms, and what is to be told about them.
@@ -266,21 +344,29 @@ impl Alarms {
     /// False: there was nothing to do.
     fn carry_out(&mut self, at: UnixMillis, change: &AlarmChange) -> Result<bool, Refused> {
         match change {
-            AlarmChange::Open { trouble, is_told } => Ok(self.open_alarm(at, trouble, *is_told)),
+            AlarmChange::Open { trouble, is_told } => Ok(self.open_alarm(at, trouble, *is_told, at)),
+            AlarmChange::OpenAt { trouble, is_told, opened_at } => {
+                Ok(self.open_alarm(at, trouble, *is_told, *opened_at))
+            }
             AlarmChange::Update { number, trouble } => Ok(self.update(at, *number, trouble)),
             AlarmChange::Tell { number } => Ok(self.with_open(
                 *number,
                 |alarm| (!std::mem::replace(&mut alarm.is_told, true)).then_some(EventKind::Opened),
                 at,
             )),
-            AlarmChange::End { number, part_of } => Ok(self.with_open(
-                *number,
-                |alarm| {
-                    alarm.end = Some(End { at, part_of: part_of.clone() });
-                    Some(EventKind::Ended)
-                },
-                at,
-            )),
+            AlarmChange::End { number, part_of } => Ok(self.end(at, *number, End { at, part_of: part_of.clone() })),
+            AlarmChange::EndAt { number, ended_at } => {
+                Ok(self.end(at, *number, End { at: *ended_at, part_of: String::new() }))
+            }
+            AlarmChange::Retime { number, since, opened_at } => {
+                let retime = |alarm: &mut Alarm| {
+                    alarm.trouble.since = *since;
+                    alarm.opened_at = *opened_at;
+                    None
+                };
+                Ok(self.with_open(*number, retime, at))
+            }
+            AlarmChange::Remind { number } => Ok(self.remind(at, *number)),
             AlarmChange::Acknowledge { number, by, note } => self.acknowledge(at, *number, by, note),
             AlarmChange::AddSilence(silence) => self.add_silence(silence),
             AlarmChange::RemoveSilence(number) => match self.silences.remove(number) {
@@ -304,15 +390,32 @@ impl Alarms {
         }
     }
 
-    fn open_alarm(&mut self, at: UnixMillis, trouble: &Trouble, is_told: bool) -> bool {
+    fn open_alarm(&mut self, at: UnixMillis, trouble: &Trouble, is_told: bool, opened_at: UnixMillis) -> bool {
         if self.open().count() >= OPEN_MAX || self.open().any(|(_, alarm)| alarm.trouble.is_same(trouble)) {
             return false;
         }
-        let alarm = Alarm { trouble: trouble.clone(), opened_at: at, end: None, acknowledged: None, is_told };
+        let alarm = Alarm { trouble: trouble.clone(), opened_at, end: None, acknowledged: None, is_told };
         self.last_number += 1;
         self.tell(at, EventKind::Opened, self.last_number, &alarm);
         self.alarms.insert(self.last_number, alarm);
         true
+    }
+
+    fn end(&mut self, at: UnixMillis, number: u64, end: End) -> bool {
+        let finish = |alarm: &mut Alarm| {
+            alarm.end = Some(end);
+            Some(EventKind::Ended)
+        };
+        self.with_open(number, finish, at)
+    }
+
+    /// Queues a reminder in place of the alarm's last one, so that reminders for a channel that is down displace no other events.
+    fn remind(&mut self, at: UnixMillis, number: u64) -> bool {
+        let is_reminder = |event: &Event| event.number == number && event.kind == EventKind::Reminder;
+        if let Some(queued) = self.events.iter().find(|(_, event)| is_reminder(event)).map(|(queued, _)| *queued) {
+            self.events.remove(&queued);
+        }
+        self.with_open(number, |alarm| alarm.acknowledged.is_none().then_some(EventKind::Reminder), at)
     }
 
     /// An open alarm never becomes less severe, so that who was told of it is told of its end.

@@ -8,6 +8,7 @@ use protocol::meter::{CommandId, Epoch, LineId, MeterId, NodeId};
 
 use super::UnixMillis;
 use super::access::AccessChange;
+use super::alarm_rules::AlarmRule;
 use super::alarms::AlarmChange;
 use super::assignment::{Move, Revocation};
 use super::batch::NewBatch;
@@ -393,6 +394,13 @@ pub enum Entry {
         name: String,
         /// The change.
         change: OutletChange,
+    },
+    /// Adds, replaces or removes an alarm rule.
+    SetAlarmRule {
+        /// The rule's name.
+        name: String,
+        /// `None` removes it.
+        rule: Option<AlarmRule>,
     },
 }
 

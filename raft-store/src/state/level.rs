@@ -7,6 +7,7 @@ use protocol::coded;
 use protocol::meter::{Action, Address, NodeId};
 
 use super::access::{AccessChange, Role};
+use super::alarms::AlarmChange;
 use super::record::{RecordedAct, drop_code};
 use super::registry::{Endpoint, LineSpec, MeterSpec, RowFault, StopBits};
 use super::{Entry, Refused, Reply, State};
@@ -42,6 +43,8 @@ impl FeatureLevel {
     pub const FEED_MARKS: Self = Self::SPOOL_LOSSES;
     /// Changes of billing data that a restored cluster adopts from its database.
     pub const ADOPTED_CHANGES: Self = Self::SPOOL_LOSSES;
+    /// State version 12: alarm rules, and reminders of alarms.
+    pub const ALARM_RULES: Self = Self::SPOOL_LOSSES;
     /// The highest level that this release reads.
     pub const NEWEST: Self = Self::SPOOL_LOSSES;
 
@@ -201,6 +204,10 @@ impl Entry {
             Self::Recorded { entry, .. } => entry.level_of_kind(),
             _ if self.has_codes() => FeatureLevel::INVENTORY,
             Self::ChangeInventory { change, .. } => change.level(),
+            Self::SetAlarmRule { .. } => FeatureLevel::ALARM_RULES,
+            Self::ChangeAlarms { changes, .. } => {
+                changes.iter().map(AlarmChange::level).fold(FeatureLevel::LOWEST, Ord::max)
+            }
             Self::ChangeRadio { .. } => FeatureLevel::INVENTORY,
             Self::ChangeOutlet { .. } => FeatureLevel::FEED,
             Self::SetValveRules { .. } => FeatureLevel::VALVE_RULES,
@@ -246,7 +253,6 @@ impl Entry {
             | Self::SubmitPausedBatch { .. }
             | Self::RecordActs { .. }
             | Self::ForgetActs { .. }
-            | Self::ChangeAlarms { .. }
             | Self::ChangeFleet { .. } => FeatureLevel::LOWEST,
         }
     }

@@ -12,6 +12,7 @@
 //!                  +-- access       who may use the cluster, and which nodes may join
 //!                  +-- record       who changed what, until it is in the database
 //!                  +-- alarms       what is wrong, and who was told
+//!                  +-- alarm_rules  limits on the values of readings
 //!                  +-- fleet        the machines of the cloud, and how many nodes there are to be
 //!                  +-- servers      the cloud server of each machine
 //!                  +-- valve_rules  what closing a valve needs
@@ -31,6 +32,7 @@
 
 pub mod access;
 mod address_rules;
+pub mod alarm_rules;
 pub mod alarms;
 pub mod assignment;
 pub mod batch;
@@ -68,6 +70,7 @@ use std::borrow::Borrow;
 use std::fmt;
 
 use access::{Access, JoinToken};
+use alarm_rules::AlarmRules;
 use alarms::Alarms;
 use assignment::Assignment;
 use batch::NewBatch;
@@ -164,6 +167,8 @@ pub struct State {
     pub outlets: Outlets,
     /// What the spools have lost.
     pub spools: Spools,
+    /// Limits on the values of readings.
+    pub alarm_rules: AlarmRules,
 }
 
 /// Carries out one entry.
@@ -265,6 +270,7 @@ pub fn apply(state: &mut State, position: LogPosition, entry: &Entry) -> Reply {
         Entry::SetValveRules { node, demands } => state.set_valve_rules(*node, *demands),
         Entry::ChangeInventory { change, .. } => state.change_inventory(change).into(),
         Entry::ChangeRadio { change } => state.radio.change(change, &state.registry).into(),
+        Entry::SetAlarmRule { name, rule } => state.alarm_rules.set(name, rule.as_ref()).into(),
         Entry::ChangeOutlet { name, change } => state.outlets.change(name, change).into(),
     }
 }
