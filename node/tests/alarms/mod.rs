@@ -3,6 +3,7 @@
 mod chat;
 pub mod receivers;
 mod refusals;
+pub mod rules;
 
 use std::collections::BTreeSet;
 use std::fs::Permissions;

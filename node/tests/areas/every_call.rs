@@ -14,13 +14,14 @@ const HIDDEN: [&str; 5] = ["secret", "elm-flat", "elm-line", "elm-radio", "e-1"]
 const ELM_HOME: &str = "community=Elm,building=1,household=1";
 const ELM_FILE: &str = "station,community,building,household,account,name\nsecret,Elm,1,1,O-1,Intruder\n";
 /// What Elm's own engineer sees, and has to see unchanged.
-const VIEWS: [&str; 16] = [
+const VIEWS: [&str; 17] = [
     "line export -",
     "meter export -",
     "schedule list -o json",
     "command list --open -o json",
     "command batches -o json",
     "alarm silences -o json",
+    "alarm rule list -o json",
     "household list -o json",
     "account list E-1 -o json",
     "tariff list -o json",
@@ -46,6 +47,7 @@ async fn things_of_elm(office: &Office, elm: &Clerk) -> HashMap<&'static str, St
         "billing draft --month 2025-11 --for community=Elm",
         "billing draft --month 2025-11 --for community=Oak",
         "alarm silence --for community=Elm --time 1d --reason secret",
+        "alarm rule set elm-rule --for community=Elm,station=secret --quantity flow --above 999",
         // Its commands stay open, because no node may take the line.
         "line set elm-line requires=site=none --yes",
         "command submit --for community=Elm set-clock --deadline 1h --yes",
@@ -71,6 +73,7 @@ async fn things_of_elm(office: &Office, elm: &Clerk) -> HashMap<&'static str, St
         ("batch", &command),
         ("alarm", "1"),
         ("silence", "1"),
+        ("alarm_rule", "elm-rule"),
         ("edit", "1"),
         ("finding", "1"),
         ("user", "elm"),
@@ -109,6 +112,9 @@ fn own_value(tried: &NamingField, path: &str, is_text: bool) -> Option<&'static 
         ("ImportFile", "kind") => "households",
         ("ExportRun", "format") => "html",
         ("SetPolicy" | "Import", "schedule") => "daily 02:00",
+        ("SetRule", "name") => "own",
+        ("SetRule", "quantity") => "flow",
+        ("SetRule", "above") => "999",
         ("Silence", "valid_ms") => "60000",
         (_, "from" | "day") if is_text => "2025-11-01",
         (_, "to") if is_text => "2025-12-01",

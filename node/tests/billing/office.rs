@@ -124,6 +124,18 @@ impl Clerk {
         items(&self.json(line)[list]).iter().map(|item| pick(item, fields)).collect()
     }
 
+    /// A new user with these options of `hearth user set`. This clerk is the administrator of `node`.
+    pub fn user(&self, node: &Node, name: &str, options: &str) -> Self {
+        self.run(&format!("user set {name} {options}"));
+        let token = pick(&self.json(&format!("token create --for {name}")), "token");
+        let own = std::fs::read_to_string(access::contexts()).expect("the contexts");
+        let file = format!("{name}.toml");
+        self.write(&file, &own.replace(&access::token(&node.data_dir), &token));
+        let contexts = self.path(&file);
+        std::fs::set_permissions(&contexts, std::fs::Permissions::from_mode(0o600)).expect("it is ours");
+        Self { dir: self.dir.clone(), at: self.at.clone(), contexts }
+    }
+
     pub fn path(&self, name: &str) -> PathBuf {
         self.dir.join(name)
     }
@@ -313,13 +325,6 @@ impl Office {
 
     /// A new user with these options of `hearth user set`.
     pub fn user(&self, name: &str, options: &str) -> Clerk {
-        self.admin.run(&format!("user set {name} {options}"));
-        let token = pick(&self.admin.json(&format!("token create --for {name}")), "token");
-        let of_admin = std::fs::read_to_string(access::contexts()).expect("the contexts");
-        let file = format!("{name}.toml");
-        self.admin.write(&file, &of_admin.replace(&access::token(&self.node.data_dir), &token));
-        let contexts = self.admin.path(&file);
-        std::fs::set_permissions(&contexts, std::fs::Permissions::from_mode(0o600)).expect("it is ours");
-        Clerk { dir: self.admin.dir.clone(), at: self.admin.at.clone(), contexts }
+        self.admin.user(&self.node, name, options)
     }
 }

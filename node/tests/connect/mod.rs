@@ -15,7 +15,7 @@ use serde_json::Value;
 use crate::harness::{Node, access};
 
 /// It trusts the cluster's authority, and shows the administrator's token.
-fn curl(node: &Node, path: &str) -> Command {
+pub fn curl(node: &Node, path: &str) -> Command {
     let mut curl = anonymous_curl(node, path);
     curl.args(["--oauth2-bearer", &access::token(&node.data_dir)]);
     curl

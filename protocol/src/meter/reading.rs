@@ -88,6 +88,26 @@ impl Quantity {
             Self::ErrorFlags => "",
         }
     }
+
+    /// What a heat, cold or water meter can show, in the quantity's fixed unit.
+    pub const fn plausible(self) -> std::ops::RangeInclusive<i64> {
+        match self {
+            // 10^10 kWh, or 10^10 m3, is more than a city uses in a lifetime.
+            Self::Energy | Self::CoolingEnergy => 0..=36_000_000_000_000_000,
+            Self::Volume => 0..=10_000_000_000_000_000,
+            // 1 GW is more than the main of a power station carries. It is negative where a meter counts heat and cold.
+            Self::Power => -1_000_000_000_000..=1_000_000_000_000,
+            // 20,000 m3/h fills a main of 1.4 m at 3.6 m/s. Water runs backwards through a leaking check valve, or through
+            // a meter that is built in the wrong way round: in a house, not in a city's main.
+            Self::Flow => -1_000_000_000..=20_000_000_000,
+            // Sensors of EN 1434 end at 180 °C, those for superheated water at 200 °C. A broken one shows 327 or 999.
+            Self::SupplyTemp | Self::ReturnTemp => -50_000..=250_000,
+            Self::TempDifference => -250_000..=250_000,
+            // A century.
+            Self::OperatingTime | Self::OnTime => 0..=3_155_760_000,
+            Self::ErrorFlags => i64::MIN..=i64::MAX,
+        }
+    }
 }
 
 /// One value: an exact integer in the quantity's fixed unit.
@@ -102,27 +122,7 @@ pub struct Measurement {
 impl Measurement {
     /// Whether such a meter can show it.
     pub fn is_plausible(&self) -> bool {
-        plausible(self.quantity).contains(&self.value)
-    }
-}
-
-/// What a heat, cold or water meter can show, in the quantity's fixed unit.
-const fn plausible(quantity: Quantity) -> std::ops::RangeInclusive<i64> {
-    match quantity {
-        // 10^10 kWh, or 10^10 m3, is more than a city uses in a lifetime.
-        Quantity::Energy | Quantity::CoolingEnergy => 0..=36_000_000_000_000_000,
-        Quantity::Volume => 0..=10_000_000_000_000_000,
-        // 1 GW is more than the main of a power station carries. It is negative where a meter counts heat and cold.
-        Quantity::Power => -1_000_000_000_000..=1_000_000_000_000,
-        // 20,000 m3/h fills a main of 1.4 m at 3.6 m/s. Water runs backwards through a leaking check valve, or through
-        // a meter that is built in the wrong way round: in a house, not in a city's main.
-        Quantity::Flow => -1_000_000_000..=20_000_000_000,
-        // Sensors of EN 1434 end at 180 °C, those for superheated water at 200 °C. A broken one shows 327 or 999.
-        Quantity::SupplyTemp | Quantity::ReturnTemp => -50_000..=250_000,
-        Quantity::TempDifference => -250_000..=250_000,
-        // A century.
-        Quantity::OperatingTime | Quantity::OnTime => 0..=3_155_760_000,
-        Quantity::ErrorFlags => i64::MIN..=i64::MAX,
+        self.quantity.plausible().contains(&self.value)
     }
 }
 

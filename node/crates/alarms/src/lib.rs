@@ -4,10 +4,13 @@
 //!   status of the cluster --> troubles --+
 //!   readings --> meter_marks ------------+--> tracker --> replicated state --> one sender for each channel --> notify
 //!                                                ending: whether it is over, or only unknown
+//!   readings --> rules -------------------------------> replicated state
 //! ```
 
 mod ending;
 pub mod notify;
+mod reminders;
+pub mod rules;
 mod sender;
 mod tracker;
 mod troubles;
@@ -23,6 +26,7 @@ use protocol::api::admin as api;
 use protocol::api::peer::HeardNode;
 use raft_store::state::Entry;
 use raft_store::state::alarms::{AlarmChange, Alarms};
+use reminders::Reminders;
 use sender::Sender;
 use status::ClusterView;
 use status::leader_status::LeaderStatus;
@@ -75,8 +79,9 @@ impl AlarmUpdater {
 
     async fn watch(&self, stop: &CancellationToken) {
         let (mut ticks, mut tracker) = (Ticks::every(self.config.alarms.every), Tracker::default());
+        let mut reminders = Reminders::default();
         while ticks.next(stop).await {
-            if let Err(error) = self.look(&mut tracker).await {
+            if let Err(error) = self.look(&mut tracker, &mut reminders).await {
                 tracing::debug!(error, "alarms are not brought up to date: the next look does it");
             }
         }
@@ -97,7 +102,7 @@ impl AlarmUpdater {
         self.marks.loaded();
     }
 
-    async fn look(&self, tracker: &mut Tracker) -> Result<(), String> {
+    async fn look(&self, tracker: &mut Tracker, reminders: &mut Reminders) -> Result<(), String> {
         let leader_view = self.cluster.leader_view().await.map_err(|error| error.to_string())?;
         let (applied, leadership) = (self.cluster.state(), *self.cluster.leadership().borrow());
         self.marks.follow(&applied.state.registry.meters);
@@ -108,7 +113,8 @@ impl AlarmUpdater {
             LookResult { found: troubles::find(&view, &status, &marked), is_complete: is_complete(&view) }
         };
         let look = self.status.look(subject, SilentMeters::OfLinesThatAreUp, look).await;
-        let changes = self.decide(tracker, &applied, &look).await;
+        let mut changes = self.decide(tracker, &applied, &look).await;
+        changes.extend(reminders.due(&applied.state, self.config.alarms.repeat_every, cluster_now()));
         if changes.is_empty() {
             return Ok(());
         }

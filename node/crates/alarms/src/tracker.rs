@@ -55,11 +55,11 @@ impl Tracker {
         rules: Rules,
     ) -> Decision {
         let mut decision = Decision::default();
-        let (of_findings, open): (Vec<_>, Vec<_>) =
-            alarms.open().partition(|(_, alarm)| alarm.trouble.is_of_findings());
+        let (of_others, open): (Vec<_>, Vec<_>) =
+            alarms.open().partition(|(_, alarm)| alarm.trouble.is_of_findings() || alarm.trouble.rule().is_some());
         let by_thing: BTreeMap<_, _> =
             open.iter().map(|(number, alarm)| (thing(&alarm.trouble), (*number, *alarm))).collect();
-        let troubles = limited(found, &open, OPEN_MAX - of_findings.len());
+        let troubles = limited(found, &open, OPEN_MAX - of_others.len());
         let seen: BTreeSet<_> = troubles.iter().map(thing).collect();
         let missing: Vec<u64> = open
             .iter()

@@ -120,6 +120,11 @@ pub fn refuse_outside(visible: &State, state: &State, area: &Selector, entry: &E
             let are_inside = changes.iter().all(|change| is_alarm_inside(visible, state, area, change));
             refuse((!are_inside).then(|| "an alarm or silence that also concerns others".to_owned()))
         }
+        Entry::SetAlarmRule { name, rule } => {
+            let mut rules = state.alarm_rules.all.get(name).into_iter().chain(rule);
+            let are_inside = rules.all(|rule| is_narrower(rule.selector.as_ref(), area));
+            refuse((!are_inside).then(|| format!("alarm rule {name}")))
+        }
         Entry::ChangeAccess { change, .. } if is_about_own_account(change) => Ok(()),
         // The audit log of what the user did without an entry, which was checked there.
         Entry::RecordActs { .. }
@@ -173,6 +178,10 @@ fn is_alarm_inside(visible: &State, state: &State, area: &Selector, change: &Ala
         AlarmChange::Update { .. }
         | AlarmChange::Tell { .. }
         | AlarmChange::End { .. }
+        | AlarmChange::OpenAt { .. }
+        | AlarmChange::EndAt { .. }
+        | AlarmChange::Retime { .. }
+        | AlarmChange::Remind { .. }
         | AlarmChange::AddChannel(_)
         | AlarmChange::Sent { .. } => false,
     }

@@ -104,6 +104,7 @@ fn describe(state: &State, entry: &Entry) -> Audited<Message> {
         Entry::CancelBatch { batch, .. } => coded!(act::CommandsCancelled { batch }),
         Entry::ChangeAccess { change, .. } => access_change(state, change),
         Entry::ChangeAlarms { changes, .. } => super::alarms::act(state, changes),
+        Entry::SetAlarmRule { name, rule } => super::alarms::rule_act(state, name, rule.as_ref()),
         Entry::ChangeDatabase { change, .. } => match super::database::act(change) {
             Some(act) => act,
             None => return Audited::NotForUsers,

@@ -3,15 +3,18 @@
 //! ```text
 //!   readings, validated consumption --> DaySummary of a meter --+--> Sums of each place --> Figures
 //!                                                               +--> rules, with neighbours and weather --> Findings
+//!   present values of readings --> limits --> the meters and places with an alarm
 //! ```
 //!
 //! Values are integers in the fixed units of readings: J, mL, mW, m°C and mK. Times are Unix milliseconds.
 
 mod finding;
 mod input;
+pub mod limits;
 mod neighbours;
 mod physics;
 mod place;
+pub mod present;
 mod regression;
 mod rooms;
 mod rules;

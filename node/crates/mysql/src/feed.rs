@@ -16,6 +16,7 @@ use base::clock::cluster_now;
 pub use batches::{FeedBatch, FeedBatches, FeedGap, FeedPosition, batches, end_before, ends_of, newest, oldest};
 pub use expiry::expire_feed;
 pub use rows::readings_with;
+pub(crate) use rows::{DAY_MS, key_condition, lookups};
 use sql::connection::{DatabaseError, Session, cell, if_table_exists};
 
 use crate::slot_key::SlotKey;

@@ -4,6 +4,7 @@
 //!   write        records of the spools, the last reading of each meter, copies of lines, meters and commands
 //!   read         lists of readings for the console, exports, freezes that nobody read
 //!   feed         which readings were stored or changed, in the order of their commits
+//!   present_values   what alarm rules judge
 //!   redecode     stored telegrams, and the rows that change when they are decoded again; kept: those that wait for a key
 //!   rollup       days and months of each meter
 //!   flagged      the index by which flagged readings are found
@@ -36,6 +37,7 @@ mod kept;
 pub mod meter_sets;
 mod order;
 mod plant_zone;
+mod present_values;
 mod read;
 pub mod recovery;
 mod redecode;
@@ -56,6 +58,7 @@ pub use flagged::{forget_old_flags, index_older_flags};
 pub use kept::{KeptRow, kept_telegrams};
 pub use order::{Columns, Order, Page};
 pub use plant_zone::{PlantZone, QUARTER_MS};
+pub use present_values::{PresentPages, PresentRow, present_rows_with};
 pub use read::places::places as meter_places;
 pub use read::{
     ActQuery, CommandColumn, CommandCount, CommandQuery, Export, ExportQuery, ExportedRow, MarkedMeter, MarkedMeters,

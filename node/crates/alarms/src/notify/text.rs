@@ -1,16 +1,13 @@
 //! A notice in words for people, and as JSON for programs.
 
-use raft_store::state::alarms::{Alarm, EventKind, Severity};
+use raft_store::state::alarms::{Alarm, EventKind};
 use serde_json::{Value, json};
 use status::names::plant_time;
 
 use super::Notice;
 
 const fn severity(alarm: &Alarm) -> &'static str {
-    match alarm.trouble.severity {
-        Severity::Warning => "warning",
-        Severity::Critical => "critical",
-    }
+    alarm.trouble.severity.name()
 }
 
 /// What happened, for programs.
@@ -21,6 +18,7 @@ const fn kind(notice: &Notice) -> &'static str {
         EventKind::Worse => "worse",
         EventKind::Acknowledged => "acknowledged",
         EventKind::Ended => "ended",
+        EventKind::Reminder => "reminder",
     }
 }
 
@@ -36,6 +34,7 @@ pub fn title(notice: &Notice) -> String {
         EventKind::Opened => severity(alarm).to_owned(),
         EventKind::Worse => format!("now {}", severity(alarm)),
         EventKind::Acknowledged => "acknowledged".to_owned(),
+        EventKind::Reminder => format!("still {}, not acknowledged", severity(alarm)),
         EventKind::Ended if is_over(alarm) => "over".to_owned(),
         EventKind::Ended => "part of a larger alarm".to_owned(),
     };

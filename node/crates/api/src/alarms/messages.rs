@@ -1,11 +1,12 @@
 //! Alarms and silences as messages, as a user with an area sees them, and as the record tells what was done to them.
 
+use alarms::rules::is_in_place_of;
 use base::clock::cluster_now;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::{Message, cause, counted, problem};
 use raft_store::state::State;
-use raft_store::state::alarms::{Alarm, AlarmChange, Severity, Silence, Trouble};
+use raft_store::state::alarms::{Alarm, AlarmChange, Silence, Trouble};
 use raft_store::state::plant::Selector;
 use status::names::plant_time;
 
@@ -28,8 +29,13 @@ const OF_ANYBODY: [&str; 11] = [
 pub(super) fn visible(visible: &State, area: Option<&Selector>, alarm: &Alarm) -> Option<Alarm> {
     let Some(area) = area else { return Some(alarm.clone()) };
     let trouble = &alarm.trouble;
-    if let Some(meter) = trouble.meter_of_finding() {
+    if let Some(meter) = trouble.meter() {
         return (trouble.is_within(area) || visible.registry.meter_named(meter).is_some()).then(|| alarm.clone());
+    }
+    if trouble.rule().is_some() {
+        // A station's failure concerns everybody whom it supplies.
+        let has_visible_meter = || visible.registry.all_meters().any(|meter| is_in_place_of(visible, trouble, meter));
+        return (trouble.is_within(area) || trouble.is_broken_rule() && has_visible_meter()).then(|| alarm.clone());
     }
     if trouble.is_within(area) || trouble.lines.is_empty() && !OF_ANYBODY.contains(&trouble.code.as_str()) {
         return Some(alarm.clone());
@@ -59,7 +65,7 @@ pub fn message(state: &State, number: u64, alarm: &Alarm) -> api::Alarm {
     api::Alarm {
         number,
         state: state_name(alarm).to_owned(),
-        severity: if trouble.severity == Severity::Critical { "critical" } else { "warning" }.to_owned(),
+        severity: trouble.severity.name().to_owned(),
         code: trouble.code,
         parameters: trouble.parameters.into_iter().collect(),
         what: trouble.what,

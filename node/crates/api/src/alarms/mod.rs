@@ -4,6 +4,7 @@
 //! sees only which thing it is.
 
 mod messages;
+mod rules;
 
 use alarms::notify::{Channel, Notice, Receipt};
 use base::clock::cluster_now;
@@ -18,6 +19,7 @@ use raft_store::state::alarms::{Alarm, AlarmChange, Event, EventKind, Severity, 
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::PLACES;
 use raft_store::state::{Entry, State, UnixMillis};
+pub use rules::act as rule_act;
 use tonic::Status;
 
 use super::area::is_narrower;
@@ -32,8 +34,8 @@ const TEXT_MAX: usize = 500;
 /// Alarms acknowledged by one request.
 const NUMBERS_MAX: usize = 1_000;
 /// What alarms are about beside labels: names that a selector may have, too.
-const THINGS: [&str; 10] =
-    ["meter", "line", "node", "gateway", "profile", "reason", "error", "mark", "channel", "requires"];
+const THINGS: [&str; 11] =
+    ["meter", "line", "node", "gateway", "profile", "reason", "error", "mark", "channel", "requires", "rule"];
 
 /// Without a column, they stay in the order of their numbers.
 const COLUMNS: &mysql::Columns<sorting::Compare<(), api::Alarm>> = &[
@@ -57,6 +59,10 @@ impl Alarms for Admin {
         list_silences(api::ListAlarmSilencesRequest) -> api::ListAlarmSilencesReply = list_alarm_silences;
         remove_silence(api::RemoveAlarmSilenceRequest) -> api::RemoveAlarmSilenceReply = remove_alarm_silence;
         test(api::TestAlarmsRequest) -> api::TestAlarmsReply = test_alarms;
+        set_rule(api::SetAlarmRuleRequest) -> api::SetAlarmRuleReply = set_alarm_rule;
+        list_rules(api::ListAlarmRulesRequest) -> api::ListAlarmRulesReply = list_alarm_rules;
+        remove_rule(api::RemoveAlarmRuleRequest) -> api::RemoveAlarmRuleReply = remove_alarm_rule;
+        get_curve(api::GetAlarmRequest) -> api::AlarmCurve = get_alarm_curve;
     }
 }
 

@@ -43,6 +43,8 @@ settings! {
     pub struct Alarms {
         /// How long something has to be wrong before it is an alarm.
         open_after: Duration as "humantime_serde" = Duration::from_secs(2 * 60),
+        /// A critical alarm that nobody has acknowledged is sent again after this time; 0s: never.
+        repeat_every: Duration as "humantime_serde" = Duration::from_secs(30 * 60),
         /// The address of the web console as people open it; messages have a link to it.
         console: Option<String> = None,
     }

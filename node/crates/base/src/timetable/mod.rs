@@ -228,8 +228,8 @@ impl RuleMoments {
     fn has_season(&self, day: Date) -> bool {
         match self.rule.season {
             Season::Always => true,
-            Season::Heating => self.calendar.is_heated(date(day)),
-            Season::Idle => !self.calendar.is_heated(date(day)),
+            Season::Heating => is_heated(&self.calendar, day),
+            Season::Idle => !is_heated(&self.calendar, day),
         }
     }
 
@@ -275,9 +275,10 @@ fn multiple_until(interval_s: u32, offset_s: u32, moment: u64) -> Option<u64> {
     Some(since.checked_div(interval)? * interval + offset)
 }
 
-fn date(day: Date) -> CalendarDate {
+/// Whether `day` is in the heating season of `calendar`.
+pub fn is_heated(calendar: &Calendar, day: Date) -> bool {
     let of_year = MonthDay { month: day.month().unsigned_abs(), day: day.day().unsigned_abs() };
-    CalendarDate { year: day.year().unsigned_abs(), day: of_year }
+    calendar.is_heated(CalendarDate { year: day.year().unsigned_abs(), day: of_year })
 }
 
 /// With fewer entries it is not worth looking for unused ones.

@@ -5,6 +5,7 @@
 //!   readings, slots, audit log   to the database                                    the crate writer
 //!   heat                         days of meters, sums of places, findings           the crate consumption
 //!   alarms                       what has been wrong for a while, and who is told   the crate alarms
+//!   alarm rules                  the readings that break a limit                    the crate alarms
 //!   letters                      monthly information, and the outbox                the crate delivery
 //!   outlets                      the feed, pushed to other systems                  the crate feed
 //!   machines                     nodes on the company's cloud                       the crate fleet
@@ -33,6 +34,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alarms::AlarmUpdater;
+use alarms::rules::RuleWatcher;
 use analysis::HeatAnalyser;
 use base::clock::cluster_time_known;
 use base::config::Config;
@@ -118,6 +120,7 @@ impl Leader {
         tasks.spawn(
             AlarmUpdater { cluster: cluster(), leader_status, config: config(), status: source, marks }.run(stop()),
         );
+        tasks.spawn(RuleWatcher { cluster: cluster(), leader_status: status(), config: config() }.run(stop()));
         tasks.spawn(command_expiry::run(cluster(), stop()));
         tasks.spawn(inventory::Comparison::new(cluster(), status(), config()).run(archived, stop()));
         tasks.spawn(gateways::run(cluster(), status(), self.config.ledger.every, stop()));

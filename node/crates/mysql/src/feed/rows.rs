@@ -9,7 +9,7 @@ use crate::read::export_page::{archived_row, exported_row, reading_columns};
 use crate::slot_key::SlotKey;
 use crate::{ExportedRow, Reader, last_readings};
 
-const DAY_MS: u64 = 86_400_000;
+pub(crate) const DAY_MS: u64 = 86_400_000;
 /// With more, a server may give up the list's ranges and scan the day.
 const KEYS_AT_ONCE: usize = 1_000;
 /// Fewer keys of one slot are not worth a round trip.
@@ -43,7 +43,7 @@ pub async fn readings_with(session: &mut Session, keys: &BTreeSet<SlotKey>) -> R
 }
 
 /// The keys of each statement. Those of a slot that has many get statements of their own.
-fn lookups(keys: &[SlotKey]) -> Vec<Vec<SlotKey>> {
+pub(crate) fn lookups(keys: &[SlotKey]) -> Vec<Vec<SlotKey>> {
     let mut by_slot = keys.to_vec();
     by_slot.sort_by_key(|key| (key.slot, key.kind));
     let mut lookups = Vec::new();
@@ -64,14 +64,14 @@ const fn have_same_slot(one: &SlotKey, other: &SlotKey) -> bool {
 }
 
 async fn from_table(session: &mut Session, day: u64, keys: &[SlotKey]) -> Result<Vec<ExportedRow>, DatabaseError> {
-    let condition = condition(day, keys).map_err(|text| DatabaseError::BadRow(session.fault(text)))?;
+    let condition = key_condition(day, keys).map_err(|text| DatabaseError::BadRow(session.fault(text)))?;
     let sql = format!("SELECT {} FROM reading t FORCE INDEX (PRIMARY) WHERE {condition}", reading_columns());
     let rows = session.query_text(sql).await?;
     session.read_all("reading", &rows, |row| exported_row(row, false))
 }
 
-/// For the rows with these `keys`. A list of meters takes the server half the time of a list of whole keys.
-fn condition(day: u64, keys: &[SlotKey]) -> Result<String, String> {
+/// The condition for the rows of `t` with these `keys`. A list of meters takes the server half the time of a list of whole keys.
+pub(crate) fn key_condition(day: u64, keys: &[SlotKey]) -> Result<String, String> {
     if let Some(first) = keys.first().filter(|first| keys.iter().all(|key| have_same_slot(first, key))) {
         let slot = slot_literal(first.slot)?;
         let meters = Vec::from_iter(keys.iter().map(|key| key.meter.to_string())).join(",");

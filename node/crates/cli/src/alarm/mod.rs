@@ -1,5 +1,7 @@
 //! `hearth alarm`: what is wrong, who looks after it, and who is told.
 
+mod rule;
+
 use base::clock::cluster_now;
 use clap::Subcommand;
 use client::failure::Failure;
@@ -11,13 +13,14 @@ use client::{json, output};
 use protocol::api::admin as api;
 
 pub const AFTER_HELP: &str = "\
-A problem that lasts longer than alarms.open_after (2 minutes) is an alarm, until it has cleared for a minute. Ended alarms are kept
-for 7 days. Notifications go by webhook, e-mail and MQTT, as configured in the [alarms] sections.
+A problem that lasts longer than alarms.open_after (2 minutes) is an alarm, until it has cleared for a minute. So is a value that
+breaks a rule. Ended alarms are kept for 7 days. Notifications go by webhook, e-mail and MQTT, as configured in [alarms].
 
 Examples:
   hearth alarm list                                          # what is wrong now
   hearth alarm acknowledge 17 --note \"Li is on site\"
   hearth alarm silence --for station=S1 --time 4h --reason \"pipe replacement\"
+  hearth alarm rule set cold-supply --quantity supply_temp --below 50 --duration 30m --while-flowing --dry-run
   hearth alarm test                                          # do messages arrive?";
 
 #[derive(Debug, Subcommand)]
@@ -72,6 +75,11 @@ pub enum Command {
         /// As `hearth alarm silences` shows it
         number: u64,
     },
+    /// Set, list and remove limits on values, such as a supply temperature
+    Rule {
+        #[command(subcommand)]
+        command: rule::Command,
+    },
     /// Send a test notification on each channel, and show the result
     Test,
 }
@@ -112,6 +120,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             eprintln!("silence {number} has ended");
             Ok(())
         }
+        Command::Rule { command } => rule::run(command, session, out).await,
         Command::Test => {
             let reply = alarms.test(api::TestAlarmsRequest {}).await.map_err(Failure::of_change)?.into_inner();
             out.show(|| json::message(&reply), || test_text(&reply))?;

@@ -1,0 +1,261 @@
+//! Brings the alarms in the replicated state up to date with how the meters stand.
+
+use std::collections::HashMap;
+
+use heat::limits::{Cause, STATION, Scope, WITHHELD_MAX};
+use raft_store::state::alarms::{Alarm, AlarmChange, Alarms, Severity, Trouble};
+use raft_store::state::{State, UnixMillis};
+
+use super::WINDOW_MS;
+use super::watch::{Watch, WatchedRule};
+use super::wording::{self, limit_of, limit_of_alarm};
+
+/// Open alarms of one rule, and of all rules, at most.
+const OF_RULE_MAX: usize = 100;
+const OF_RULES_MAX: usize = 250;
+/// Further room in both limits that only places get, so that single meters never crowd out a station.
+const ROOM_OF_PLACES: usize = 50;
+/// An alarm waits until its neighbours and its backlog have been quiet for so long, but not beyond the second time, ms.
+const QUIET_MS: u64 = 4_000;
+const QUIET_AWAITED_MS: u64 = 120_000;
+/// Counts and values in open alarms are written so often at most, ms.
+const UPDATE_EVERY_MS: u64 = 5_000;
+
+/// Ends the alarms whose rule is gone, or has another limit or severity now.
+pub(super) fn end_outdated(state: &State) -> Vec<AlarmChange> {
+    let is_outdated = |trouble: &Trouble| {
+        let Some(name) = trouble.rule() else { return false };
+        state.alarm_rules.all.get(name).is_none_or(|rule| {
+            rule.severity != trouble.severity || trouble.is_broken_rule() && limit_of(rule) != limit_of_alarm(trouble)
+        })
+    };
+    state.alarms.open().filter(|(_, alarm)| is_outdated(&alarm.trouble)).map(|(number, _)| end_now(number)).collect()
+}
+
+const fn end_now(number: u64) -> AlarmChange {
+    AlarmChange::End { number, part_of: String::new() }
+}
+
+pub(super) fn decide(watch: &mut Watch, alarms: &Alarms, now: UnixMillis) -> Vec<AlarmChange> {
+    let mut rules = std::mem::take(&mut watch.rules);
+    // Critical rules get the room first.
+    rules.sort_by_key(|rule| rule.rule.severity != Severity::Critical);
+    let mut all_open = alarms.open().filter(|(_, alarm)| alarm.trouble.is_broken_rule()).count();
+    let mut changes = Vec::new();
+    for rule in rules.iter_mut().filter(|rule| rule.unread.is_empty()) {
+        let is_update_due = now.0 >= rule.updated_at + UPDATE_EVERY_MS;
+        if !is_update_due && rule.recent.is_empty() && rule.ends.is_empty() && rule.withheld.is_empty() {
+            continue;
+        }
+        rule.recent.retain(|_, change| now.0 < change.seen_at + QUIET_MS);
+        let mut decision = Decision { watch, rule, alarms, now, is_update_due, changes: &mut changes };
+        rule.withheld = decision.follow_causes(&mut all_open);
+        if is_update_due {
+            rule.updated_at = now.0;
+        }
+    }
+    watch.rules = rules;
+    changes
+}
+
+/// The decision on the alarms of one rule.
+struct Decision<'a> {
+    watch: &'a Watch,
+    rule: &'a WatchedRule,
+    alarms: &'a Alarms,
+    now: UnixMillis,
+    is_update_due: bool,
+    changes: &'a mut Vec<AlarmChange>,
+}
+
+/// The places that bear on whether a new alarm has to wait.
+#[derive(Default)]
+struct Surroundings {
+    /// Most of their meters break the limit, though not yet for the duration.
+    failing: Vec<Scope>,
+    /// Their alarms have ended with these slots.
+    recovered: Vec<(Scope, u64)>,
+    /// Their alarms stay open, since nothing is known of their meters.
+    unknown: Vec<Scope>,
+}
+
+impl<'a> Decision<'a> {
+    /// Returns since when each alarm that has to wait does so. `all_open` counts the open alarms of all rules.
+    fn follow_causes(&mut self, all_open: &mut usize) -> HashMap<Scope, u64> {
+        let causes = self.rule.standing.causes(&self.watch.plant.tree);
+        let mut new: HashMap<&Scope, &Cause> = causes.iter().map(|cause| (&cause.scope, cause)).collect();
+        let mut around = Surroundings::default();
+        let mut absorbed = Vec::new();
+        let mut open = 0;
+        for (number, alarm) in
+            self.own_alarms().filter(|(_, alarm)| alarm.end.is_none() && alarm.trouble.is_broken_rule())
+        {
+            open += 1;
+            let Some(scope) = self.scope_of(alarm) else {
+                self.changes.push(end_now(number));
+                continue;
+            };
+            if let Some(cause) = new.get(&scope).filter(|_| !self.is_new_event(&scope, alarm)) {
+                self.keep(number, alarm, self.trouble(cause));
+                self.correct_times(number, alarm, cause);
+                new.remove(&scope);
+            } else if let Some(larger) = causes.iter().find(|cause| scope.is_below(&cause.scope)) {
+                absorbed.push((number, larger));
+            } else if let Some(ended_at) = self.end_of(&scope, alarm) {
+                self.changes.push(AlarmChange::EndAt { number, ended_at: UnixMillis(ended_at) });
+                around.recovered.push((scope, ended_at));
+            } else {
+                self.keep(number, alarm, alarm.trouble.clone());
+                around.unknown.push(scope);
+            }
+        }
+        if !new.is_empty() {
+            around.failing = self.rule.standing.failing_places(&self.watch.plant.tree);
+            around.recovered.extend(self.recovered_places());
+        }
+
+        let mut withheld = HashMap::new();
+        let mut unlisted = 0;
+        let mut waiting = Vec::from_iter(new.values().copied());
+        waiting.sort_by_key(|cause| (cause.scope.depth, cause.opened_at, cause.scope.meters.start));
+        for cause in waiting {
+            let since = self.rule.withheld.get(&cause.scope).copied().unwrap_or(self.now.0);
+            let room = if cause.scope.is_meter() { 0 } else { ROOM_OF_PLACES };
+            let replaces_others = absorbed.iter().any(|(_, larger)| larger.scope == cause.scope);
+            if self.has_to_wait(cause, &around, self.now.0.saturating_sub(since)) {
+                withheld.insert(cause.scope.clone(), since);
+            } else if replaces_others || open < OF_RULE_MAX + room && *all_open < OF_RULES_MAX + room {
+                self.open(self.trouble(cause), UnixMillis(cause.opened_at));
+                new.remove(&cause.scope);
+                open += 1;
+                *all_open += 1;
+            } else {
+                unlisted += 1;
+            }
+        }
+        // People are told of the larger alarm first.
+        for (number, larger) in absorbed.into_iter().filter(|(_, larger)| !new.contains_key(&larger.scope)) {
+            self.changes.push(AlarmChange::End { number, part_of: self.trouble(larger).what });
+        }
+        self.count_unlisted(unlisted, withheld.is_empty());
+        withheld
+    }
+
+    fn own_alarms(&self) -> impl Iterator<Item = (u64, &'a Alarm)> + use<'a> {
+        let name = self.rule.name.as_str();
+        let alarms = self.alarms.alarms.iter().map(|(number, alarm)| (*number, alarm));
+        alarms.filter(move |(_, alarm)| alarm.trouble.rule() == Some(name))
+    }
+
+    /// The alarm's meter or place, if the rule still has a meter there.
+    fn scope_of(&self, alarm: &Alarm) -> Option<Scope> {
+        let scope = self.watch.plant.scope_of(&alarm.trouble)?;
+        (self.rule.standing.selected().range_cardinality(scope.meters.clone()) > 0).then_some(scope)
+    }
+
+    fn trouble(&self, cause: &Cause) -> Trouble {
+        wording::trouble(&self.watch.plant, &self.rule.name, &self.rule.rule, &self.rule.limit, cause)
+    }
+
+    /// Whether all meters that break the limit now have cleared since `alarm` opened.
+    fn is_new_event(&self, scope: &Scope, alarm: &Alarm) -> bool {
+        let standing = &self.rule.standing;
+        standing.open_in(scope).all(|(meter, breach)| breach.since > alarm.opened_at.0 && standing.has_cleared(meter))
+    }
+
+    /// The slot with which an alarm that has no cause any more has ended; `None` if no reading tells so.
+    fn end_of(&self, scope: &Scope, alarm: &Alarm) -> Option<u64> {
+        let is_late_enough = |slot: &u64| *slot >= alarm.opened_at.0;
+        let clearing = self.rule.ends.range(scope.meters.clone()).map(|(_, slot)| *slot).filter(is_late_enough).max();
+        clearing.or_else(|| {
+            let meters = self.rule.standing.selected().range(scope.meters.clone());
+            meters
+                .filter(|meter| self.knows_past_of(*meter, alarm))
+                .map(|meter| self.watch.newest_slot(meter))
+                .filter(is_late_enough)
+                .max()
+        })
+    }
+
+    /// Whether all readings of `meter` that bear on `alarm` were judged. Those of a long alarm may have left the table.
+    fn knows_past_of(&self, meter: u32, alarm: &Alarm) -> bool {
+        self.rule.standing.has_cleared(meter) || alarm.trouble.since.plus(WINDOW_MS) > self.now
+    }
+
+    /// Gives an open alarm the times that late readings have moved. Those of a place also move as its meters recover, so it takes
+    /// only earlier ones.
+    fn correct_times(&mut self, number: u64, alarm: &Alarm, cause: &Cause) {
+        let may_be_later = cause.scope.is_meter() && self.knows_past_of(cause.scope.meters.start, alarm);
+        let corrected =
+            |known: UnixMillis, found: u64| UnixMillis(if may_be_later { found } else { found.min(known.0) });
+        let since = corrected(alarm.trouble.since, cause.since);
+        let opened_at = corrected(alarm.opened_at, cause.opened_at);
+        if since != alarm.trouble.since || opened_at != alarm.opened_at {
+            self.changes.push(AlarmChange::Retime { number, since, opened_at });
+        }
+    }
+
+    fn recovered_places(&self) -> impl Iterator<Item = (Scope, u64)> {
+        let of_places = self.own_alarms().filter(|(_, it)| it.trouble.is_broken_rule() && it.trouble.meter().is_none());
+        of_places.filter_map(|(_, alarm)| {
+            let end = alarm.end.as_ref().filter(|end| end.part_of.is_empty())?;
+            let is_of_this_limit = limit_of_alarm(&alarm.trouble) == Some(self.rule.limit);
+            Some((self.scope_of(alarm).filter(|_| is_of_this_limit)?, end.at.0))
+        })
+    }
+
+    /// Whether the next readings may still show that `cause` is a part of something larger, or is over.
+    fn has_to_wait(&self, cause: &Cause, around: &Surroundings, waited_ms: u64) -> bool {
+        let scope = &cause.scope;
+        let is_unread_since = |slot: u64| {
+            let slots =
+                Vec::from_iter(self.rule.standing.open_in(scope).map(|(meter, _)| self.watch.newest_slot(meter)));
+            slots.iter().filter(|newest| **newest < slot).count() * 2 > slots.len()
+        };
+        let is_unsettled = || {
+            around.failing.iter().any(|place| scope.is_below(place))
+                || around.recovered.iter().any(|(place, slot)| scope.is_below(place) && is_unread_since(*slot))
+        };
+        around.unknown.iter().any(|place| scope == place || scope.is_below(place))
+            || waited_ms < QUIET_AWAITED_MS && !self.is_quiet(scope)
+            || waited_ms < WITHHELD_MAX && is_unsettled()
+    }
+
+    /// Whether no backlog arrives for `scope` and, below a station, no neighbour has just completed the duration.
+    fn is_quiet(&self, scope: &Scope) -> bool {
+        let highest = self.watch.plant.tree.places_of(scope.meters.start, STATION).next();
+        match highest.filter(|highest| scope.is_below(highest)) {
+            Some(highest) => self.rule.recent.range(highest.meters).next().is_none(),
+            None => self.rule.recent.range(scope.meters.clone()).all(|(_, change)| !change.is_backlog),
+        }
+    }
+
+    fn open(&mut self, trouble: Trouble, opened_at: UnixMillis) {
+        let is_told = self.alarms.silenced_until(&trouble, self.now).is_none();
+        self.changes.push(AlarmChange::OpenAt { trouble, is_told, opened_at });
+    }
+
+    /// Keeps an alarm open with what `trouble` says now, and sends it once its silence has ended.
+    fn keep(&mut self, number: u64, alarm: &Alarm, trouble: Trouble) {
+        let trouble = Trouble { since: alarm.trouble.since, ..trouble };
+        let is_to_tell = !alarm.is_told && self.alarms.silenced_until(&trouble, self.now).is_none();
+        if self.is_update_due && trouble != alarm.trouble {
+            self.changes.push(AlarmChange::Update { number, trouble });
+        }
+        if is_to_tell {
+            self.changes.push(AlarmChange::Tell { number });
+        }
+    }
+
+    /// Keeps the one alarm that counts those without room. It ends only if the count `is_complete`.
+    fn count_unlisted(&mut self, unlisted: usize, is_complete: bool) {
+        let known = self.own_alarms().find(|(_, alarm)| alarm.end.is_none() && !alarm.trouble.is_broken_rule());
+        let trouble = wording::unlisted(&self.rule.name, &self.rule.rule, unlisted, self.now);
+        match known {
+            None if unlisted > 0 => self.open(trouble, self.now),
+            Some((number, alarm)) if unlisted > 0 => self.keep(number, alarm, trouble),
+            Some((number, _)) if is_complete => self.changes.push(end_now(number)),
+            Some(_) | None => {}
+        }
+    }
+}

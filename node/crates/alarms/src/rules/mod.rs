@@ -1,0 +1,157 @@
+//! The alarms of rules (docs/operate/alarm-rules.md). The leader keeps how each meter stands with each rule in memory only: it is a
+//! function of the stored readings (docs/develop/decisions/heat.md).
+//!
+//! ```text
+//!   feed --> a meter's next reading --------------------------+
+//!        --> a late or changed one ---+                       +--> watch --> decision --> replicated state
+//!   a new leader, rule or meter ------+--> history: read back until a reading that clears
+//! ```
+
+pub mod curve;
+mod decision;
+mod history;
+mod plant;
+pub mod trial;
+mod watch;
+pub mod wording;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use base::clock::cluster_now;
+use base::config::Config;
+use cluster::ticks::Ticks;
+use cluster::{Cluster, ProposeError};
+use mysql::feed::{self, FeedPosition};
+use mysql::{DatabaseError, Session, SessionPurpose};
+pub use plant::is_in_place_of;
+use protocol::api::admin::database_status::State as DatabaseState;
+use raft_store::state::alarms::AlarmChange;
+use raft_store::state::{Entry, State};
+use status::leader_status::LeaderStatus;
+use tokio::time::Instant;
+use tokio_util::sync::CancellationToken;
+use watch::Watch;
+
+const HOUR_MS: u64 = 3_600_000;
+/// The longest duration of a rule.
+pub const DURATION_MAX_MS: u64 = 72 * HOUR_MS;
+/// How far a rule looks back when it is set, and a dry run too.
+const WINDOW_MS: u64 = 7 * 24 * HOUR_MS;
+const ROUND_EVERY: Duration = Duration::from_secs(1);
+/// Keys of the feed that are in memory at once.
+const KEYS_AT_ONCE: usize = 10_000;
+
+#[derive(Debug, thiserror::Error)]
+enum RoundError {
+    #[error(transparent)]
+    Database(#[from] DatabaseError),
+    #[error(transparent)]
+    Cluster(#[from] ProposeError),
+    #[error("the feed has a gap")]
+    FeedGap,
+}
+
+/// The leader's task that opens and ends the alarms of rules.
+#[derive(Debug)]
+pub struct RuleWatcher {
+    pub cluster: Cluster,
+    pub leader_status: LeaderStatus,
+    pub config: Arc<Config>,
+}
+
+/// What the task keeps from round to round.
+#[derive(Default)]
+struct Progress {
+    watch: Watch,
+    /// `watch` has taken the readings before it.
+    position: Option<FeedPosition>,
+    session: Option<Session>,
+    /// Whether the last round failed.
+    is_failing: bool,
+}
+
+impl RuleWatcher {
+    pub async fn run(self, stop: CancellationToken) {
+        let mut progress = Progress::default();
+        let mut ticks = Ticks::every(ROUND_EVERY);
+        while ticks.next(&stop).await {
+            match stop.run_until_cancelled(self.round(&mut progress)).await {
+                Some(Err(RoundError::FeedGap)) => progress = Progress::default(),
+                Some(Err(error)) => {
+                    if !std::mem::replace(&mut progress.is_failing, true) {
+                        tracing::warn!(%error, "alarm rules are not judged: it is tried again");
+                    }
+                }
+                Some(Ok(())) | None => progress.is_failing = false,
+            }
+        }
+    }
+
+    async fn round(&self, progress: &mut Progress) -> Result<(), RoundError> {
+        let state = self.cluster.state().state;
+        self.propose(decision::end_outdated(&state)).await?;
+        if state.alarm_rules.all.is_empty() {
+            *progress = Progress::default();
+            return Ok(());
+        }
+        if !self.has_all_readings(&state) {
+            return Ok(());
+        }
+        if !progress.watch.is_arranged_for(&state) {
+            let watch = std::mem::take(&mut progress.watch);
+            let state = Arc::clone(&state);
+            // An empty watch reads all meters again.
+            progress.watch = tokio::task::spawn_blocking(move || watch.arranged_for(&state)).await.unwrap_or_default();
+        }
+        let mut session = match progress.session.take() {
+            Some(session) => session,
+            None => mysql::connect(&self.config.mysql, SessionPurpose::Write).await?,
+        };
+        follow_feed(&mut session, progress).await?;
+        history::load(&mut session, &mut progress.watch, &state.alarms, Instant::now() + ROUND_EVERY).await?;
+        progress.session = Some(session);
+
+        let state = self.cluster.state().state;
+        if progress.watch.is_arranged_for(&state) {
+            self.propose(decision::decide(&mut progress.watch, &state.alarms, cluster_now())).await?;
+            progress.watch.forget_ends();
+        }
+        Ok(())
+    }
+
+    /// Whether the database answers, and the spools have given back what a restore took from it.
+    fn has_all_readings(&self, state: &State) -> bool {
+        let rollback = state.database.rollback.as_ref();
+        self.leader_status.database().state() == DatabaseState::Ok
+            && rollback.is_none_or(|rollback| rollback.awaited(&state.membership).next().is_none())
+    }
+
+    async fn propose(&self, changes: Vec<AlarmChange>) -> Result<(), ProposeError> {
+        if !changes.is_empty() {
+            let term = Some(self.cluster.leadership().borrow().term);
+            self.cluster.propose(Entry::ChangeAlarms { at: cluster_now(), term, changes }).await?;
+        }
+        Ok(())
+    }
+}
+
+/// Gives the watch the readings that were stored until this call.
+async fn follow_feed(session: &mut Session, progress: &mut Progress) -> Result<(), RoundError> {
+    let end = feed::newest(session).await?;
+    loop {
+        let start = *progress.position.get_or_insert(end);
+        let batches = feed::batches(session, start, KEYS_AT_ONCE).await?.map_err(|_| RoundError::FeedGap)?.batches;
+        let Some(last) = batches.last() else { return Ok(()) };
+        let position = FeedPosition { offset: last.start.offset + last.keys.len() as u32, ..last.start };
+        let now = cluster_now().0;
+        let next_readings = progress.watch.sort_out(batches.into_iter().flat_map(|batch| batch.keys), now);
+        for row in mysql::present_rows_with(session, &next_readings).await? {
+            progress.watch.take(&row, now);
+        }
+        progress.position = Some(position);
+        if position.batch >= end.batch {
+            return Ok(());
+        }
+    }
+}

@@ -1,0 +1,113 @@
+//! The meters, places and calendar by which rules are judged.
+
+use base::timetable::is_heated;
+use heat::limits::{Path, PlaceTree, Reading, Scope};
+use mysql::{PlantZone, PresentRow};
+use protocol::labels::PLACES;
+use protocol::meter::MeterId;
+use raft_store::state::alarms::Trouble;
+use raft_store::state::plant::Selector;
+use raft_store::state::plant::calendar::Calendar;
+use raft_store::state::registry::{Meter, Registry};
+use raft_store::state::{State, UnixMillis};
+use roaring::RoaringBitmap;
+
+/// The enabled meters of one state. Nothing is heard of a disabled one, so it has no alarm.
+#[derive(Debug)]
+pub(super) struct Plant {
+    pub registry: Registry,
+    pub tree: PlaceTree,
+    pub season: Season,
+}
+
+impl Default for Plant {
+    fn default() -> Self {
+        Self::new(&State::default())
+    }
+}
+
+impl Plant {
+    pub fn new(state: &State) -> Self {
+        let registry = state.registry.clone();
+        let meters = registry.all_meters().filter(|meter| meter.enabled);
+        let tree = PlaceTree::new(meters.map(|meter| (meter.id.0, path(&registry, meter))));
+        Self { registry, tree, season: Season::new(state) }
+    }
+
+    pub fn has_meters_of(&self, state: &State) -> bool {
+        self.registry.meters.ptr_eq(&state.registry.meters) && self.registry.lines.ptr_eq(&state.registry.lines)
+    }
+
+    pub fn meter(&self, position: u32) -> Option<&Meter> {
+        self.registry.meter(MeterId(self.tree.id(position)))
+    }
+
+    /// The positions of the meters that `selector` names; all without one.
+    pub fn select(&self, selector: Option<&Selector>) -> RoaringBitmap {
+        let is_selected = |position: &u32| {
+            selector.is_none_or(|selector| {
+                self.meter(*position).is_some_and(|meter| self.registry.is_selected(meter, selector))
+            })
+        };
+        self.tree.plant().meters.filter(is_selected).collect()
+    }
+
+    /// The meter or place of a rule's alarm, if the plant still has it.
+    pub fn scope_of(&self, trouble: &Trouble) -> Option<Scope> {
+        if let Some(name) = trouble.meter() {
+            return self.tree.position(self.registry.meter_named(name)?.id.0).map(Scope::of_meter);
+        }
+        let path_of =
+            |id| self.registry.meter(MeterId(id)).map(|meter| path(&self.registry, meter)).unwrap_or_default();
+        self.tree.find(&path_of_place(trouble), path_of)
+    }
+}
+
+pub(super) fn path<'a>(registry: &'a Registry, meter: &'a Meter) -> Path<'a> {
+    PLACES.map(|level| registry.label(meter, level).unwrap_or_default())
+}
+
+fn path_of_place(trouble: &Trouble) -> Path<'_> {
+    PLACES.map(|level| trouble.thing.get(level).map_or("", String::as_str))
+}
+
+/// Whether `meter` is that of a rule's alarm, or is in its place and selected by its rule.
+pub fn is_in_place_of(state: &State, trouble: &Trouble, meter: &Meter) -> bool {
+    if let Some(name) = trouble.meter() {
+        return meter.name == name;
+    }
+    let place = path_of_place(trouble);
+    let levels = PLACES.into_iter().zip(place).rev().skip_while(|(_, name)| name.is_empty());
+    let rule = trouble.rule().and_then(|name| state.alarm_rules.all.get(name));
+    let selector = rule.and_then(|rule| rule.selector.as_ref());
+    levels.into_iter().all(|(level, name)| state.registry.label(meter, level).unwrap_or_default() == name)
+        && selector.is_none_or(|selector| state.registry.is_selected(meter, selector))
+}
+
+/// The plant's heating season.
+#[derive(Debug)]
+pub(super) struct Season {
+    pub calendar: Calendar,
+    zone: PlantZone,
+}
+
+impl Season {
+    pub fn new(state: &State) -> Self {
+        Self { calendar: state.plant.calendar.clone(), zone: PlantZone::new(&state.plant.calendar.zone) }
+    }
+
+    /// What a rule needs of `row`. `volume_before` is the register of the meter's reading before it.
+    pub fn reading(&self, row: &PresentRow, volume_before: Option<i64>) -> Reading {
+        Reading {
+            values: row.values,
+            has_volume_risen: row.volume.zip(volume_before).map(|(volume, before)| volume > before),
+            is_in_season: is_heated(&self.calendar, self.zone.day_of(UnixMillis(row.slot))),
+        }
+    }
+
+    /// Like [`Self::reading`], for rows in the order of meter and slot. `before` is the row before, and becomes `row`.
+    pub fn next_reading(&self, row: PresentRow, before: &mut PresentRow) -> Reading {
+        let before = std::mem::replace(before, row);
+        self.reading(&row, before.volume.filter(|_| before.meter == row.meter))
+    }
+}

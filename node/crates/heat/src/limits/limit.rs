@@ -1,0 +1,93 @@
+//! A rule's limit, and what one reading means for it.
+
+use crate::present::{PresentValues, Quantity};
+
+/// Less than this passes a closed valve, and does not keep a pipe warm, mL/h.
+const FLOWING_ABOVE: i64 = 5_000;
+
+/// The side of a limit on which a value breaks it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Side {
+    Below,
+    Above,
+}
+
+impl Side {
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Below => "below",
+            Self::Above => "above",
+        }
+    }
+
+    /// Whether `value` is strictly on this side of `limit`.
+    pub const fn is_beyond(self, value: i64, limit: i64) -> bool {
+        match self {
+            Self::Below => value < limit,
+            Self::Above => value > limit,
+        }
+    }
+}
+
+/// The condition of a rule. Values are in the quantity's fixed unit.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Limit {
+    pub quantity: Quantity,
+    pub side: Side,
+    pub value: i64,
+    /// An alarm ends at this value, which is not beyond `value`.
+    pub clears_at: i64,
+    pub duration_ms: u64,
+    pub only_in_season: bool,
+    pub only_while_flowing: bool,
+}
+
+/// What a rule needs of a reading.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct Reading {
+    pub values: PresentValues,
+    /// Whether the volume register has risen since the reading before; `None` without both values.
+    pub has_volume_risen: Option<bool>,
+    pub is_in_season: bool,
+}
+
+impl Reading {
+    /// Whether water flows: by the flow, or else the volume, or else the power.
+    fn is_flowing(&self) -> Option<bool> {
+        let by_flow = self.values.valid(Quantity::Flow).map(|flow| flow.abs() > FLOWING_ABOVE);
+        by_flow.or(self.has_volume_risen).or_else(|| Some(self.values.valid(Quantity::Power)? != 0))
+    }
+}
+
+/// What one reading means for one limit.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Verdict {
+    /// This value is beyond the limit.
+    Breaks(i64),
+    /// The value is between the limit and the value that clears.
+    InDeadBand,
+    /// The value does not clear, but no water flows, which the rule demands.
+    NotFlowing,
+    /// The value has reached the one that clears, or the rule is out of season.
+    Clears,
+    /// The reading has no valid value.
+    Unknown,
+}
+
+impl Limit {
+    pub fn judge(&self, reading: &Reading) -> Verdict {
+        if self.only_in_season && !reading.is_in_season {
+            return Verdict::Clears;
+        }
+        let Some(value) = reading.values.valid(self.quantity) else { return Verdict::Unknown };
+        if !self.side.is_beyond(value, self.clears_at) {
+            return Verdict::Clears;
+        }
+        match if self.only_while_flowing { reading.is_flowing() } else { Some(true) } {
+            None => Verdict::Unknown,
+            Some(false) => Verdict::NotFlowing,
+            Some(true) if self.side.is_beyond(value, self.value) => Verdict::Breaks(value),
+            Some(true) => Verdict::InDeadBand,
+        }
+    }
+}

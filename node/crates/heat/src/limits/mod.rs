@@ -1,0 +1,20 @@
+//! The meaning of an alarm rule (docs/operate/alarm-rules.md). The live rule, a new leader and a dry run all use it.
+//!
+//! ```text
+//!   reading --Limit--> Verdict --Breach::after--> each meter's Breach --Standing--> causes: the meters and places with an alarm
+//! ```
+
+mod breach;
+mod limit;
+mod places;
+mod replay;
+mod standing;
+
+pub use breach::Breach;
+pub use limit::{Limit, Reading, Side, Verdict};
+pub use places::{Path, PlaceTree, STATION, Scope};
+pub use replay::{Episode, Judged, replay};
+pub use standing::{Cause, Standing, WITHHELD_MAX};
+
+#[cfg(test)]
+mod tests;
