@@ -53,6 +53,9 @@ impl Instrument {
         self.falls += i64::from(self.steps_back_every > 0 && self.samples.is_multiple_of(self.steps_back_every));
         let valve = self.valve.as_ref().map(|valve| valve.state(now));
         let shown = match &mut self.source {
+            Source::Physics(physics) if valve == Some(ValveIs::Closed) => {
+                Values { flow_millilitre_per_hour: Some(0), ..physics.sample(now) }
+            }
             Source::Physics(physics) => physics.sample(now),
             Source::Gauge(gauge) => gauge.sample(now, valve == Some(ValveIs::Closed)),
         };

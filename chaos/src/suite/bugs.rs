@@ -44,6 +44,7 @@ pub const BUGS: &[Bug] = &[
     bug("counts-not-outdated", "true-counts", &[Kill]),
     bug("feed-skips-late", "whole-feed", &[Kill]),
     bug("outlet-unacknowledged", "whole-feed", &[Kill]),
+    bug("rule-history-lost", "true-alarms", &[Kill]),
     bug("valve-not-read-back", "command-outcomes", &[Kill]),
     bug("deadline-ignored", "command-outcomes", &[Kill, Freeze, PowerLossAll]),
     bug("bill-from-zero", "true-bill", &[Kill]),

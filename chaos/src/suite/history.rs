@@ -118,6 +118,20 @@ pub struct History {
     /// Empty with mixed versions.
     #[serde(default)]
     pub feed: Feed,
+    /// The alarms of rules that are open at the end; `None` with mixed versions.
+    #[serde(default)]
+    pub rule_alarms: Option<Vec<RuleAlarm>>,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RuleAlarm {
+    pub rule: String,
+    /// Such as `meter mbus-tcp-m001` or `building 1`.
+    pub subject: String,
+    pub since: Ms,
+    pub opened_at: Ms,
+    /// Whether the webhook has accepted the event that it opened.
+    pub is_notified: bool,
 }
 
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]

@@ -9,6 +9,7 @@
 //! A schedule is played by a second process, which lives in namespaces of its own where the machine allows that. The history and the
 //! ledger are files, so a run can be checked again. `docs/develop/chaos.md` is the manual.
 
+mod alarm_rules;
 pub mod bugs;
 pub mod check;
 pub mod fault;

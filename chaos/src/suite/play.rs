@@ -80,6 +80,7 @@ async fn play_on(bed: &Testbed, field: Field, schedule: &Schedule) -> Result<()>
     read_tables(bed).await?;
     if let Some(prepared) = &prepared {
         note(workload::compare_counts(bed, prepared.past).await);
+        note(workload::note_alarms(bed).await);
         note(workload::compare_feed(bed, &prepared.followers).await);
     }
     if has_billing && bed.recorder.with(|history| history.unfinished.is_empty()) {

@@ -1,5 +1,6 @@
 //! The checkers: one for each promise, a pure function from the evidence of a run to violations.
 
+pub(super) mod alarms;
 mod archive;
 mod bills;
 mod commands;
@@ -49,7 +50,7 @@ const fn timed(name: &'static str, claim: &'static str, check: fn(&Evidence, &mu
 }
 
 /// Those of the guarantees page, in its order, and then the others.
-pub const PROMISES: [Promise; 22] = [
+pub const PROMISES: [Promise; 23] = [
     safety("one-sender", "Only one node transmits on a line at a time", sender::check),
     safety("stored-once", "Every accepted reading is stored exactly once", readings::stored_once),
     safety("pushed-once", "The slot of an acknowledged message has one reading, and no later one", pushed::check),
@@ -60,6 +61,11 @@ pub const PROMISES: [Promise; 22] = [
         "whole-feed",
         "A receiver of the feed ends with the rows of the database, or was told from which slot to replace them",
         feed::check,
+    ),
+    safety(
+        "true-alarms",
+        "The alarms of rules are those that the stored readings give, and were notified",
+        alarms::check,
     ),
     safety(
         "command-outcomes",

@@ -27,6 +27,7 @@ use crate::programs::network::{self, Network};
 use crate::programs::{
     Cluster, Disk, Host, Mosquitto, Node, PROFILES, WallClock, find, free_address, has_faketime, run_tool,
 };
+use crate::webhook::AlarmReceiver;
 
 /// For something that a healthy cluster does in a few seconds.
 pub const PATIENCE: Duration = Duration::from_secs(90);
@@ -73,6 +74,8 @@ pub struct Testbed {
     pub config: Config,
     pub api: Api,
     pub recorder: Recorder,
+    /// At the address of the meters.
+    pub alarms: AlarmReceiver,
     network: Option<Network>,
     /// Hearth promises nothing if a majority of the clocks is wrong.
     pub one_wrong_clock: Mutex<()>,
@@ -105,6 +108,7 @@ impl Testbed {
         let database = Database::start(&volatile, own(network::DATABASE)).await?;
         let mut broker = Mosquitto::new(dir, own(network::METERS))?;
         broker.start()?;
+        let alarms = AlarmReceiver::listen(own(network::METERS).into()).await?;
         let mut hosts = match &network {
             Some(network) => network.hosts.clone(),
             None => (1..=count).map(Host::here).collect::<Result<_>>()?,
@@ -116,7 +120,7 @@ impl Testbed {
         let listeners: Vec<_> = hosts.iter().map(listener).collect::<Result<_>>()?;
         let settings: Vec<_> = listeners
             .iter()
-            .map(|listener| settings(&database, &archive, *listener, schedule.mixed_versions))
+            .map(|listener| settings(&database, &archive, *listener, &alarms, schedule.mixed_versions))
             .collect();
 
         let has_clocks = schedule.steps().any(|step| step.fault == Fault::ClockJump);
@@ -159,6 +163,7 @@ impl Testbed {
             config,
             api,
             recorder,
+            alarms,
             network,
             one_wrong_clock: Mutex::default(),
             one_slow_link: Mutex::default(),
@@ -199,12 +204,20 @@ impl Testbed {
 /// Leases and elections have their default times. What takes minutes by default takes seconds here: closing slots, giving up on
 /// a valve, moving an ended command to the database, sealing a segment of the replay window, and asking a silent meter again.
 /// Slots are listed only minutes ahead: two days of them would be nearly all of a dump.
-fn settings(database: &Database, archive: &Path, dtu_listener: SocketAddr, has_mixed_versions: bool) -> String {
+fn settings(
+    database: &Database,
+    archive: &Path,
+    dtu_listener: SocketAddr,
+    alarms: &AlarmReceiver,
+    has_mixed_versions: bool,
+) -> String {
     // The last release does not know these.
     let newer = format!(
         "keep_ended = \"3s\"\n\n[spool]\nsegment_records = 50\n\n\
-         [archive]\nurl = \"{}\"\nafter = \"7days\"\nevery = \"2s\"\n",
-        archive.display()
+         [archive]\nurl = \"{}\"\nafter = \"7days\"\nevery = \"2s\"\n\n\
+         [alarms]\nretry_max = \"2s\"\n\n[alarms.webhook]\nurl = \"{}\"\n",
+        archive.display(),
+        alarms.url()
     );
     let newer = if has_mixed_versions { "" } else { &newer };
     // As in a plant of thousands of meters.

@@ -1,5 +1,6 @@
 //! The clients that use the cluster while faults are injected. Each records what it asked, and what it was told.
 
+mod alarms;
 mod archive;
 mod backlog;
 mod billing;
@@ -18,6 +19,7 @@ use futures::future::{OptionFuture, join_all};
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
+pub use alarms::note_alarms;
 pub use archive::{export_at_end, until_all_archived};
 pub use backlog::compare_counts;
 pub use billing::{bill_first_day, bill_last_day, bill_the_run, issued_runs};
@@ -66,13 +68,14 @@ pub struct Prepared {
     pub followers: feed::Followers,
 }
 
-/// Gives the cluster what the clients need. With mixed versions there is no billing, archive, radio or feed.
+/// Gives the cluster what the clients need. With mixed versions there is no billing, archive, radio, feed or alarm rule.
 pub async fn prepare(bed: &Testbed, field: &Field, has_mixed_versions: bool) -> Result<Option<Prepared>> {
     registers::prepare(bed).await?;
     tokens::prepare(bed).await?;
     if has_mixed_versions {
         return Ok(None);
     }
+    alarms::prepare(bed).await?;
     billing::prepare(bed, field).await?;
     residents::prepare(bed).await?;
     archive::prepare(bed).await?;
