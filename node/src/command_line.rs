@@ -106,7 +106,7 @@ pub enum Command {
     /// List, acknowledge and silence alarms; test notifications
     #[command(subcommand, after_long_help = alarm::AFTER_HELP)]
     Alarm(alarm::Command),
-    /// Show the heat of places and meters: energy, temperatures, cooling
+    /// Show the network now, and the heat of places and meters: energy, temperatures, cooling
     #[command(subcommand, after_long_help = heat::AFTER_HELP)]
     Heat(heat::Command),
     /// List, show, acknowledge and export findings: what to fix first

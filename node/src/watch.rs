@@ -43,7 +43,9 @@ const fn only_shows(command: &Command) -> bool {
         Command::Alarm(command) => {
             matches!(command, alarm::Command::List { .. } | alarm::Command::Show { .. } | alarm::Command::Silences)
         }
-        Command::Heat(command) => matches!(command, heat::Command::Show(_) | heat::Command::Analysis),
+        Command::Heat(command) => {
+            matches!(command, heat::Command::Now(_) | heat::Command::Show(_) | heat::Command::Analysis)
+        }
         Command::Finding(command) => matches!(command, finding::Command::List { .. } | finding::Command::Show { .. }),
         Command::Schedule(command) => {
             matches!(command, schedule::Command::List | schedule::Command::Get { .. } | schedule::Command::Show { .. })

@@ -1,13 +1,14 @@
 //! The real job: three nodes read a city with the console open, and lose their leader once.
 //!
 //! ```text
-//!   dense load | import, catch-up | first half | kill, restart, catch-up | second half | check of all rows | all meters silent | outage
+//!   dense load | import, catch-up | first half | kill, restart, catch-up | second half | now | check of all rows | all meters silent | outage
 //! ```
 //!
 //! Latency, CPU and pages are those of the two halves. Memory is the peak from the import to the end of the second half.
 
 mod every_minute;
 pub mod growth;
+mod now;
 mod outage;
 mod report;
 
@@ -51,6 +52,9 @@ pub struct Options {
     /// For how many slots all nodes are down at the end; 0: they are not
     #[arg(long, default_value_t = 0)]
     pub outage_slots: u32,
+    /// For how many slots the leader runs without "now", and then with it; 0: that is not measured
+    #[arg(long, default_value_t = 1)]
+    pub now_slots: u32,
     /// The buffer pool of the private server, MiB
     #[arg(long, default_value_t = 4096)]
     pub pool_mib: u32,
@@ -71,6 +75,7 @@ pub async fn run(hearth: &Path, options: &Options, seed: u64, dir: &Path) -> Res
     let failover = fail_over(&mut rig).await?;
     let (second, second_usage) = watch(&rig, (began + whole).max(Instant::now() + whole / 10), &mut pages).await?;
     note_peaks(&rig, &mut peaks);
+    let now = now::measure(&rig, options.now_slots).await?;
     let last_over = Stamp::now().wall / 1_000 - i64::from(options.interval_s) * 1_000;
     let outcome = rig.finish(rig.imported.wall / 1_000..last_over).await?;
     let spans = [first, second];
@@ -86,6 +91,7 @@ pub async fn run(hearth: &Path, options: &Options, seed: u64, dir: &Path) -> Res
         peaks,
         failover,
         pages,
+        now,
         silence: silence(&rig).await.inspect_err(|error| eprintln!("chaos: {error:#}")).ok(),
         outage: match options.outage_slots {
             0 => None,

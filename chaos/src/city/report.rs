@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
+use super::now::Now;
 use super::outage::Outage;
 use crate::pages::Times;
 use crate::steady::check::Counts;
@@ -27,6 +28,7 @@ pub struct Report {
     pub(super) peaks: BTreeMap<String, u64>,
     pub(super) failover: Failover,
     pub(super) pages: Times,
+    pub(super) now: Option<Now>,
     pub(super) silence: Option<Silence>,
     pub(super) outage: Option<Result<Outage, String>>,
 }
@@ -96,6 +98,7 @@ impl Report {
             format!("failover s   lines held {taken_over_s:.1}   restart {restart_s:.1}   caught up {calm_s:.0}"),
         ];
         lines.extend(self.pages.table());
+        lines.extend(self.now.iter().flat_map(Now::table));
         if let Some(Silence { policy_s, pages, peak }) = &self.silence {
             lines.push(format!("all silent   a policy for all took {policy_s:.1} s; peak {} MB", peak / MB));
             lines.extend(pages.table());
@@ -107,7 +110,8 @@ impl Report {
         }
         let verdict =
             |is_reached: Option<bool>| is_reached.map_or("not measured", |it| if it { "reached" } else { "MISSED" });
-        lines.extend(self.aims().map(|(aim, is_reached)| format!("{:<12} {aim}", verdict(is_reached))));
+        let aims = self.aims().into_iter().chain(self.now.iter().flat_map(|now| now.aims(self.meters)));
+        lines.extend(aims.map(|(aim, is_reached)| format!("{:<12} {aim}", verdict(is_reached))));
         lines.extend(self.failures());
         lines.join("\n") + if self.is_kept() { "\nkept\n" } else { "\nbroken\n" }
     }

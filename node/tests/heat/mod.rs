@@ -5,6 +5,7 @@ mod comparison;
 mod derived;
 mod labels;
 mod names;
+mod now;
 mod rooms;
 mod town;
 

@@ -2,6 +2,7 @@ import { isStale, status } from "../api/status";
 import { now } from "../format/clock";
 import { atSecond } from "../format/time";
 import { words } from "../language/words";
+import { AlarmDot } from "./AlarmDot";
 
 const w = words({
   follows: ["This page updates automatically", "页面自动跟随集群", "Diese Seite aktualisiert sich selbst"],
@@ -16,7 +17,7 @@ export function AsOf() {
   const time = last.leader === 0 ? w.noLeader : isStale.value ? w.asOf(atSecond(last.at)) : atSecond(now());
   return (
     <span class="asof" title={w.follows}>
-      <i class="pulse" />
+      <AlarmDot />
       <span>{time}</span>
     </span>
   );

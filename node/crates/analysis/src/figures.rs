@@ -14,7 +14,7 @@ use protocol::codes::Message;
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::PLACES;
 
-use super::selection::Selection;
+use super::selection::{Selection, narrowed};
 use super::tree::add_to;
 use super::wording::{amount, degrees};
 
@@ -221,7 +221,7 @@ impl Report {
         api::HeatOfPlace {
             label: label.to_owned(),
             name: name.to_owned(),
-            selector: self.selector(place).to_string(),
+            selector: narrowed(self.asked.as_ref(), place).to_string(),
             place: place.labels(),
             figures: Some(figures),
             previous: Some(previous),
@@ -229,13 +229,6 @@ impl Report {
             meters: self.meter_names.get(details).cloned().unwrap_or_default(),
             open_findings: self.open_findings.get(details).copied().unwrap_or(0),
         }
-    }
-
-    /// What was asked for, narrowed to `place`.
-    fn selector(&self, place: &Place) -> Selector {
-        let others = self.asked.iter().flat_map(Selector::terms).filter(|(name, _)| place.label(name).is_none());
-        let term = |(name, value): (&str, &str)| (name.to_owned(), value.to_owned());
-        others.map(term).chain(place.levels().map(term)).collect()
     }
 
     fn day(&self, days: &[Sums], day: usize) -> api::HeatDay {

@@ -7,7 +7,7 @@ use protocol::codes::Message;
 
 const CALIBRATION_DUE: &str = "calibration_due";
 const TARGET_COOLING: &str = "target_cooling";
-const TARGET_ROOM: &str = "target_room_temp";
+pub(crate) const TARGET_ROOM: &str = "target_room_temp";
 /// °C
 const ROOM_RANGE: (u64, u64) = (5, 30);
 /// K
@@ -24,7 +24,12 @@ pub fn target_cooling(labels: &Labels) -> Option<i32> {
 
 /// m°C
 pub fn target_room(labels: &Labels) -> i32 {
-    labels.get(TARGET_ROOM).and_then(|text| thousandths(text, ROOM_RANGE)).unwrap_or(heat::RoomDay::USUAL_TARGET)
+    target_room_of(labels.get(TARGET_ROOM).map(String::as_str))
+}
+
+/// The same from the value of that label.
+pub(crate) fn target_room_of(text: Option<&str>) -> i32 {
+    text.and_then(|text| thousandths(text, ROOM_RANGE)).unwrap_or(heat::RoomDay::USUAL_TARGET)
 }
 
 /// Refuses a value that the rules would ignore.

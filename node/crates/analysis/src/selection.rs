@@ -36,9 +36,17 @@ pub struct Selection {
     left_out: (usize, usize),
 }
 
-fn depth_of(selector: &Selector) -> usize {
+/// The [`Place::depth`] that `selector` names.
+pub(crate) fn depth_of(selector: &Selector) -> usize {
     let level = |name: &str| PLACES.iter().position(|place| *place == name);
     selector.names().filter_map(level).max().map_or(0, |lowest| lowest + 1)
+}
+
+/// What was asked for, narrowed to `place`.
+pub(crate) fn narrowed(asked: Option<&Selector>, place: &Place) -> Selector {
+    let others = asked.into_iter().flat_map(Selector::terms).filter(|(name, _)| place.label(name).is_none());
+    let term = |(name, value): (&str, &str)| (name.to_owned(), value.to_owned());
+    others.map(term).chain(place.levels().map(term)).collect()
 }
 
 fn ids<'a>(places: impl IntoIterator<Item = &'a Place>) -> Vec<u64> {

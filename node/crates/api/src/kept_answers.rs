@@ -14,14 +14,14 @@ type Place<T> = Arc<tokio::sync::Mutex<Option<KeptAnswer<T>>>>;
 /// Clones share the answers.
 #[derive(Debug)]
 pub struct KeptAnswers<T> {
-    /// One for each area that somebody has; empty: the whole plant.
-    by_area: Arc<Mutex<HashMap<String, Place<T>>>>,
+    /// By what was asked, such as the caller's area.
+    by_question: Arc<Mutex<HashMap<String, Place<T>>>>,
     life_min: Duration,
 }
 
 impl<T> Clone for KeptAnswers<T> {
     fn clone(&self) -> Self {
-        Self { by_area: Arc::clone(&self.by_area), life_min: self.life_min }
+        Self { by_question: Arc::clone(&self.by_question), life_min: self.life_min }
     }
 }
 
@@ -34,24 +34,36 @@ struct KeptAnswer<T> {
 impl<T: Send + Sync + 'static> KeptAnswers<T> {
     /// Each answer is kept for `life_min` at least.
     pub fn new(life_min: Duration) -> Self {
-        Self { by_area: Arc::default(), life_min }
+        Self { by_question: Arc::default(), life_min }
     }
 
-    /// The answer that is kept for `area`, if it `will_do`; else a new one. Whoever asks meanwhile waits for it.
+    /// The answer that is kept for `question`, if it `will_do`; else a new one. Whoever asks meanwhile waits for it.
     pub async fn get<E>(
         &self,
-        area: String,
+        question: String,
         will_do: impl Fn(&T) -> bool,
         make: impl Future<Output = Result<T, E>>,
     ) -> Result<Arc<T>, E> {
-        let place = Arc::clone(self.by_area.lock().unwrap_or_else(PoisonError::into_inner).entry(area).or_default());
+        let life = |_: &T, took: Duration| (took * LIFE_FACTOR).min(LIFE_MAX);
+        self.get_for(question, will_do, life, make).await
+    }
+
+    /// The same where `life` says how long an answer is kept, given the time that it took.
+    pub async fn get_for<E>(
+        &self,
+        question: String,
+        will_do: impl Fn(&T) -> bool,
+        life: impl Fn(&T, Duration) -> Duration,
+        make: impl Future<Output = Result<T, E>>,
+    ) -> Result<Arc<T>, E> {
+        let place = self.place_of(question);
         let mut kept = place.lock().await;
         if let Some(kept) = kept.as_ref().filter(|kept| Instant::now() < kept.until && will_do(&kept.answer)) {
             return Ok(Arc::clone(&kept.answer));
         }
         let began = Instant::now();
         let answer = Arc::new(make.await?);
-        let life = (began.elapsed() * LIFE_FACTOR).min(LIFE_MAX).max(self.life_min);
+        let life = life(&answer, began.elapsed()).max(self.life_min);
         let until = Instant::now() + life;
         *kept = Some(KeptAnswer { answer: Arc::clone(&answer), until });
         drop(kept);
@@ -61,6 +73,13 @@ impl<T: Send + Sync + 'static> KeptAnswers<T> {
             place.lock().await.take_if(|kept| kept.until == until);
         });
         Ok(answer)
+    }
+
+    /// Where the answer to `question` is kept. Forgets the questions that have no answer and no caller.
+    fn place_of(&self, question: String) -> Place<T> {
+        let mut places = self.by_question.lock().unwrap_or_else(PoisonError::into_inner);
+        places.retain(|_, place| Arc::strong_count(place) > 1);
+        Arc::clone(places.entry(question).or_default())
     }
 }
 

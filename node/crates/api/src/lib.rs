@@ -155,6 +155,8 @@ pub struct Admin {
     status: StatusSource,
     statuses: KeptAnswers<api::StatusReply>,
     silent_meters: KeptAnswers<Vec<status::silent_meters::ListedMeter>>,
+    heat_surveys: KeptAnswers<analysis::now::Survey>,
+    heat_curves: KeptAnswers<api::GetHeatCurveReply>,
     meter_search: MeterSearch,
     place_indexes: PlaceIndexes,
 }
@@ -191,6 +193,8 @@ impl Admin {
             status,
             statuses: KeptAnswers::new(Duration::ZERO),
             silent_meters: KeptAnswers::new(SILENT_METERS_LIFE),
+            heat_surveys: KeptAnswers::new(Duration::ZERO),
+            heat_curves: KeptAnswers::new(Duration::ZERO),
             meter_search: MeterSearch::default(),
             place_indexes: PlaceIndexes::default(),
             config,

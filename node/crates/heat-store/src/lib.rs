@@ -5,6 +5,7 @@
 //!   samples    single readings, thinned out                    places     the tree of places, and where each meter is
 //!   days       day summaries of meters, sums of places         sites      the buildings of any selection of meters
 //!   unit_days  sums of units, and of many of them              findings   open and closed ones; visits: what was found on site
+//!   recent     the last readings of meters, for the present state
 //! ```
 
 mod days;
@@ -12,6 +13,7 @@ mod findings;
 mod places;
 mod progress;
 mod queue;
+mod recent;
 mod samples;
 mod sites;
 mod store;

@@ -17,7 +17,7 @@ const PAGE_ROWS: usize = 50_000;
 /// Of the readings within such a time the first is kept, ms.
 const THINNED_MS: u64 = 15 * 60_000;
 /// In the column `valve`.
-const CLOSED: u8 = 2;
+pub(crate) const CLOSED: u8 = 2;
 
 /// A sample with its meter and its slot.
 type Keyed = ((u64, u64), Sample);

@@ -12,6 +12,7 @@ mod finding;
 mod input;
 pub mod limits;
 mod neighbours;
+pub mod now;
 mod physics;
 mod place;
 pub mod present;

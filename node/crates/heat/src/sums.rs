@@ -50,6 +50,12 @@ pub struct Figures {
     pub estimated_volume_share: f64,
 }
 
+/// Whether meters with the heat `own` are no main meters: they have half of the heat `below` them, or less. A coarse display shows a
+/// day as nothing, or as more than half.
+pub(crate) const fn is_beside(own: i64, below: i64) -> bool {
+    own > 0 && own <= below / 2
+}
+
 impl Sums {
     /// No heat for a day without energy, so that a water meter does not count.
     pub fn of(day: &DaySummary) -> Self {
@@ -77,10 +83,9 @@ impl Sums {
     /// One day of a place, from the sums of its `own` meters and those of the places directly `below` it. `area` is in 0.01 m2.
     ///
     /// Own meters are main meters: they have counted the heat below them already. Only on a day for which they have no figure do
-    /// the places below count. Meters with half of that heat or less are no main meters, and both count: a coarse display shows a
-    /// day as nothing, or as more than half.
+    /// the places below count. Where they are [beside](is_beside) those places, both count.
     pub fn of_place(own: Self, below: Self, area: Option<i64>) -> Self {
-        let is_beside = own.energy > 0 && own.energy <= below.energy / 2;
+        let is_beside = is_beside(own.energy, below.energy);
         let sums = if own.meter_days == 0 || is_beside { own + below } else { own };
         let sums = Self { rooms: own.rooms.as_one_home() + below.rooms, ..sums };
         match area.filter(|area| *area > 0 && sums.meter_days > 0 && sums.area_days == 0) {

@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file heat.proto.
  */
 export const file_heat: GenFile = /*@__PURE__*/
-  fileDesc("CgpoZWF0LnByb3RvEg9oZWFydGguYWRtaW4udjEihgEKDkdldEhlYXRSZXF1ZXN0EhAKCHNlbGVjdG9yGAEgASgJEg0KBW1ldGVyGAIgASgJEgwKBGZyb20YAyABKAkSCgoCdG8YBCABKAkSDAoEZGF5cxgFIAEoDRIMCgR1bml0GAYgASgJEg4KBm9mZnNldBgHIAEoDRINCgVsaW1pdBgIIAEoDSKUBAoMR2V0SGVhdFJlcGx5EgwKBHVuaXQYASABKAkSDAoEZnJvbRgCIAEoCRIKCgJ0bxgDIAEoCRIVCg1wcmV2aW91c19mcm9tGAQgASgJEisKBXRvdGFsGAUgASgLMhwuaGVhcnRoLmFkbWluLnYxLkhlYXRPZlBsYWNlEiYKBGRheXMYBiADKAsyGC5oZWFydGguYWRtaW4udjEuSGVhdERheRIvCg1wcmV2aW91c19kYXlzGAcgAygLMhguaGVhcnRoLmFkbWluLnYxLkhlYXREYXkSHAoPb3V0ZG9vcl9jZWxzaXVzGAggASgBSACIAQESJQoYcHJldmlvdXNfb3V0ZG9vcl9jZWxzaXVzGAkgASgBSAGIAQESLAoGcGxhY2VzGAogAygLMhwuaGVhcnRoLmFkbWluLnYxLkhlYXRPZlBsYWNlEhQKDHBsYWNlc190b3RhbBgLIAEoDRIrCgVob21lcxgMIAMoCzIcLmhlYXJ0aC5hZG1pbi52MS5IZWF0T2ZQbGFjZRIrCgViZWxvdxgNIAEoCzIcLmhlYXJ0aC5hZG1pbi52MS5IZWF0RmlndXJlcxIrCghhbmFseXNpcxgOIAEoCzIZLmhlYXJ0aC5hZG1pbi52MS5BbmFseXNpc0ISChBfb3V0ZG9vcl9jZWxzaXVzQhsKGV9wcmV2aW91c19vdXRkb29yX2NlbHNpdXMiyAIKC0hlYXRPZlBsYWNlEg0KBWxhYmVsGAEgASgJEgwKBG5hbWUYAiABKAkSEAoIc2VsZWN0b3IYAyABKAkSNgoFcGxhY2UYBCADKAsyJy5oZWFydGguYWRtaW4udjEuSGVhdE9mUGxhY2UuUGxhY2VFbnRyeRItCgdmaWd1cmVzGAUgASgLMhwuaGVhcnRoLmFkbWluLnYxLkhlYXRGaWd1cmVzEi4KCHByZXZpb3VzGAYgASgLMhwuaGVhcnRoLmFkbWluLnYxLkhlYXRGaWd1cmVzEhMKBmNoYW5nZRgHIAEoAUgAiAEBEg4KBm1ldGVycxgIIAMoCRIVCg1vcGVuX2ZpbmRpbmdzGAkgASgNGiwKClBsYWNlRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4AUIJCgdfY2hhbmdlIs8DCgtIZWF0RmlndXJlcxITCgZlbmVyZ3kYASABKAFIAIgBARIZCgxlbmVyZ3lfam91bGUYAiABKBJIAYgBARIVCghwb3dlcl9rdxgDIAEoAUgCiAEBEhYKCXZvbHVtZV9tMxgEIAEoAUgDiAEBEhsKDnN1cHBseV9jZWxzaXVzGAUgASgBSASIAQESGwoOcmV0dXJuX2NlbHNpdXMYBiABKAFIBYgBARIbCg5jb29saW5nX2tlbHZpbhgHIAEoAUgGiAEBEhcKCmt3aF9wZXJfbTIYCCABKAFIB4gBARIXCg9lc3RpbWF0ZWRfc2hhcmUYCSABKAESHgoWZXN0aW1hdGVkX3ZvbHVtZV9zaGFyZRgKIAEoARIMCgRkYXlzGAsgASgNEisKBXJvb21zGAwgASgLMhwuaGVhcnRoLmFkbWluLnYxLlJvb21GaWd1cmVzQgkKB19lbmVyZ3lCDwoNX2VuZXJneV9qb3VsZUILCglfcG93ZXJfa3dCDAoKX3ZvbHVtZV9tM0IRCg9fc3VwcGx5X2NlbHNpdXNCEQoPX3JldHVybl9jZWxzaXVzQhEKD19jb29saW5nX2tlbHZpbkINCgtfa3doX3Blcl9tMiKYAQoLUm9vbUZpZ3VyZXMSEQoJaG9tZV9kYXlzGAEgASgEEhQKDG1lYW5fY2Vsc2l1cxgCIAEoARIWCg50YXJnZXRfY2Vsc2l1cxgDIAEoARIMCgRjb2xkGAQgASgEEgwKBGNvb2wYBSABKAQSEQoJb25fdGFyZ2V0GAYgASgEEgwKBHdhcm0YByABKAQSCwoDaG90GAggASgEIncKB0hlYXREYXkSCwoDZGF5GAEgASgJEi0KB2ZpZ3VyZXMYAiABKAsyHC5oZWFydGguYWRtaW4udjEuSGVhdEZpZ3VyZXMSHAoPb3V0ZG9vcl9jZWxzaXVzGAMgASgBSACIAQFCEgoQX291dGRvb3JfY2Vsc2l1cyIYChZHZXRIZWF0U2V0dGluZ3NSZXF1ZXN0IhwKDEhlYXRTZXR0aW5ncxIMCgR1bml0GAEgASgJIhQKEkdldEFuYWx5c2lzUmVxdWVzdCJACghBbmFseXNpcxIRCglmaXJzdF9kYXkYASABKAkSEAoIbGFzdF9kYXkYAiABKAkSDwoHd2FpdGluZxgDIAEoBCIwCg5BbmFseXNlUmVxdWVzdBIQCghzZWxlY3RvchgBIAEoCRIMCgRmcm9tGAIgASgJIq4BCg5Db21wYXJlUmVxdWVzdBIxCghzdWJqZWN0cxgBIAMoCzIfLmhlYXJ0aC5hZG1pbi52MS5Db21wYXJlU3ViamVjdBIQCghxdWFudGl0eRgCIAEoCRIMCgRmcm9tGAMgASgJEgoKAnRvGAQgASgJEgwKBGRheXMYBSABKA0SDAoEc3RlcBgGIAEoCRITCgt5ZWFyX2JlZm9yZRgHIAEoCBIMCgR1bml0GAggASgJIjEKDkNvbXBhcmVTdWJqZWN0Eg0KBW1ldGVyGAEgASgJEhAKCHNlbGVjdG9yGAIgASgJIuMBCgxDb21wYXJlUmVwbHkSDAoEdW5pdBgBIAEoCRIMCgRmcm9tGAIgASgJEgoKAnRvGAMgASgJEgwKBHN0ZXAYBCABKAkSFgoOcG9zc2libGVfc3RlcHMYBSADKAkSLAoFc3RlcHMYBiADKAsyHS5oZWFydGguYWRtaW4udjEuQ29tcGFyZWRTdGVwEi8KBnNlcmllcxgHIAMoCzIfLmhlYXJ0aC5hZG1pbi52MS5Db21wYXJlZFNlcmllcxIOCgZpc19zdW0YCCABKAgSFgoOaXNfdGVtcGVyYXR1cmUYCSABKAgiQQoMQ29tcGFyZWRTdGVwEg0KBWJlZ2luGAEgASgEEgsKA2VuZBgCIAEoBBIVCg1lYXJsaWVyX2JlZ2luGAMgASgEIpkDCg5Db21wYXJlZFNlcmllcxIwCgdzdWJqZWN0GAEgASgLMh8uaGVhcnRoLmFkbWluLnYxLkNvbXBhcmVTdWJqZWN0EjkKBXBsYWNlGAIgAygLMiouaGVhcnRoLmFkbWluLnYxLkNvbXBhcmVkU2VyaWVzLlBsYWNlRW50cnkSLgoGdmFsdWVzGAMgAygLMh4uaGVhcnRoLmFkbWluLnYxLkNvbXBhcmVkVmFsdWUSLQoFdG90YWwYBCABKAsyHi5oZWFydGguYWRtaW4udjEuQ29tcGFyZWRWYWx1ZRI2Cg5lYXJsaWVyX3ZhbHVlcxgFIAMoCzIeLmhlYXJ0aC5hZG1pbi52MS5Db21wYXJlZFZhbHVlEjUKDWVhcmxpZXJfdG90YWwYBiABKAsyHi5oZWFydGguYWRtaW4udjEuQ29tcGFyZWRWYWx1ZRITCgZjaGFuZ2UYByABKAFIAIgBARosCgpQbGFjZUVudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAFCCQoHX2NoYW5nZSJaCg1Db21wYXJlZFZhbHVlEhIKBXZhbHVlGAEgASgBSACIAQESEgoKaXNfcGFydGlhbBgCIAEoCBIXCg9lc3RpbWF0ZWRfc2hhcmUYAyABKAFCCAoGX3ZhbHVlIo4BChNMaXN0RmluZGluZ3NSZXF1ZXN0EhAKCHNlbGVjdG9yGAEgASgJEg0KBW1ldGVyGAIgASgJEgwKBGtpbmQYAyABKAkSDQoFc3RhdGUYBCABKAkSDgoGb2Zmc2V0GAUgASgNEg0KBWxpbWl0GAYgASgNEgwKBHVuaXQYByABKAkSDAoEc29ydBgIIAEoCSL0AgoRTGlzdEZpbmRpbmdzUmVwbHkSKgoIZmluZGluZ3MYASADKAsyGC5oZWFydGguYWRtaW4udjEuRmluZGluZxINCgV0b3RhbBgCIAEoBBI8CgVraW5kcxgDIAMoCzItLmhlYXJ0aC5hZG1pbi52MS5MaXN0RmluZGluZ3NSZXBseS5LaW5kc0VudHJ5EisKCGFuYWx5c2lzGAQgASgLMhkuaGVhcnRoLmFkbWluLnYxLkFuYWx5c2lzEj4KBnZpc2l0cxgFIAMoCzIuLmhlYXJ0aC5hZG1pbi52MS5MaXN0RmluZGluZ3NSZXBseS5WaXNpdHNFbnRyeRosCgpLaW5kc0VudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoBDoCOAEaSwoLVmlzaXRzRW50cnkSCwoDa2V5GAEgASgJEisKBXZhbHVlGAIgASgLMhwuaGVhcnRoLmFkbWluLnYxLlZpc2l0Q291bnRzOgI4ASIzCgtWaXNpdENvdW50cxIRCgljb25maXJtZWQYASABKAQSEQoJZGlzbWlzc2VkGAIgASgEIi0KEUdldEZpbmRpbmdSZXF1ZXN0EgoKAmlkGAEgASgEEgwKBHVuaXQYAiABKAkipQUKB0ZpbmRpbmcSCgoCaWQYASABKAQSDAoEa2luZBgCIAEoCRI8CgpwYXJhbWV0ZXJzGAMgAygLMiguaGVhcnRoLmFkbWluLnYxLkZpbmRpbmcuUGFyYW1ldGVyc0VudHJ5EgwKBHdoYXQYBCABKAkSDQoFY2hlY2sYBSABKAkSDQoFc3RhdGUYBiABKAkSDQoFc2luY2UYByABKAkSEAoIbGFzdF9kYXkYCCABKAkSEQoJb3BlbmVkX2F0GAkgASgEEhEKCWNsb3NlZF9hdBgKIAEoBBIQCghtZXRlcl9pZBgLIAEoBBINCgVtZXRlchgMIAEoCRIMCgRsaW5lGA0gASgJEjQKBmxhYmVscxgOIAMoCzIkLmhlYXJ0aC5hZG1pbi52MS5GaW5kaW5nLkxhYmVsc0VudHJ5EgwKBHBhdGgYDyABKAkSDAoEY29zdBgQIAEoARIMCgR1bml0GBEgASgJEhMKC2Nvc3RfYW1vdW50GBIgASgJEhAKCGN1cnJlbmN5GBMgASgJEhAKCHdhdGVyX20zGBQgASgBEisKCGV2aWRlbmNlGBUgASgLMhkuaGVhcnRoLmFkbWluLnYxLkV2aWRlbmNlEiUKBWFsYXJtGBYgASgLMhYuaGVhcnRoLmFkbWluLnYxLkFsYXJtEiYKBnZpc2l0cxgXIAMoCzIWLmhlYXJ0aC5hZG1pbi52MS5WaXNpdBISCgppbmRpY2F0aW9uGBggASgJEhUKDWN1c3RvbWVyX2Nvc3QYGSABKAkaMQoPUGFyYW1ldGVyc0VudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAEaLQoLTGFiZWxzRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ASI9CgVWaXNpdBIOCgZyZXN1bHQYASABKAkSDAoEbm90ZRgCIAEoCRIKCgJieRgDIAEoCRIKCgJhdBgEIAEoBCJECghFdmlkZW5jZRIMCgR1bml0GAEgASgJEioKBGRheXMYAiADKAsyHC5oZWFydGguYWRtaW4udjEuRXZpZGVuY2VEYXkiXAoLRXZpZGVuY2VEYXkSCwoDZGF5GAEgASgJEhIKBXZhbHVlGAIgASgBSACIAQESFQoIZXhwZWN0ZWQYAyABKAFIAYgBAUIICgZfdmFsdWVCCwoJX2V4cGVjdGVkIjUKGUFja25vd2xlZGdlRmluZGluZ1JlcXVlc3QSCgoCaWQYASABKAQSDAoEbm90ZRgCIAEoCSI+ChJSZWNvcmRWaXNpdFJlcXVlc3QSCgoCaWQYASABKAQSDgoGcmVzdWx0GAIgASgJEgwKBG5vdGUYAyABKAkiigEKFUV4cG9ydEZpbmRpbmdzUmVxdWVzdBI2CghmaW5kaW5ncxgBIAEoCzIkLmhlYXJ0aC5hZG1pbi52MS5MaXN0RmluZGluZ3NSZXF1ZXN0Eg4KBmZvcm1hdBgCIAEoCRIQCghsYW5ndWFnZRgDIAEoCRIXCg9ieXRlX29yZGVyX21hcmsYBCABKAgyxwcKBEhlYXQSTwoHR2V0SGVhdBIfLmhlYXJ0aC5hZG1pbi52MS5HZXRIZWF0UmVxdWVzdBodLmhlYXJ0aC5hZG1pbi52MS5HZXRIZWF0UmVwbHkiBIDOGAISTwoHQ29tcGFyZRIfLmhlYXJ0aC5hZG1pbi52MS5Db21wYXJlUmVxdWVzdBodLmhlYXJ0aC5hZG1pbi52MS5Db21wYXJlUmVwbHkiBIDOGAISXwoPR2V0SGVhdFNldHRpbmdzEicuaGVhcnRoLmFkbWluLnYxLkdldEhlYXRTZXR0aW5nc1JlcXVlc3QaHS5oZWFydGguYWRtaW4udjEuSGVhdFNldHRpbmdzIgSAzhgCElUKD1NldEhlYXRTZXR0aW5ncxIdLmhlYXJ0aC5hZG1pbi52MS5IZWF0U2V0dGluZ3MaHS5oZWFydGguYWRtaW4udjEuSGVhdFNldHRpbmdzIgSAzhgEElMKC0dldEFuYWx5c2lzEiMuaGVhcnRoLmFkbWluLnYxLkdldEFuYWx5c2lzUmVxdWVzdBoZLmhlYXJ0aC5hZG1pbi52MS5BbmFseXNpcyIEgM4YAhJLCgdBbmFseXNlEh8uaGVhcnRoLmFkbWluLnYxLkFuYWx5c2VSZXF1ZXN0GhkuaGVhcnRoLmFkbWluLnYxLkFuYWx5c2lzIgSAzhgEEl4KDExpc3RGaW5kaW5ncxIkLmhlYXJ0aC5hZG1pbi52MS5MaXN0RmluZGluZ3NSZXF1ZXN0GiIuaGVhcnRoLmFkbWluLnYxLkxpc3RGaW5kaW5nc1JlcGx5IgSAzhgCElAKCkdldEZpbmRpbmcSIi5oZWFydGguYWRtaW4udjEuR2V0RmluZGluZ1JlcXVlc3QaGC5oZWFydGguYWRtaW4udjEuRmluZGluZyIEgM4YAhJgChJBY2tub3dsZWRnZUZpbmRpbmcSKi5oZWFydGguYWRtaW4udjEuQWNrbm93bGVkZ2VGaW5kaW5nUmVxdWVzdBoYLmhlYXJ0aC5hZG1pbi52MS5GaW5kaW5nIgSAzhgDElIKC1JlY29yZFZpc2l0EiMuaGVhcnRoLmFkbWluLnYxLlJlY29yZFZpc2l0UmVxdWVzdBoYLmhlYXJ0aC5hZG1pbi52MS5GaW5kaW5nIgSAzhgDElsKDkV4cG9ydEZpbmRpbmdzEiYuaGVhcnRoLmFkbWluLnYxLkV4cG9ydEZpbmRpbmdzUmVxdWVzdBoZLmhlYXJ0aC5hZG1pbi52MS5MaXN0UGFydCIEgM4YAjABYgZwcm90bzM", [file_admin, file_rules]);
+  fileDesc("CgpoZWF0LnByb3RvEg9oZWFydGguYWRtaW4udjEihgEKDkdldEhlYXRSZXF1ZXN0EhAKCHNlbGVjdG9yGAEgASgJEg0KBW1ldGVyGAIgASgJEgwKBGZyb20YAyABKAkSCgoCdG8YBCABKAkSDAoEZGF5cxgFIAEoDRIMCgR1bml0GAYgASgJEg4KBm9mZnNldBgHIAEoDRINCgVsaW1pdBgIIAEoDSKUBAoMR2V0SGVhdFJlcGx5EgwKBHVuaXQYASABKAkSDAoEZnJvbRgCIAEoCRIKCgJ0bxgDIAEoCRIVCg1wcmV2aW91c19mcm9tGAQgASgJEisKBXRvdGFsGAUgASgLMhwuaGVhcnRoLmFkbWluLnYxLkhlYXRPZlBsYWNlEiYKBGRheXMYBiADKAsyGC5oZWFydGguYWRtaW4udjEuSGVhdERheRIvCg1wcmV2aW91c19kYXlzGAcgAygLMhguaGVhcnRoLmFkbWluLnYxLkhlYXREYXkSHAoPb3V0ZG9vcl9jZWxzaXVzGAggASgBSACIAQESJQoYcHJldmlvdXNfb3V0ZG9vcl9jZWxzaXVzGAkgASgBSAGIAQESLAoGcGxhY2VzGAogAygLMhwuaGVhcnRoLmFkbWluLnYxLkhlYXRPZlBsYWNlEhQKDHBsYWNlc190b3RhbBgLIAEoDRIrCgVob21lcxgMIAMoCzIcLmhlYXJ0aC5hZG1pbi52MS5IZWF0T2ZQbGFjZRIrCgViZWxvdxgNIAEoCzIcLmhlYXJ0aC5hZG1pbi52MS5IZWF0RmlndXJlcxIrCghhbmFseXNpcxgOIAEoCzIZLmhlYXJ0aC5hZG1pbi52MS5BbmFseXNpc0ISChBfb3V0ZG9vcl9jZWxzaXVzQhsKGV9wcmV2aW91c19vdXRkb29yX2NlbHNpdXMiyAIKC0hlYXRPZlBsYWNlEg0KBWxhYmVsGAEgASgJEgwKBG5hbWUYAiABKAkSEAoIc2VsZWN0b3IYAyABKAkSNgoFcGxhY2UYBCADKAsyJy5oZWFydGguYWRtaW4udjEuSGVhdE9mUGxhY2UuUGxhY2VFbnRyeRItCgdmaWd1cmVzGAUgASgLMhwuaGVhcnRoLmFkbWluLnYxLkhlYXRGaWd1cmVzEi4KCHByZXZpb3VzGAYgASgLMhwuaGVhcnRoLmFkbWluLnYxLkhlYXRGaWd1cmVzEhMKBmNoYW5nZRgHIAEoAUgAiAEBEg4KBm1ldGVycxgIIAMoCRIVCg1vcGVuX2ZpbmRpbmdzGAkgASgNGiwKClBsYWNlRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4AUIJCgdfY2hhbmdlIs8DCgtIZWF0RmlndXJlcxITCgZlbmVyZ3kYASABKAFIAIgBARIZCgxlbmVyZ3lfam91bGUYAiABKBJIAYgBARIVCghwb3dlcl9rdxgDIAEoAUgCiAEBEhYKCXZvbHVtZV9tMxgEIAEoAUgDiAEBEhsKDnN1cHBseV9jZWxzaXVzGAUgASgBSASIAQESGwoOcmV0dXJuX2NlbHNpdXMYBiABKAFIBYgBARIbCg5jb29saW5nX2tlbHZpbhgHIAEoAUgGiAEBEhcKCmt3aF9wZXJfbTIYCCABKAFIB4gBARIXCg9lc3RpbWF0ZWRfc2hhcmUYCSABKAESHgoWZXN0aW1hdGVkX3ZvbHVtZV9zaGFyZRgKIAEoARIMCgRkYXlzGAsgASgNEisKBXJvb21zGAwgASgLMhwuaGVhcnRoLmFkbWluLnYxLlJvb21GaWd1cmVzQgkKB19lbmVyZ3lCDwoNX2VuZXJneV9qb3VsZUILCglfcG93ZXJfa3dCDAoKX3ZvbHVtZV9tM0IRCg9fc3VwcGx5X2NlbHNpdXNCEQoPX3JldHVybl9jZWxzaXVzQhEKD19jb29saW5nX2tlbHZpbkINCgtfa3doX3Blcl9tMiKYAQoLUm9vbUZpZ3VyZXMSEQoJaG9tZV9kYXlzGAEgASgEEhQKDG1lYW5fY2Vsc2l1cxgCIAEoARIWCg50YXJnZXRfY2Vsc2l1cxgDIAEoARIMCgRjb2xkGAQgASgEEgwKBGNvb2wYBSABKAQSEQoJb25fdGFyZ2V0GAYgASgEEgwKBHdhcm0YByABKAQSCwoDaG90GAggASgEIncKB0hlYXREYXkSCwoDZGF5GAEgASgJEi0KB2ZpZ3VyZXMYAiABKAsyHC5oZWFydGguYWRtaW4udjEuSGVhdEZpZ3VyZXMSHAoPb3V0ZG9vcl9jZWxzaXVzGAMgASgBSACIAQFCEgoQX291dGRvb3JfY2Vsc2l1cyIYChZHZXRIZWF0U2V0dGluZ3NSZXF1ZXN0IhwKDEhlYXRTZXR0aW5ncxIMCgR1bml0GAEgASgJIhQKEkdldEFuYWx5c2lzUmVxdWVzdCJACghBbmFseXNpcxIRCglmaXJzdF9kYXkYASABKAkSEAoIbGFzdF9kYXkYAiABKAkSDwoHd2FpdGluZxgDIAEoBCIwCg5BbmFseXNlUmVxdWVzdBIQCghzZWxlY3RvchgBIAEoCRIMCgRmcm9tGAIgASgJIq4BCg5Db21wYXJlUmVxdWVzdBIxCghzdWJqZWN0cxgBIAMoCzIfLmhlYXJ0aC5hZG1pbi52MS5Db21wYXJlU3ViamVjdBIQCghxdWFudGl0eRgCIAEoCRIMCgRmcm9tGAMgASgJEgoKAnRvGAQgASgJEgwKBGRheXMYBSABKA0SDAoEc3RlcBgGIAEoCRITCgt5ZWFyX2JlZm9yZRgHIAEoCBIMCgR1bml0GAggASgJIjEKDkNvbXBhcmVTdWJqZWN0Eg0KBW1ldGVyGAEgASgJEhAKCHNlbGVjdG9yGAIgASgJIuMBCgxDb21wYXJlUmVwbHkSDAoEdW5pdBgBIAEoCRIMCgRmcm9tGAIgASgJEgoKAnRvGAMgASgJEgwKBHN0ZXAYBCABKAkSFgoOcG9zc2libGVfc3RlcHMYBSADKAkSLAoFc3RlcHMYBiADKAsyHS5oZWFydGguYWRtaW4udjEuQ29tcGFyZWRTdGVwEi8KBnNlcmllcxgHIAMoCzIfLmhlYXJ0aC5hZG1pbi52MS5Db21wYXJlZFNlcmllcxIOCgZpc19zdW0YCCABKAgSFgoOaXNfdGVtcGVyYXR1cmUYCSABKAgiQQoMQ29tcGFyZWRTdGVwEg0KBWJlZ2luGAEgASgEEgsKA2VuZBgCIAEoBBIVCg1lYXJsaWVyX2JlZ2luGAMgASgEIpkDCg5Db21wYXJlZFNlcmllcxIwCgdzdWJqZWN0GAEgASgLMh8uaGVhcnRoLmFkbWluLnYxLkNvbXBhcmVTdWJqZWN0EjkKBXBsYWNlGAIgAygLMiouaGVhcnRoLmFkbWluLnYxLkNvbXBhcmVkU2VyaWVzLlBsYWNlRW50cnkSLgoGdmFsdWVzGAMgAygLMh4uaGVhcnRoLmFkbWluLnYxLkNvbXBhcmVkVmFsdWUSLQoFdG90YWwYBCABKAsyHi5oZWFydGguYWRtaW4udjEuQ29tcGFyZWRWYWx1ZRI2Cg5lYXJsaWVyX3ZhbHVlcxgFIAMoCzIeLmhlYXJ0aC5hZG1pbi52MS5Db21wYXJlZFZhbHVlEjUKDWVhcmxpZXJfdG90YWwYBiABKAsyHi5oZWFydGguYWRtaW4udjEuQ29tcGFyZWRWYWx1ZRITCgZjaGFuZ2UYByABKAFIAIgBARosCgpQbGFjZUVudHJ5EgsKA2tleRgBIAEoCRINCgV2YWx1ZRgCIAEoCToCOAFCCQoHX2NoYW5nZSJaCg1Db21wYXJlZFZhbHVlEhIKBXZhbHVlGAEgASgBSACIAQESEgoKaXNfcGFydGlhbBgCIAEoCBIXCg9lc3RpbWF0ZWRfc2hhcmUYAyABKAFCCAoGX3ZhbHVlIkUKEUdldEhlYXROb3dSZXF1ZXN0EhAKCHNlbGVjdG9yGAEgASgJEg0KBWxpbWl0GAIgASgNEg8KB2Rlc2NlbmQYAyABKAgi3QEKD0dldEhlYXROb3dSZXBseRIKCgJhdBgBIAEoBBIoCgV0b3RhbBgCIAEoCzIZLmhlYXJ0aC5hZG1pbi52MS5QbGFjZU5vdxIpCgZwbGFjZXMYAyADKAsyGS5oZWFydGguYWRtaW4udjEuUGxhY2VOb3cSFAoMcGxhY2VzX3RvdGFsGAQgASgNEisKCHVucGxhY2VkGAUgASgLMhkuaGVhcnRoLmFkbWluLnYxLlBsYWNlTm93EiYKBmFsYXJtcxgGIAMoCzIWLmhlYXJ0aC5hZG1pbi52MS5BbGFybSKWBAoIUGxhY2VOb3cSDQoFbGFiZWwYASABKAkSDAoEbmFtZRgCIAEoCRIQCghzZWxlY3RvchgDIAEoCRINCgVzdGF0ZRgEIAEoCRIvCghwb3dlcl9rdxgFIAEoCzIdLmhlYXJ0aC5hZG1pbi52MS5QcmVzZW50VmFsdWUSNwoQZmxvd19tM19wZXJfaG91chgGIAEoCzIdLmhlYXJ0aC5hZG1pbi52MS5QcmVzZW50VmFsdWUSNQoOc3VwcGx5X2NlbHNpdXMYByABKAsyHS5oZWFydGguYWRtaW4udjEuUHJlc2VudFZhbHVlEjUKDnJldHVybl9jZWxzaXVzGAggASgLMh0uaGVhcnRoLmFkbWluLnYxLlByZXNlbnRWYWx1ZRI1Cg5kZWx0YV90X2tlbHZpbhgJIAEoCzIdLmhlYXJ0aC5hZG1pbi52MS5QcmVzZW50VmFsdWUSMwoMcm9vbV9jZWxzaXVzGAogASgLMh0uaGVhcnRoLmFkbWluLnYxLlByZXNlbnRWYWx1ZRIUCgxzdGFsZV9tZXRlcnMYCyABKA0SGQoRc3RhbGVfbWFpbl9tZXRlcnMYDCABKA0SFQoNY2xvc2VkX3ZhbHZlcxgNIAEoDRISCgpjb2xkX2hvbWVzGA4gASgNEhMKC29wZW5fYWxhcm1zGA8gASgNEhcKD2NyaXRpY2FsX2FsYXJtcxgQIAEoDSJTCgxQcmVzZW50VmFsdWUSDQoFdmFsdWUYASABKAESDgoGbWV0ZXJzGAIgASgNEhEKCW9sZGVzdF9hdBgDIAEoBBIRCgluZXdlc3RfYXQYBCABKAQiJwoTR2V0SGVhdEN1cnZlUmVxdWVzdBIQCghzZWxlY3RvchgBIAEoCSKcAQoRR2V0SGVhdEN1cnZlUmVwbHkSKgoGcG9pbnRzGAEgAygLMhouaGVhcnRoLmFkbWluLnYxLkhlYXRQb2ludBIzCg9wcmV2aW91c19wb2ludHMYAiADKAsyGi5oZWFydGguYWRtaW4udjEuSGVhdFBvaW50Eg4KBm1ldGVycxgDIAEoDRIWCg5zYW1wbGVkX21ldGVycxgEIAEoDSKYAgoJSGVhdFBvaW50EgoKAmF0GAEgASgEEhUKCHBvd2VyX2t3GAIgASgBSACIAQESHQoQZmxvd19tM19wZXJfaG91chgDIAEoAUgBiAEBEhsKDnN1cHBseV9jZWxzaXVzGAQgASgBSAKIAQESGwoOcmV0dXJuX2NlbHNpdXMYBSABKAFIA4gBARIbCg5kZWx0YV90X2tlbHZpbhgGIAEoAUgEiAEBEhcKD2VzdGltYXRlZF9zaGFyZRgHIAEoAUILCglfcG93ZXJfa3dCEwoRX2Zsb3dfbTNfcGVyX2hvdXJCEQoPX3N1cHBseV9jZWxzaXVzQhEKD19yZXR1cm5fY2Vsc2l1c0IRCg9fZGVsdGFfdF9rZWx2aW4ijgEKE0xpc3RGaW5kaW5nc1JlcXVlc3QSEAoIc2VsZWN0b3IYASABKAkSDQoFbWV0ZXIYAiABKAkSDAoEa2luZBgDIAEoCRINCgVzdGF0ZRgEIAEoCRIOCgZvZmZzZXQYBSABKA0SDQoFbGltaXQYBiABKA0SDAoEdW5pdBgHIAEoCRIMCgRzb3J0GAggASgJIvQCChFMaXN0RmluZGluZ3NSZXBseRIqCghmaW5kaW5ncxgBIAMoCzIYLmhlYXJ0aC5hZG1pbi52MS5GaW5kaW5nEg0KBXRvdGFsGAIgASgEEjwKBWtpbmRzGAMgAygLMi0uaGVhcnRoLmFkbWluLnYxLkxpc3RGaW5kaW5nc1JlcGx5LktpbmRzRW50cnkSKwoIYW5hbHlzaXMYBCABKAsyGS5oZWFydGguYWRtaW4udjEuQW5hbHlzaXMSPgoGdmlzaXRzGAUgAygLMi4uaGVhcnRoLmFkbWluLnYxLkxpc3RGaW5kaW5nc1JlcGx5LlZpc2l0c0VudHJ5GiwKCktpbmRzRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgEOgI4ARpLCgtWaXNpdHNFbnRyeRILCgNrZXkYASABKAkSKwoFdmFsdWUYAiABKAsyHC5oZWFydGguYWRtaW4udjEuVmlzaXRDb3VudHM6AjgBIjMKC1Zpc2l0Q291bnRzEhEKCWNvbmZpcm1lZBgBIAEoBBIRCglkaXNtaXNzZWQYAiABKAQiLQoRR2V0RmluZGluZ1JlcXVlc3QSCgoCaWQYASABKAQSDAoEdW5pdBgCIAEoCSKlBQoHRmluZGluZxIKCgJpZBgBIAEoBBIMCgRraW5kGAIgASgJEjwKCnBhcmFtZXRlcnMYAyADKAsyKC5oZWFydGguYWRtaW4udjEuRmluZGluZy5QYXJhbWV0ZXJzRW50cnkSDAoEd2hhdBgEIAEoCRINCgVjaGVjaxgFIAEoCRINCgVzdGF0ZRgGIAEoCRINCgVzaW5jZRgHIAEoCRIQCghsYXN0X2RheRgIIAEoCRIRCglvcGVuZWRfYXQYCSABKAQSEQoJY2xvc2VkX2F0GAogASgEEhAKCG1ldGVyX2lkGAsgASgEEg0KBW1ldGVyGAwgASgJEgwKBGxpbmUYDSABKAkSNAoGbGFiZWxzGA4gAygLMiQuaGVhcnRoLmFkbWluLnYxLkZpbmRpbmcuTGFiZWxzRW50cnkSDAoEcGF0aBgPIAEoCRIMCgRjb3N0GBAgASgBEgwKBHVuaXQYESABKAkSEwoLY29zdF9hbW91bnQYEiABKAkSEAoIY3VycmVuY3kYEyABKAkSEAoId2F0ZXJfbTMYFCABKAESKwoIZXZpZGVuY2UYFSABKAsyGS5oZWFydGguYWRtaW4udjEuRXZpZGVuY2USJQoFYWxhcm0YFiABKAsyFi5oZWFydGguYWRtaW4udjEuQWxhcm0SJgoGdmlzaXRzGBcgAygLMhYuaGVhcnRoLmFkbWluLnYxLlZpc2l0EhIKCmluZGljYXRpb24YGCABKAkSFQoNY3VzdG9tZXJfY29zdBgZIAEoCRoxCg9QYXJhbWV0ZXJzRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgJOgI4ARotCgtMYWJlbHNFbnRyeRILCgNrZXkYASABKAkSDQoFdmFsdWUYAiABKAk6AjgBIj0KBVZpc2l0Eg4KBnJlc3VsdBgBIAEoCRIMCgRub3RlGAIgASgJEgoKAmJ5GAMgASgJEgoKAmF0GAQgASgEIkQKCEV2aWRlbmNlEgwKBHVuaXQYASABKAkSKgoEZGF5cxgCIAMoCzIcLmhlYXJ0aC5hZG1pbi52MS5FdmlkZW5jZURheSJcCgtFdmlkZW5jZURheRILCgNkYXkYASABKAkSEgoFdmFsdWUYAiABKAFIAIgBARIVCghleHBlY3RlZBgDIAEoAUgBiAEBQggKBl92YWx1ZUILCglfZXhwZWN0ZWQiNQoZQWNrbm93bGVkZ2VGaW5kaW5nUmVxdWVzdBIKCgJpZBgBIAEoBBIMCgRub3RlGAIgASgJIj4KElJlY29yZFZpc2l0UmVxdWVzdBIKCgJpZBgBIAEoBBIOCgZyZXN1bHQYAiABKAkSDAoEbm90ZRgDIAEoCSKKAQoVRXhwb3J0RmluZGluZ3NSZXF1ZXN0EjYKCGZpbmRpbmdzGAEgASgLMiQuaGVhcnRoLmFkbWluLnYxLkxpc3RGaW5kaW5nc1JlcXVlc3QSDgoGZm9ybWF0GAIgASgJEhAKCGxhbmd1YWdlGAMgASgJEhcKD2J5dGVfb3JkZXJfbWFyaxgEIAEoCDKBCQoESGVhdBJPCgdHZXRIZWF0Eh8uaGVhcnRoLmFkbWluLnYxLkdldEhlYXRSZXF1ZXN0Gh0uaGVhcnRoLmFkbWluLnYxLkdldEhlYXRSZXBseSIEgM4YAhJPCgdDb21wYXJlEh8uaGVhcnRoLmFkbWluLnYxLkNvbXBhcmVSZXF1ZXN0Gh0uaGVhcnRoLmFkbWluLnYxLkNvbXBhcmVSZXBseSIEgM4YAhJYCgpHZXRIZWF0Tm93EiIuaGVhcnRoLmFkbWluLnYxLkdldEhlYXROb3dSZXF1ZXN0GiAuaGVhcnRoLmFkbWluLnYxLkdldEhlYXROb3dSZXBseSIEgM4YAhJeCgxHZXRIZWF0Q3VydmUSJC5oZWFydGguYWRtaW4udjEuR2V0SGVhdEN1cnZlUmVxdWVzdBoiLmhlYXJ0aC5hZG1pbi52MS5HZXRIZWF0Q3VydmVSZXBseSIEgM4YAhJfCg9HZXRIZWF0U2V0dGluZ3MSJy5oZWFydGguYWRtaW4udjEuR2V0SGVhdFNldHRpbmdzUmVxdWVzdBodLmhlYXJ0aC5hZG1pbi52MS5IZWF0U2V0dGluZ3MiBIDOGAISVQoPU2V0SGVhdFNldHRpbmdzEh0uaGVhcnRoLmFkbWluLnYxLkhlYXRTZXR0aW5ncxodLmhlYXJ0aC5hZG1pbi52MS5IZWF0U2V0dGluZ3MiBIDOGAQSUwoLR2V0QW5hbHlzaXMSIy5oZWFydGguYWRtaW4udjEuR2V0QW5hbHlzaXNSZXF1ZXN0GhkuaGVhcnRoLmFkbWluLnYxLkFuYWx5c2lzIgSAzhgCEksKB0FuYWx5c2USHy5oZWFydGguYWRtaW4udjEuQW5hbHlzZVJlcXVlc3QaGS5oZWFydGguYWRtaW4udjEuQW5hbHlzaXMiBIDOGAQSXgoMTGlzdEZpbmRpbmdzEiQuaGVhcnRoLmFkbWluLnYxLkxpc3RGaW5kaW5nc1JlcXVlc3QaIi5oZWFydGguYWRtaW4udjEuTGlzdEZpbmRpbmdzUmVwbHkiBIDOGAISUAoKR2V0RmluZGluZxIiLmhlYXJ0aC5hZG1pbi52MS5HZXRGaW5kaW5nUmVxdWVzdBoYLmhlYXJ0aC5hZG1pbi52MS5GaW5kaW5nIgSAzhgCEmAKEkFja25vd2xlZGdlRmluZGluZxIqLmhlYXJ0aC5hZG1pbi52MS5BY2tub3dsZWRnZUZpbmRpbmdSZXF1ZXN0GhguaGVhcnRoLmFkbWluLnYxLkZpbmRpbmciBIDOGAMSUgoLUmVjb3JkVmlzaXQSIy5oZWFydGguYWRtaW4udjEuUmVjb3JkVmlzaXRSZXF1ZXN0GhguaGVhcnRoLmFkbWluLnYxLkZpbmRpbmciBIDOGAMSWwoORXhwb3J0RmluZGluZ3MSJi5oZWFydGguYWRtaW4udjEuRXhwb3J0RmluZGluZ3NSZXF1ZXN0GhkuaGVhcnRoLmFkbWluLnYxLkxpc3RQYXJ0IgSAzhgCMAFiBnByb3RvMw", [file_admin, file_rules]);
 
 /**
  * @generated from message hearth.admin.v1.GetHeatRequest
@@ -682,6 +682,295 @@ export const ComparedValueSchema: GenMessage<ComparedValue> = /*@__PURE__*/
   messageDesc(file_heat, 16);
 
 /**
+ * @generated from message hearth.admin.v1.GetHeatNowRequest
+ */
+export type GetHeatNowRequest = Message<"hearth.admin.v1.GetHeatNowRequest"> & {
+  /**
+   * @generated from field: string selector = 1;
+   */
+  selector: string;
+
+  /**
+   * @generated from field: uint32 limit = 2;
+   */
+  limit: number;
+
+  /**
+   * @generated from field: bool descend = 3;
+   */
+  descend: boolean;
+};
+
+/**
+ * Describes the message hearth.admin.v1.GetHeatNowRequest.
+ * Use `create(GetHeatNowRequestSchema)` to create a new message.
+ */
+export const GetHeatNowRequestSchema: GenMessage<GetHeatNowRequest> = /*@__PURE__*/
+  messageDesc(file_heat, 17);
+
+/**
+ * @generated from message hearth.admin.v1.GetHeatNowReply
+ */
+export type GetHeatNowReply = Message<"hearth.admin.v1.GetHeatNowReply"> & {
+  /**
+   * @generated from field: uint64 at = 1;
+   */
+  at: number;
+
+  /**
+   * @generated from field: hearth.admin.v1.PlaceNow total = 2;
+   */
+  total?: PlaceNow | undefined;
+
+  /**
+   * @generated from field: repeated hearth.admin.v1.PlaceNow places = 3;
+   */
+  places: PlaceNow[];
+
+  /**
+   * @generated from field: uint32 places_total = 4;
+   */
+  placesTotal: number;
+
+  /**
+   * @generated from field: hearth.admin.v1.PlaceNow unplaced = 5;
+   */
+  unplaced?: PlaceNow | undefined;
+
+  /**
+   * @generated from field: repeated hearth.admin.v1.Alarm alarms = 6;
+   */
+  alarms: Alarm[];
+};
+
+/**
+ * Describes the message hearth.admin.v1.GetHeatNowReply.
+ * Use `create(GetHeatNowReplySchema)` to create a new message.
+ */
+export const GetHeatNowReplySchema: GenMessage<GetHeatNowReply> = /*@__PURE__*/
+  messageDesc(file_heat, 18);
+
+/**
+ * @generated from message hearth.admin.v1.PlaceNow
+ */
+export type PlaceNow = Message<"hearth.admin.v1.PlaceNow"> & {
+  /**
+   * @generated from field: string label = 1;
+   */
+  label: string;
+
+  /**
+   * @generated from field: string name = 2;
+   */
+  name: string;
+
+  /**
+   * @generated from field: string selector = 3;
+   */
+  selector: string;
+
+  /**
+   * @generated from field: string state = 4;
+   */
+  state: string;
+
+  /**
+   * @generated from field: hearth.admin.v1.PresentValue power_kw = 5;
+   */
+  powerKw?: PresentValue | undefined;
+
+  /**
+   * @generated from field: hearth.admin.v1.PresentValue flow_m3_per_hour = 6;
+   */
+  flowM3PerHour?: PresentValue | undefined;
+
+  /**
+   * @generated from field: hearth.admin.v1.PresentValue supply_celsius = 7;
+   */
+  supplyCelsius?: PresentValue | undefined;
+
+  /**
+   * @generated from field: hearth.admin.v1.PresentValue return_celsius = 8;
+   */
+  returnCelsius?: PresentValue | undefined;
+
+  /**
+   * @generated from field: hearth.admin.v1.PresentValue delta_t_kelvin = 9;
+   */
+  deltaTKelvin?: PresentValue | undefined;
+
+  /**
+   * @generated from field: hearth.admin.v1.PresentValue room_celsius = 10;
+   */
+  roomCelsius?: PresentValue | undefined;
+
+  /**
+   * @generated from field: uint32 stale_meters = 11;
+   */
+  staleMeters: number;
+
+  /**
+   * @generated from field: uint32 stale_main_meters = 12;
+   */
+  staleMainMeters: number;
+
+  /**
+   * @generated from field: uint32 closed_valves = 13;
+   */
+  closedValves: number;
+
+  /**
+   * @generated from field: uint32 cold_homes = 14;
+   */
+  coldHomes: number;
+
+  /**
+   * @generated from field: uint32 open_alarms = 15;
+   */
+  openAlarms: number;
+
+  /**
+   * @generated from field: uint32 critical_alarms = 16;
+   */
+  criticalAlarms: number;
+};
+
+/**
+ * Describes the message hearth.admin.v1.PlaceNow.
+ * Use `create(PlaceNowSchema)` to create a new message.
+ */
+export const PlaceNowSchema: GenMessage<PlaceNow> = /*@__PURE__*/
+  messageDesc(file_heat, 19);
+
+/**
+ * @generated from message hearth.admin.v1.PresentValue
+ */
+export type PresentValue = Message<"hearth.admin.v1.PresentValue"> & {
+  /**
+   * @generated from field: double value = 1;
+   */
+  value: number;
+
+  /**
+   * @generated from field: uint32 meters = 2;
+   */
+  meters: number;
+
+  /**
+   * @generated from field: uint64 oldest_at = 3;
+   */
+  oldestAt: number;
+
+  /**
+   * @generated from field: uint64 newest_at = 4;
+   */
+  newestAt: number;
+};
+
+/**
+ * Describes the message hearth.admin.v1.PresentValue.
+ * Use `create(PresentValueSchema)` to create a new message.
+ */
+export const PresentValueSchema: GenMessage<PresentValue> = /*@__PURE__*/
+  messageDesc(file_heat, 20);
+
+/**
+ * @generated from message hearth.admin.v1.GetHeatCurveRequest
+ */
+export type GetHeatCurveRequest = Message<"hearth.admin.v1.GetHeatCurveRequest"> & {
+  /**
+   * @generated from field: string selector = 1;
+   */
+  selector: string;
+};
+
+/**
+ * Describes the message hearth.admin.v1.GetHeatCurveRequest.
+ * Use `create(GetHeatCurveRequestSchema)` to create a new message.
+ */
+export const GetHeatCurveRequestSchema: GenMessage<GetHeatCurveRequest> = /*@__PURE__*/
+  messageDesc(file_heat, 21);
+
+/**
+ * @generated from message hearth.admin.v1.GetHeatCurveReply
+ */
+export type GetHeatCurveReply = Message<"hearth.admin.v1.GetHeatCurveReply"> & {
+  /**
+   * @generated from field: repeated hearth.admin.v1.HeatPoint points = 1;
+   */
+  points: HeatPoint[];
+
+  /**
+   * @generated from field: repeated hearth.admin.v1.HeatPoint previous_points = 2;
+   */
+  previousPoints: HeatPoint[];
+
+  /**
+   * @generated from field: uint32 meters = 3;
+   */
+  meters: number;
+
+  /**
+   * @generated from field: uint32 sampled_meters = 4;
+   */
+  sampledMeters: number;
+};
+
+/**
+ * Describes the message hearth.admin.v1.GetHeatCurveReply.
+ * Use `create(GetHeatCurveReplySchema)` to create a new message.
+ */
+export const GetHeatCurveReplySchema: GenMessage<GetHeatCurveReply> = /*@__PURE__*/
+  messageDesc(file_heat, 22);
+
+/**
+ * @generated from message hearth.admin.v1.HeatPoint
+ */
+export type HeatPoint = Message<"hearth.admin.v1.HeatPoint"> & {
+  /**
+   * @generated from field: uint64 at = 1;
+   */
+  at: number;
+
+  /**
+   * @generated from field: optional double power_kw = 2;
+   */
+  powerKw?: number | undefined;
+
+  /**
+   * @generated from field: optional double flow_m3_per_hour = 3;
+   */
+  flowM3PerHour?: number | undefined;
+
+  /**
+   * @generated from field: optional double supply_celsius = 4;
+   */
+  supplyCelsius?: number | undefined;
+
+  /**
+   * @generated from field: optional double return_celsius = 5;
+   */
+  returnCelsius?: number | undefined;
+
+  /**
+   * @generated from field: optional double delta_t_kelvin = 6;
+   */
+  deltaTKelvin?: number | undefined;
+
+  /**
+   * @generated from field: double estimated_share = 7;
+   */
+  estimatedShare: number;
+};
+
+/**
+ * Describes the message hearth.admin.v1.HeatPoint.
+ * Use `create(HeatPointSchema)` to create a new message.
+ */
+export const HeatPointSchema: GenMessage<HeatPoint> = /*@__PURE__*/
+  messageDesc(file_heat, 23);
+
+/**
  * @generated from message hearth.admin.v1.ListFindingsRequest
  */
 export type ListFindingsRequest = Message<"hearth.admin.v1.ListFindingsRequest"> & {
@@ -731,7 +1020,7 @@ export type ListFindingsRequest = Message<"hearth.admin.v1.ListFindingsRequest">
  * Use `create(ListFindingsRequestSchema)` to create a new message.
  */
 export const ListFindingsRequestSchema: GenMessage<ListFindingsRequest> = /*@__PURE__*/
-  messageDesc(file_heat, 17);
+  messageDesc(file_heat, 24);
 
 /**
  * @generated from message hearth.admin.v1.ListFindingsReply
@@ -768,7 +1057,7 @@ export type ListFindingsReply = Message<"hearth.admin.v1.ListFindingsReply"> & {
  * Use `create(ListFindingsReplySchema)` to create a new message.
  */
 export const ListFindingsReplySchema: GenMessage<ListFindingsReply> = /*@__PURE__*/
-  messageDesc(file_heat, 18);
+  messageDesc(file_heat, 25);
 
 /**
  * @generated from message hearth.admin.v1.VisitCounts
@@ -790,7 +1079,7 @@ export type VisitCounts = Message<"hearth.admin.v1.VisitCounts"> & {
  * Use `create(VisitCountsSchema)` to create a new message.
  */
 export const VisitCountsSchema: GenMessage<VisitCounts> = /*@__PURE__*/
-  messageDesc(file_heat, 19);
+  messageDesc(file_heat, 26);
 
 /**
  * @generated from message hearth.admin.v1.GetFindingRequest
@@ -812,7 +1101,7 @@ export type GetFindingRequest = Message<"hearth.admin.v1.GetFindingRequest"> & {
  * Use `create(GetFindingRequestSchema)` to create a new message.
  */
 export const GetFindingRequestSchema: GenMessage<GetFindingRequest> = /*@__PURE__*/
-  messageDesc(file_heat, 20);
+  messageDesc(file_heat, 27);
 
 /**
  * @generated from message hearth.admin.v1.Finding
@@ -949,7 +1238,7 @@ export type Finding = Message<"hearth.admin.v1.Finding"> & {
  * Use `create(FindingSchema)` to create a new message.
  */
 export const FindingSchema: GenMessage<Finding> = /*@__PURE__*/
-  messageDesc(file_heat, 21);
+  messageDesc(file_heat, 28);
 
 /**
  * @generated from message hearth.admin.v1.Visit
@@ -981,7 +1270,7 @@ export type Visit = Message<"hearth.admin.v1.Visit"> & {
  * Use `create(VisitSchema)` to create a new message.
  */
 export const VisitSchema: GenMessage<Visit> = /*@__PURE__*/
-  messageDesc(file_heat, 22);
+  messageDesc(file_heat, 29);
 
 /**
  * @generated from message hearth.admin.v1.Evidence
@@ -1003,7 +1292,7 @@ export type Evidence = Message<"hearth.admin.v1.Evidence"> & {
  * Use `create(EvidenceSchema)` to create a new message.
  */
 export const EvidenceSchema: GenMessage<Evidence> = /*@__PURE__*/
-  messageDesc(file_heat, 23);
+  messageDesc(file_heat, 30);
 
 /**
  * @generated from message hearth.admin.v1.EvidenceDay
@@ -1030,7 +1319,7 @@ export type EvidenceDay = Message<"hearth.admin.v1.EvidenceDay"> & {
  * Use `create(EvidenceDaySchema)` to create a new message.
  */
 export const EvidenceDaySchema: GenMessage<EvidenceDay> = /*@__PURE__*/
-  messageDesc(file_heat, 24);
+  messageDesc(file_heat, 31);
 
 /**
  * @generated from message hearth.admin.v1.AcknowledgeFindingRequest
@@ -1052,7 +1341,7 @@ export type AcknowledgeFindingRequest = Message<"hearth.admin.v1.AcknowledgeFind
  * Use `create(AcknowledgeFindingRequestSchema)` to create a new message.
  */
 export const AcknowledgeFindingRequestSchema: GenMessage<AcknowledgeFindingRequest> = /*@__PURE__*/
-  messageDesc(file_heat, 25);
+  messageDesc(file_heat, 32);
 
 /**
  * @generated from message hearth.admin.v1.RecordVisitRequest
@@ -1079,7 +1368,7 @@ export type RecordVisitRequest = Message<"hearth.admin.v1.RecordVisitRequest"> &
  * Use `create(RecordVisitRequestSchema)` to create a new message.
  */
 export const RecordVisitRequestSchema: GenMessage<RecordVisitRequest> = /*@__PURE__*/
-  messageDesc(file_heat, 26);
+  messageDesc(file_heat, 33);
 
 /**
  * @generated from message hearth.admin.v1.ExportFindingsRequest
@@ -1111,7 +1400,7 @@ export type ExportFindingsRequest = Message<"hearth.admin.v1.ExportFindingsReque
  * Use `create(ExportFindingsRequestSchema)` to create a new message.
  */
 export const ExportFindingsRequestSchema: GenMessage<ExportFindingsRequest> = /*@__PURE__*/
-  messageDesc(file_heat, 27);
+  messageDesc(file_heat, 34);
 
 /**
  * @generated from service hearth.admin.v1.Heat
@@ -1132,6 +1421,22 @@ export const Heat: GenService<{
     methodKind: "unary";
     input: typeof CompareRequestSchema;
     output: typeof CompareReplySchema;
+  },
+  /**
+   * @generated from rpc hearth.admin.v1.Heat.GetHeatNow
+   */
+  getHeatNow: {
+    methodKind: "unary";
+    input: typeof GetHeatNowRequestSchema;
+    output: typeof GetHeatNowReplySchema;
+  },
+  /**
+   * @generated from rpc hearth.admin.v1.Heat.GetHeatCurve
+   */
+  getHeatCurve: {
+    methodKind: "unary";
+    input: typeof GetHeatCurveRequestSchema;
+    output: typeof GetHeatCurveReplySchema;
   },
   /**
    * @generated from rpc hearth.admin.v1.Heat.GetHeatSettings

@@ -1,4 +1,4 @@
-// All about one place: its findings, its heat and rooms, its meters and their state, and of a home its accounts.
+// All about one place: its present state, its findings, its heat and rooms, its meters and their state, and of a home its accounts.
 import { useState } from "preact/hooks";
 import { type Answer, useAnswer } from "../../api/answer";
 import { Commands, type ListPlacesReply, type Place as Listed } from "../../api/generated/admin_pb";
@@ -15,6 +15,7 @@ import { CompareLink } from "../../parts/CompareLink";
 import { Head } from "../../parts/Head";
 import { BuildingFindings, HeatSummary, TopFindings } from "../../parts/heat/Summaries";
 import { HomeAccounts } from "../../parts/HomeAccounts";
+import { NetworkNow } from "../../parts/now/NetworkNow";
 import { Placed } from "../../parts/Placed";
 import { placeName, placesOf } from "../../parts/placeNames";
 import { Redecode } from "../../parts/Redecode";
@@ -64,6 +65,7 @@ export function PlaceView({ selector, places }: { selector: string; places: Answ
           <AddMeter labels={labels} />
         </Head>
       </Placed>
+      <NetworkNow place={selector} />
       {labels.household && <HomeAccounts labels={labels} class="sec" />}
       <TopFindings place={selector} />
       <BuildingFindings labels={labels} />

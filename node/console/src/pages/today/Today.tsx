@@ -1,4 +1,4 @@
-// What needs a person? Then who was not read, and how the plant heats.
+// How is the network now, and what needs a person? Then who was not read, and how the plant heats.
 import { useState } from "preact/hooks";
 import { useAnswer } from "../../api/answer";
 import type { StatusReply } from "../../api/generated/admin_pb";
@@ -8,6 +8,7 @@ import { at } from "../../browser/places";
 import { Answered } from "../../parts/Answered";
 import { Blank } from "../../parts/Blank";
 import { HeatSummary, TopFindings } from "../../parts/heat/Summaries";
+import { NetworkNow } from "../../parts/now/NetworkNow";
 import { Below } from "./Below";
 import { Causes } from "./Causes";
 import { Chart } from "./Chart";
@@ -40,8 +41,9 @@ function Live({ status }: { status: StatusReply }) {
   const isClerk = me.value?.role === "clerk";
   return (
     <>
+      {!isClerk && <NetworkNow />}
       <Needs status={status} />
-      {!isClerk && <TopFindings />}
+      {isClerk ? <NetworkNow /> : <TopFindings />}
       <Day status={status} past={past.value ?? undefined} isPastKnown={past.value === undefined ? !past.failure : past.value !== null} />
       <HeatSummary />
       {!isClerk && <Below status={status} />}

@@ -1,7 +1,8 @@
-//! The service Heat. It reads what the leader's [analysis] has stored.
+//! The service Heat. It reads what the leader's [analysis] has stored, and the last readings.
 
 mod comparison;
 mod findings;
+mod now;
 mod progress;
 mod work_list;
 
@@ -37,6 +38,8 @@ impl Heat for Admin {
     calls! {
         get_heat(api::GetHeatRequest) -> api::GetHeatReply = heat;
         compare(api::CompareRequest) -> api::CompareReply = comparison;
+        get_heat_now(api::GetHeatNowRequest) -> api::GetHeatNowReply = heat_now;
+        get_heat_curve(api::GetHeatCurveRequest) -> api::GetHeatCurveReply = heat_curve;
         get_heat_settings(api::GetHeatSettingsRequest) -> api::HeatSettings = heat_settings;
         set_heat_settings(api::HeatSettings) -> api::HeatSettings = change_heat_settings;
         get_analysis(api::GetAnalysisRequest) -> api::Analysis = get_analysis;
@@ -91,17 +94,23 @@ impl Admin {
         analysis.last_day.parse().and_then(Date::tomorrow).unwrap_or_else(|_| self.today())
     }
 
-    /// Fails if nothing is selected because no meter has one of the asked labels. A user with an area learns nothing of labels.
+    /// Fails if nothing is selected because no meter has one of the asked labels.
     async fn refuse_unknown_place(
         &self,
         state: &State,
         asked: Option<&Selector>,
         selection: &Selection,
     ) -> Result<(), Status> {
-        if selection.parts.is_empty() && selection.units.is_empty() && self.area().is_none() {
-            for (label, value) in asked.into_iter().flat_map(Selector::terms) {
-                self.check_value(state, label, value).await?;
-            }
+        if selection.parts.is_empty() && selection.units.is_empty() {
+            self.refuse_unknown_values(state, asked).await?;
+        }
+        Ok(())
+    }
+
+    /// Fails if no meter has one of the asked labels. A user with an area learns nothing of labels.
+    async fn refuse_unknown_values(&self, state: &State, asked: Option<&Selector>) -> Result<(), Status> {
+        for (label, value) in asked.into_iter().filter(|_| self.area().is_none()).flat_map(Selector::terms) {
+            self.check_value(state, label, value).await?;
         }
         Ok(())
     }

@@ -1,5 +1,6 @@
-//! `hearth heat`: the figures of places, the plant's unit, and how far the analysis has come.
+//! `hearth heat`: the present state and the figures of places, the plant's unit, and how far the analysis has come.
 
+mod now;
 mod text;
 
 use std::time::Duration;
@@ -20,6 +21,8 @@ Days are those of the plant's time zone, and each is analysed once it is over. A
 A table lists the first 1,000 places; CSV, JSON and YAML have all.
 
 Examples:
+  hearth heat now --watch                                    # the plant and the places in it, the worst first
+  hearth heat now --for station=S1 --by time                 # its last 24 hours against the day before
   hearth heat show                                           # the plant, for the last 30 days
   hearth heat show --for station=S1 --month 2026-11
   hearth heat show --for station=S1,building=12 --by homes
@@ -32,6 +35,8 @@ const WAIT_INTERVAL: Duration = Duration::from_millis(500);
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
+    /// Show the present power, flow and temperatures of a place, with its closed valves, cold homes and open alarms
+    Now(now::Args),
     /// Show energy, power, volume, temperatures and cooling of a place or a meter
     Show(Show),
     /// Show or set the unit in which the plant shows energy
@@ -90,6 +95,7 @@ enum By {
 pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Failure> {
     let mut heat = session.heat();
     match command {
+        Command::Now(args) => now::run(args, session, out).await,
         Command::Show(args) => show(args, session, out).await,
         Command::Unit { unit } => {
             let settings = match unit {

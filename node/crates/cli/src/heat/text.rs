@@ -48,7 +48,7 @@ impl Row {
 }
 
 /// A small share is not shown as none.
-fn percent(share: f64) -> String {
+pub(super) fn percent(share: f64) -> String {
     if share > 0.0 && share < 0.01 { "<1 %".to_owned() } else { format!("{:.0} %", share * 100.0) }
 }
 

@@ -1,0 +1,99 @@
+//! "The network now" of the whole city: how long an answer takes, and what an open page costs the leader.
+//!
+//! ```text
+//!   whole slots without any page | as many with Today's "now" and its curve open on the leader
+//! ```
+
+use std::time::Duration;
+
+use anyhow::{Context as _, Result, ensure};
+use protocol::api::admin as api;
+use protocol::api::admin::heat_client::HeatClient;
+use serde::Serialize;
+use tokio::time::{Instant, interval};
+
+use crate::pages::Times;
+use crate::programs::Node;
+use crate::steady::rig::Rig;
+use crate::steady::usage::{self, Taken, Watched};
+
+/// As the console asks: for the values so often, and for the curve every third time.
+const EVERY: Duration = Duration::from_secs(10);
+const CURVE_EVERY: usize = 3;
+const NEW: &str = "now, worked out";
+const SHARED: &str = "now, shared";
+const CURVE: &str = "now, its curve";
+const GROWTH_MAX: f64 = 1.1;
+
+#[derive(Debug, Serialize)]
+pub(super) struct Now {
+    times: Times,
+    /// What the leader took.
+    without: Taken,
+    with: Taken,
+}
+
+/// `None` for no slots.
+pub(super) async fn measure(rig: &Rig, slots: u32) -> Result<Option<Now>> {
+    if slots == 0 {
+        return Ok(None);
+    }
+    let name = rig.leader().await?;
+    let leader = rig.cluster.up().find(|node| node.name == name).context("the leader does not run")?;
+    let watched = [Watched { pid: leader.pid().context("the leader has no process")?, name }];
+    let span = Duration::from_secs(u64::from(slots * rig.plant.interval_s));
+    let taken = async || usage::watch(&watched, Instant::now() + span).await?.processes.pop().context("no usage");
+    let without = taken().await?;
+    let mut times = Times::default();
+    let with = tokio::select! {
+        with = taken() => with?,
+        failed = keep_open(leader, rig.plant.meters(), &mut times) => return failed.map(|()| None),
+    };
+    Ok(Some(Now { times, without, with }))
+}
+
+/// Ends only with an error.
+async fn keep_open(node: &Node, meters: u32, times: &mut Times) -> Result<()> {
+    let mut heat = HeatClient::new(node.console());
+    let mut note = |call: &str, began: Instant| {
+        times.0.entry(call.to_owned()).or_default().push(Some(began.elapsed().as_millis() as u64));
+    };
+    let mut last_at = 0;
+    let mut tick = interval(EVERY);
+    for turn in (0..CURVE_EVERY).cycle() {
+        tick.tick().await;
+        let began = Instant::now();
+        let request = api::GetHeatNowRequest { limit: 12, descend: true, ..Default::default() };
+        let reply = heat.get_heat_now(request).await.context("now")?.into_inner();
+        note(if reply.at == last_at { SHARED } else { NEW }, began);
+        last_at = reply.at;
+        let counted = reply.total.and_then(|total| total.power_kw).map_or(0, |power| power.meters);
+        ensure!(counted == meters, "\"now\" has the power of {counted} of {meters} meters");
+        if turn == 0 {
+            let began = Instant::now();
+            heat.get_heat_curve(api::GetHeatCurveRequest::default()).await.context("the curve")?;
+            note(CURVE, began);
+        }
+    }
+    Ok(())
+}
+
+impl Now {
+    /// Each with whether it was reached.
+    pub fn aims(&self, meters: u32) -> [(String, Option<bool>); 3] {
+        let most_ms = if meters <= 100_000 { 1_000 } else { 3_000 };
+        let is_small = |of: fn(&Taken) -> f64| Some(of(&self.with) <= GROWTH_MAX * of(&self.without));
+        [
+            (format!("\"now\" within {most_ms} ms"), self.times.longest(NEW).map(|ms| ms <= most_ms)),
+            ("\"now\" adds at most a tenth to the leader's CPU time".into(), is_small(|it| it.cpu_s)),
+            ("\"now\" adds at most a tenth to the leader's memory".into(), is_small(|it| it.last_bytes as f64)),
+        ]
+    }
+
+    /// For people.
+    pub fn table(&self) -> Vec<String> {
+        let cost = |it: &Taken| format!("{:.1} s of CPU, {} MB", it.cpu_s, it.last_bytes / 1_000_000);
+        let leader = format!("leader       without \"now\" {}   with it {}", cost(&self.without), cost(&self.with));
+        [vec![leader], self.times.table()].concat()
+    }
+}

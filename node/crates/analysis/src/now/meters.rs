@@ -1,0 +1,115 @@
+//! What the registry says about the meters of a survey: where they are, and how often they are read.
+
+use std::collections::{BTreeMap, HashMap};
+
+use base::timetable::{Timetable, Zone};
+use billing::{BUILDING, Place};
+use heat::now::Pace;
+use protocol::meter::MeterId;
+use raft_store::state::State;
+use raft_store::state::plant::schedule::Schedule;
+use raft_store::state::registry::{Meter, PLACES, Registry};
+
+/// The interval of a schedule that has no open slot, ms.
+const DAY: u64 = 86_400_000;
+
+/// A [`Place`] that borrows its names. It sorts before all places within it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
+pub(super) struct Path<'r>([&'r str; PLACES.len()]);
+
+impl<'r> Path<'r> {
+    pub fn of(registry: &'r Registry, meter: &'r Meter) -> Self {
+        let mut path = Self::default();
+        for (name, value) in registry.labels(meter) {
+            if let Some((_, level)) = PLACES.iter().zip(&mut path.0).find(|(level, _)| **level == name) {
+                *level = value;
+            }
+        }
+        path
+    }
+
+    /// As [`Place::depth`].
+    pub fn depth(&self) -> usize {
+        self.0.iter().rposition(|name| !name.is_empty()).map_or(0, |lowest| lowest + 1)
+    }
+
+    /// Its first `levels` levels.
+    pub fn top(mut self, levels: usize) -> Self {
+        self.0.iter_mut().skip(levels).for_each(|name| *name = "");
+        self
+    }
+
+    /// The lowest place that both are, or lie in.
+    pub fn shared_with(self, other: &Self) -> Self {
+        self.top(self.0.iter().zip(other.0).take_while(|(one, other)| **one == *other).count())
+    }
+
+    pub fn place(&self) -> Place {
+        Place(self.0.map(str::to_owned))
+    }
+}
+
+/// Those of `meters` that are read, in the order of their places.
+pub fn in_place_order<'r>(registry: &'r Registry, meters: impl Iterator<Item = &'r Meter>) -> Vec<MeterId> {
+    // The paths of all meters at once would take much memory.
+    let mut buildings = BTreeMap::<Path<'_>, Vec<&Meter>>::new();
+    for meter in meters.filter(|meter| meter.enabled) {
+        buildings.entry(Path::of(registry, meter).top(BUILDING)).or_default().push(meter);
+    }
+    let ids = |mut meters: Vec<&'r Meter>| {
+        meters.sort_by_cached_key(|meter| Path::of(registry, meter));
+        meters.into_iter().map(|meter| meter.id)
+    };
+    buildings.into_values().flat_map(ids).collect()
+}
+
+/// How often meters are read at present.
+pub(super) struct Paces<'s> {
+    state: &'s State,
+    now: u64,
+    /// Of the schedules that are more than one interval.
+    known: HashMap<Schedule, u64>,
+}
+
+impl<'s> Paces<'s> {
+    pub fn new(state: &'s State, now: u64) -> Self {
+        Self { state, now, known: HashMap::new() }
+    }
+
+    pub fn of(&mut self, meter: &Meter) -> Pace {
+        let plant = &self.state.plant;
+        let (schedule, _) = plant.schedule_of(&self.state.registry, meter);
+        if let Some((seconds, _)) = schedule.interval() {
+            return Pace { interval: u64::from(seconds) * 1_000 };
+        }
+        let interval = self.known.entry(schedule.into_owned()).or_insert_with_key(|schedule| {
+            let timetable = Timetable::new(schedule, &plant.calendar, &Zone::or_utc(&plant.calendar.zone));
+            interval_at(&timetable, self.now).unwrap_or(DAY)
+        });
+        Pace { interval: *interval }
+    }
+}
+
+/// The length of the open slot or of the one before it, whichever is longer.
+fn interval_at(timetable: &Timetable, now: u64) -> Option<u64> {
+    let open = timetable.at(now)?;
+    let before = timetable.at(open.begin.saturating_sub(1));
+    before.into_iter().chain([open]).map(|slot| slot.end - slot.begin).max()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_schedule_has_the_interval_of_its_present_slots() {
+        let minutes = |schedule: &str, minute: u64| {
+            let timetable = Timetable::new(&schedule.parse().expect("a schedule"), &Default::default(), &Zone::utc());
+            interval_at(&timetable, 20_000 * DAY + minute * 60_000).map(|interval| interval / 60_000)
+        };
+        assert_eq!(minutes("every 15m; daily 00:00", 100), Some(15));
+        assert_eq!(minutes("every 1h; daily 00:10", 5), Some(60), "not the ten minutes of the open slot");
+        assert_eq!([minutes("cron */5 8-19 * * *", 600), minutes("cron */5 8-19 * * *", 60)], [Some(5), Some(725)]);
+        assert_eq!(minutes("monthly 1 00:00", 0), None);
+    }
+}

@@ -1,0 +1,18 @@
+//! The network now: the present state of a place and of the places within, from the last reading of every meter.
+//!
+//! ```text
+//!   meters    the selected meters of the registry, in the order of their places
+//!   survey    reads their last readings, some thousands at a time; ascent: adds them up from the homes to the plant
+//!   reply     adds the open alarms, and puts the worst place first
+//!   curve     the last two days of the meters that count, or of a sample of them
+//! ```
+
+mod ascent;
+mod curve;
+mod meters;
+mod reply;
+mod survey;
+
+pub use curve::curve;
+pub use meters::in_place_order;
+pub use survey::Survey;

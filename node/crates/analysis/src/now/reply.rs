@@ -1,0 +1,201 @@
+//! A survey as a message, with the alarms that are open now.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+use billing::Place;
+use heat::now::{Tally, Value};
+use protocol::api::admin as api;
+use raft_store::state::State;
+use raft_store::state::alarms::{Alarm, Severity, Trouble};
+
+use super::meters::Path;
+use super::survey::Survey;
+use crate::selection::narrowed;
+
+/// The most places in one reply.
+const PLACES_MAX: usize = 10_000;
+const PLACES_USUAL: usize = 100;
+const ALARMS_MAX: usize = 5;
+/// An alarm that names one of these is about that thing, and not about all of its place.
+const DEVICES: [&str; 3] = ["meter", "line", "gateway"];
+
+/// The places directly within those of one depth. Of very many, only the worst are kept.
+#[derive(Debug)]
+pub(super) struct Tiles {
+    depth: usize,
+    kept: Vec<(Place, Tally)>,
+    total: u32,
+    /// The places that had an open alarm when the survey began.
+    alarmed: BTreeSet<Place>,
+}
+
+/// The worst first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Condition {
+    Critical,
+    Stale,
+    Warning,
+    Ok,
+    None,
+}
+
+/// Open alarms.
+#[derive(Debug, Clone, Copy, Default)]
+struct Alarmed {
+    open: u32,
+    critical: u32,
+}
+
+/// kW of mW, to the W.
+pub(super) fn kilowatts(milliwatts: f64) -> f64 {
+    thousandths(milliwatts / 1_000.0)
+}
+
+/// m3 of mL, to the litre.
+pub(super) fn cubic_metres(millilitres: f64) -> f64 {
+    thousandths(millilitres / 1_000.0)
+}
+
+/// The number that has so many whole thousandths.
+pub(super) fn thousandths(count: f64) -> f64 {
+    count.round() / 1_000.0
+}
+
+impl Alarmed {
+    fn add(&mut self, trouble: &Trouble) {
+        self.open += 1;
+        self.critical += u32::from(trouble.severity == Severity::Critical);
+    }
+}
+
+impl Condition {
+    fn of(tally: &Tally, alarms: Alarmed) -> Self {
+        if alarms.critical > 0 {
+            Self::Critical
+        } else if tally.stale > 0 && tally.stale >= tally.values.power.meters {
+            Self::Stale
+        } else if alarms.open > 0 || tally.cold_homes() > 0 || tally.stale_mains > 0 {
+            Self::Warning
+        } else if *tally == Tally::default() {
+            Self::None
+        } else {
+            Self::Ok
+        }
+    }
+
+    const fn name(self) -> &'static str {
+        match self {
+            Self::Critical => "critical",
+            Self::Stale => "stale",
+            Self::Warning => "warning",
+            Self::Ok => "ok",
+            Self::None => "none",
+        }
+    }
+}
+
+/// Sorts the worst place first.
+fn rank(tally: &Tally, alarms: Alarmed) -> impl Ord + use<> {
+    let counts =
+        [alarms.critical, tally.cold_homes(), alarms.open, tally.stale_mains, tally.stale, tally.closed_valves];
+    (Condition::of(tally, alarms), Reverse(counts))
+}
+
+/// Where an alarm is, as [`Trouble::is_within`] sees it.
+fn place_of(trouble: &Trouble) -> Place {
+    Place::of(trouble.place.iter().chain(&trouble.thing))
+}
+
+impl Tiles {
+    pub fn new(state: &State, depth: usize) -> Self {
+        let alarmed = state.alarms.open().flat_map(|(_, alarm)| place_of(&alarm.trouble).lineage()).collect();
+        Self { depth, kept: Vec::new(), total: 0, alarmed }
+    }
+
+    /// Takes the place at `path` if it is one of them.
+    pub fn offer(&mut self, path: &Path<'_>, parent: &Path<'_>, tally: &Tally) {
+        if !(parent.depth()..path.depth()).contains(&self.depth) {
+            return;
+        }
+        self.total += 1;
+        self.kept.push((path.place(), *tally));
+        if self.kept.len() == 2 * PLACES_MAX {
+            let alarmed = &self.alarmed;
+            self.kept.sort_by_cached_key(|(place, tally)| (!alarmed.contains(place), rank(tally, Alarmed::default())));
+            self.kept.truncate(PLACES_MAX);
+        }
+    }
+}
+
+fn present(value: Value, number: Option<f64>) -> Option<api::PresentValue> {
+    Some(api::PresentValue { value: number?, meters: value.meters, oldest_at: value.oldest, newest_at: value.newest })
+}
+
+/// Without its place.
+fn message(tally: &Tally, alarms: Alarmed) -> api::PlaceNow {
+    let values = tally.values;
+    let mean = |value: Value| present(value, value.mean().map(thousandths));
+    api::PlaceNow {
+        state: Condition::of(tally, alarms).name().to_owned(),
+        power_kw: present(values.power, values.power.total().map(kilowatts)),
+        flow_m3_per_hour: present(values.flow, values.flow.total().map(cubic_metres)),
+        supply_celsius: mean(values.supply),
+        return_celsius: mean(values.return_),
+        delta_t_kelvin: mean(values.difference),
+        room_celsius: mean(tally.room),
+        stale_meters: tally.stale,
+        stale_main_meters: tally.stale_mains,
+        closed_valves: tally.closed_valves,
+        cold_homes: tally.cold_homes(),
+        open_alarms: alarms.open,
+        critical_alarms: alarms.critical,
+        ..api::PlaceNow::default()
+    }
+}
+
+impl Survey {
+    /// `open` are the open alarms that the caller sees, with their numbers; `describe` makes the message of one.
+    pub fn reply(
+        &self,
+        request: &api::GetHeatNowRequest,
+        open: &[(u64, Alarm)],
+        describe: impl Fn(u64, &Alarm) -> api::Alarm,
+    ) -> api::GetHeatNowReply {
+        let asked = self.asked.as_ref();
+        let is_within = |trouble: &Trouble| asked.is_none_or(|asked| trouble.is_within(asked));
+        let mut of_all = Alarmed::default();
+        let mut by_place = BTreeMap::<Place, Alarmed>::new();
+        for trouble in open.iter().map(|(_, alarm)| &alarm.trouble).filter(|trouble| is_within(trouble)) {
+            of_all.add(trouble);
+            place_of(trouble).lineage().for_each(|place| by_place.entry(place).or_default().add(trouble));
+        }
+        let alarms_at = |place: &Place| by_place.get(place).copied().unwrap_or_default();
+        let of_place = |place: &Place, tally: &Tally, alarms: Alarmed| {
+            let (label, name) = place.levels().last().unwrap_or_default();
+            let selector = narrowed(asked, place).to_string();
+            api::PlaceNow { label: label.to_owned(), name: name.to_owned(), selector, ..message(tally, alarms) }
+        };
+        let listed = self.lower_tiles.as_ref().filter(|_| request.descend).unwrap_or(&self.tiles);
+        let mut tiles = Vec::from_iter(&listed.kept);
+        tiles.sort_by_cached_key(|(place, tally)| (rank(tally, alarms_at(place)), place.sort_key()));
+        tiles.truncate(if request.limit == 0 { PLACES_USUAL } else { PLACES_MAX.min(request.limit as usize) });
+        let mut worst =
+            Vec::from_iter(open.iter().filter(|(_, it)| is_within(&it.trouble) || self.lies_in(&it.trouble)));
+        worst.sort_by_key(|(number, it)| (Reverse(it.trouble.severity), it.acknowledged.is_some(), Reverse(*number)));
+        api::GetHeatNowReply {
+            at: self.at,
+            total: Some(of_place(&self.place.clone().unwrap_or_default(), &self.total, of_all)),
+            places: tiles.into_iter().map(|(place, tally)| of_place(place, tally, alarms_at(place))).collect(),
+            places_total: listed.total,
+            unplaced: self.unplaced.map(|tally| message(&tally, Alarmed::default())),
+            alarms: worst.into_iter().take(ALARMS_MAX).map(|(number, alarm)| describe(*number, alarm)).collect(),
+        }
+    }
+
+    /// Whether `trouble` is about a whole place that the asked one lies in.
+    fn lies_in(&self, trouble: &Trouble) -> bool {
+        let is_of_device = DEVICES.iter().any(|device| trouble.thing.contains_key(*device));
+        !is_of_device && self.place.as_ref().is_some_and(|place| place.is_within(&place_of(trouble)))
+    }
+}

@@ -1,0 +1,159 @@
+//! One look at the last readings of the selected meters.
+
+use std::collections::BTreeMap;
+
+use billing::Place;
+use heat::now::{Pace, Reading, Tally};
+use heat_store::HeatStore;
+use mysql::DatabaseError;
+use protocol::labels::{MEASURES, RATING_FACTOR};
+use protocol::meter::MeterId;
+use raft_store::state::State;
+use raft_store::state::plant::Selector;
+use raft_store::state::registry::{Meter, Registry};
+
+use super::ascent::{Ascent, Summit};
+use super::curve::{self, Sample};
+use super::meters::{Paces, Path};
+use super::reply::Tiles;
+use crate::labels;
+use crate::selection::depth_of;
+use crate::tree::HOME;
+
+/// Meters whose readings are in memory at once.
+const METERS_AT_ONCE: usize = 8_000;
+/// Earlier readings that are in memory at once, about.
+const READINGS_AT_ONCE: u64 = 50_000;
+
+#[derive(Debug)]
+pub struct Survey {
+    pub(super) at: u64,
+    /// How many meters were looked at.
+    pub meters: usize,
+    /// `None`: the whole plant.
+    pub(super) asked: Option<Selector>,
+    /// What was asked for, if that is one place.
+    pub(super) place: Option<Place>,
+    pub(super) total: Tally,
+    pub(super) unplaced: Option<Tally>,
+    pub(super) tiles: Tiles,
+    /// Those within the lowest place that has all the meters, where that is further down.
+    pub(super) lower_tiles: Option<Tiles>,
+    pub(super) sample: Sample,
+}
+
+/// A meter with its last readings.
+struct Surveyed<'r> {
+    meter: &'r Meter,
+    pace: Pace,
+    last: Option<Reading>,
+    /// In the order of time, where `last` needs them.
+    earlier: Vec<Reading>,
+}
+
+impl Survey {
+    /// `meters` are in the order of their places.
+    pub async fn take(
+        store: &mut HeatStore,
+        state: &State,
+        asked: Option<&Selector>,
+        meters: &[MeterId],
+        now: u64,
+    ) -> Result<Self, DatabaseError> {
+        let registry = &state.registry;
+        let path_of = |id: Option<&MeterId>| Some(Path::of(registry, registry.meter(*id?)?));
+        let ends = path_of(meters.first()).zip(path_of(meters.last()));
+        let depth = asked.map_or(0, depth_of);
+        // A place that has places within it, and all the meters.
+        let shared = ends.map(|(first, last)| first.shared_with(&last.top(last.depth().saturating_sub(1))));
+        let mut tiles = Tiles::new(state, depth);
+        let mut lower_tiles = shared.filter(|it| it.depth() > depth).map(|it| Tiles::new(state, it.depth()));
+        let mut ascent = Ascent::new(|path: &Path<'_>, parent: &Path<'_>, tally: &Tally| {
+            lower_tiles.iter_mut().chain([&mut tiles]).for_each(|tiles| tiles.offer(path, parent, tally));
+        });
+        let mut paces = Paces::new(state, now);
+        let mut numbers = 0..;
+        for ids in meters.chunks(METERS_AT_ONCE) {
+            let meters = ids.iter().filter_map(|id| registry.meter(*id));
+            let unread = |meter| Surveyed { meter, pace: paces.of(meter), last: None, earlier: Vec::new() };
+            let mut batch = Vec::from_iter(meters.map(unread));
+            read_last(store, &mut batch).await?;
+            read_earlier(store, &mut batch, now).await?;
+            for (it, number) in batch.iter().zip(&mut numbers) {
+                let path = Path::of(registry, it.meter);
+                let is_source = it.last.is_some_and(|last| curve::is_source(&last, now));
+                ascent.add(path, it.tally(registry, &path, now), is_source.then_some(number));
+            }
+        }
+        let Summit { total, unplaced } = ascent.finish();
+        let sources = total.sources.iter().filter_map(|number| registry.meter(*meters.get(*number as usize)?));
+        Ok(Self {
+            at: now,
+            meters: meters.len(),
+            asked: asked.cloned(),
+            place: ends
+                .filter(|(first, last)| first.top(depth) == last.top(depth))
+                .map(|(it, _)| it.top(depth).place()),
+            total: total.tally,
+            unplaced: ends.is_some_and(|(first, _)| first.depth() == 0).then_some(unplaced),
+            tiles,
+            lower_tiles,
+            sample: Sample::of(registry, sources, &mut paces),
+        })
+    }
+}
+
+impl Surveyed<'_> {
+    fn tally(&self, registry: &Registry, path: &Path<'_>, now: u64) -> Tally {
+        let label = |name| registry.label(self.meter, name);
+        let Some(last) = &self.last else {
+            let is_other_device = label(MEASURES).is_some() || label(RATING_FACTOR).is_some();
+            return if is_other_device { Tally::default() } else { Tally::unread() };
+        };
+        let mut tally = Tally::of_meter(last, &self.earlier, self.pace, now);
+        if last.room.is_some() && path.depth() == HOME && last.is_present(self.pace, now) {
+            tally += Tally::of_room(last, labels::target_room_of(label(labels::TARGET_ROOM)));
+        }
+        tally
+    }
+
+    fn lacks_earlier(&self, now: u64) -> bool {
+        let is_needed = |last: &Reading| last.needs_earlier() && last.is_present(self.pace, now);
+        self.last.filter(is_needed).is_some_and(|last| last.reference(&self.earlier, self.pace).is_none())
+    }
+}
+
+async fn read_last(store: &mut HeatStore, batch: &mut [Surveyed<'_>]) -> Result<(), DatabaseError> {
+    let mut ids = Vec::from_iter(batch.iter().map(|it| it.meter.id.0));
+    ids.sort_unstable();
+    let found = store.newest_readings(&ids).await?;
+    for it in batch {
+        let position = found.binary_search_by_key(&it.meter.id.0, |(meter, _)| *meter).ok();
+        it.last = position.and_then(|position| found.get(position)).map(|(_, last)| *last);
+    }
+    Ok(())
+}
+
+/// Looks for earlier registers in the last few slots, where nearly all meters have them, and then as far back as they count.
+async fn read_earlier(store: &mut HeatStore, batch: &mut [Surveyed<'_>], now: u64) -> Result<(), DatabaseError> {
+    let reaches: [fn(Pace) -> u64; 2] = [|pace| pace.life(), |pace| pace.life() + pace.span_max()];
+    for reach in reaches {
+        let mut by_pace = BTreeMap::<Pace, Vec<&mut Surveyed<'_>>>::new();
+        for it in batch.iter_mut().filter(|it| it.lacks_earlier(now)) {
+            by_pace.entry(it.pace).or_default().push(it);
+        }
+        for (pace, mut meters) in by_pace {
+            let reach = reach(pace) + pace.interval;
+            let at_once = (READINGS_AT_ONCE * pace.interval / reach).max(1);
+            for meters in meters.chunks_mut(at_once as usize) {
+                let ids = Vec::from_iter(meters.iter().map(|it| it.meter.id.0));
+                let mut found = store.readings_since(&ids, now.saturating_sub(reach)).await?;
+                for it in meters {
+                    it.earlier = found.remove(&it.meter.id.0).unwrap_or_default();
+                    it.earlier.retain(|earlier| it.last.is_some_and(|last| earlier.at() < last.at()));
+                }
+            }
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,236 @@
+//! What the last readings of one meter say about the present.
+
+use protocol::meter::{Quality, booked_at, true_at};
+
+use super::values::{Value, Values};
+use crate::{DAILY, HOUR, MINUTE, physics};
+
+/// The weight of temperatures whose flow is not known: that of a home, mL/h.
+const USUAL_FLOW: f64 = 100_000.0;
+/// mW in a J/h.
+const MILLIWATT: f64 = 1_000.0 / 3_600.0;
+/// Registers that were read within less time may differ by one step of the display, which says little about the power.
+const SPAN_MIN: u64 = 5 * MINUTE;
+/// The registers of a reading with one of these flags may be wrong.
+const DOUBTED: Quality = Quality::METER_ERROR.with(Quality::IMPLAUSIBLE);
+
+/// How often a meter is read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Pace {
+    /// From slot to slot.
+    pub interval: u64,
+}
+
+/// A stored reading, with only the valid ones of its present values.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct Reading {
+    pub slot: u64,
+    pub read_at: u64,
+    pub quality: Quality,
+    /// Differs between two devices, and between two units of their registers.
+    pub device: u32,
+    pub energy: Option<i64>,
+    pub volume: Option<i64>,
+    pub has_cooling_energy: bool,
+    pub power: Option<i64>,
+    /// mL/h.
+    pub flow: Option<i64>,
+    pub supply: Option<i64>,
+    pub return_: Option<i64>,
+    pub difference: Option<i64>,
+    /// Only of a room sensor.
+    pub room: Option<i64>,
+    pub is_closed: bool,
+}
+
+/// How fast the registers rose between two readings.
+#[derive(Debug, Clone, Copy, Default)]
+struct Rates {
+    power: Option<f64>,
+    flow: Option<f64>,
+}
+
+impl Pace {
+    /// For how long a reading is present: until the next slot is over, wherever in their slots both are read.
+    pub fn life(self) -> u64 {
+        (2 * self.interval + MINUTE).min(DAILY)
+    }
+
+    /// How far apart two registers may be to give a power.
+    pub fn span_max(self) -> u64 {
+        (self.interval.min(DAILY) + self.life()).max(DAILY)
+    }
+
+    fn span_min(self) -> u64 {
+        (self.interval / 2).clamp(1, SPAN_MIN)
+    }
+}
+
+impl Reading {
+    pub const fn at(&self) -> u64 {
+        true_at(self.quality, self.slot, self.read_at)
+    }
+
+    pub(super) const fn booked_at(&self) -> u64 {
+        booked_at(self.quality, self.slot, self.read_at)
+    }
+
+    pub fn is_present(&self, pace: Pace, now: u64) -> bool {
+        now.saturating_sub(self.at()) <= pace.life()
+    }
+
+    /// Meters of water and of cooling are none, nor are allocators and sensors.
+    pub const fn is_of_heat_meter(&self) -> bool {
+        let measures_heat = self.power.is_some() || self.has_water() && self.difference.is_some();
+        let lacks_its_energy = self.volume.is_some() && self.quality.has(Quality::INVALID_VALUE);
+        self.energy.is_some() || !self.has_cooling_energy && (measures_heat || lacks_its_energy)
+    }
+
+    /// Whether its temperatures are those of heating water: it is of a heat meter, or of a valve or controller with sensors.
+    pub const fn is_of_network(&self) -> bool {
+        let has_temperature = self.supply.is_some() || self.return_.is_some();
+        self.is_of_heat_meter() || has_temperature && !self.has_water() && !self.has_cooling_energy
+    }
+
+    /// Whether its power or flow has to come from the registers of an earlier reading.
+    pub const fn needs_earlier(&self) -> bool {
+        self.energy.is_some() && (self.power.is_none() || self.flow.is_none() && self.volume.is_some())
+    }
+
+    const fn has_water(&self) -> bool {
+        self.volume.is_some() || self.flow.is_some()
+    }
+
+    /// A meter for both heat and cooling reports the power of either.
+    fn is_cooling(&self) -> bool {
+        self.has_cooling_energy && self.supply.zip(self.return_).is_some_and(|(supply, return_)| supply < return_)
+    }
+
+    /// Which of `earlier`, in the order of time, its registers are compared with.
+    pub fn reference(&self, earlier: &[Self], pace: Pace) -> Option<usize> {
+        let is_usable = |it: &Self| it.energy.is_some() && it.quality.0 & DOUBTED.0 == 0;
+        earlier.iter().rposition(|it| is_usable(it) && it.at() + pace.span_min() <= self.at())
+    }
+
+    /// None across an exchange, a rollback, a jump or a long gap.
+    fn rates(&self, earlier: &[Self], pace: Pace) -> Option<Rates> {
+        let (first, between) = earlier.get(self.reference(earlier, pace)?..)?.split_first()?;
+        let span = self.at() - first.at();
+        let is_changed = between.iter().chain([self]).any(|it| it.quality.0 & Quality::CHANGES.0 != 0);
+        let is_doubted = self.quality.0 & DOUBTED.0 != 0;
+        if is_changed || is_doubted || first.device != self.device || span > pace.span_max() {
+            return None;
+        }
+        let hourly = |register: fn(&Self) -> Option<i64>| {
+            let rise = register(self)?.checked_sub(register(first)?).filter(|rise| *rise >= 0)?;
+            Some(rise as f64 * HOUR as f64 / span as f64)
+        };
+        Some(Rates { power: hourly(|it| it.energy).map(|joules| joules * MILLIWATT), flow: hourly(|it| it.volume) })
+    }
+
+    /// What the meter reports, or else what its registers give since one of the `earlier` readings.
+    pub(super) fn values(&self, earlier: &[Self], pace: Pace) -> Values {
+        let total = |value| Value::of(value, 1.0, self.at());
+        if !self.is_of_network() {
+            return Values::default();
+        }
+        if self.is_cooling() {
+            return Values { power: total(Some(0.0)), flow: total(Some(0.0)), ..Values::default() };
+        }
+        let number = |value: Option<i64>| value.map(|value| value as f64);
+        let rates = self.needs_earlier().then(|| self.rates(earlier, pace)).flatten().unwrap_or_default();
+        let flow = number(self.flow).or(rates.flow);
+        let measured = number(self.difference);
+        let implied_power = || Some(physics::energy(flow?, measured?.max(0.0)) * MILLIWATT);
+        let power = number(self.power).or(rates.power).or_else(implied_power);
+        let difference = measured.or_else(|| physics::cooling(rates.power? / MILLIWATT, rates.flow?));
+        let implied_flow = || physics::volume(power? / MILLIWATT, difference?);
+        let weight = if self.is_closed { 0.0 } else { flow.or_else(implied_flow).unwrap_or(USUAL_FLOW) };
+        let mean = |value| Value::of(value, weight, self.at());
+        Values {
+            power: total(power),
+            flow: total(flow),
+            supply: mean(number(self.supply)),
+            return_: mean(number(self.return_)),
+            difference: mean(difference),
+        }
+    }
+}
+
+#[cfg(test)]
+pub(super) mod tests {
+    use super::*;
+
+    pub const HOURLY: Pace = Pace { interval: HOUR };
+    const KWH: i64 = 3_600_000;
+
+    /// Of a meter that reports everything.
+    pub fn reading(at: u64, kilowatts: i64, litres: i64, supply: i64) -> Reading {
+        Reading {
+            power: Some(kilowatts * 1_000_000),
+            flow: Some(litres * 1_000),
+            supply: Some(supply * 1_000),
+            return_: Some(40_000),
+            difference: Some((supply - 40) * 1_000),
+            ..registers(at, 0)
+        }
+    }
+
+    fn registers(at: u64, kwh: i64) -> Reading {
+        Reading { slot: at, read_at: at, energy: Some(kwh * KWH), volume: Some(kwh * 25_000), ..Reading::default() }
+    }
+
+    fn kilowatts(readings: &[Reading]) -> Option<f64> {
+        let (last, earlier) = readings.split_last()?;
+        last.values(earlier, HOURLY).power.total().map(|milliwatts| (milliwatts / 1e3).round() / 1e3)
+    }
+
+    #[test]
+    fn a_meter_that_sends_only_registers_counts_by_its_last_two() {
+        let earlier = [registers(0, 0), registers(HOUR, 100)];
+        let last = registers(3 * HOUR, 108);
+        let values = last.values(&earlier, HOURLY);
+        assert_eq!(kilowatts(&[earlier[0], earlier[1], last]), Some(4.0));
+        assert_eq!((values.flow.total(), values.difference.mean().map(f64::round)), (Some(100_000.0), Some(34_934.0)));
+        assert_eq!(kilowatts(&[last]), None, "one register is no power");
+        let on_demand = registers(3 * HOUR + 1_000, 108);
+        assert_eq!(kilowatts(&[earlier[1], last, on_demand]), Some(3.999), "a second is too short to count");
+    }
+
+    #[test]
+    fn registers_give_no_power_across_an_exchange_a_rollback_a_doubt_or_a_long_gap() {
+        let first = registers(0, 100);
+        let next = registers(HOUR, 104);
+        let flagged = |quality| Reading { quality, ..next };
+        for last in [
+            Reading { device: 1, ..next },
+            registers(HOUR, 99),
+            flagged(Quality::JUMP),
+            flagged(Quality::METER_ERROR),
+            registers(27 * HOUR, 104),
+        ] {
+            assert_eq!(kilowatts(&[first, last]), None, "{last:?}");
+        }
+        assert_eq!(kilowatts(&[first, flagged(Quality::UNIT_CHANGED), registers(HOUR + 1_000, 104)]), None);
+        assert_eq!(kilowatts(&[first, flagged(Quality::LOW_BATTERY)]), Some(4.0));
+    }
+
+    #[test]
+    fn standing_water_has_no_temperature() {
+        let closed = Reading { is_closed: true, ..reading(0, 0, 1, 45) };
+        let all = [reading(0, 9, 300, 70), reading(0, 3, 100, 66), reading(0, 0, 0, 21), closed];
+        let sum = all.iter().fold(Values::default(), |sum, it| sum + it.values(&[], HOURLY));
+        assert_eq!((sum.supply.mean(), sum.supply.meters, sum.power.meters), (Some(69_000.0), 2, 4));
+    }
+
+    #[test]
+    fn water_and_cooling_are_no_heat() {
+        let heat = reading(0, 5, 100, 70);
+        let water = Reading { energy: None, power: None, return_: None, difference: None, ..heat };
+        let cooling = Reading { energy: None, has_cooling_energy: true, ..heat };
+        for other in [water, cooling] {
+            assert_eq!((other.is_of_heat_meter(), other.values(&[], HOURLY)), (false, Values::default()));
+        }
+        assert_eq!(kilowatts(&[Reading { has_cooling_energy: true, ..reading(0, 5, 100, 7) }]), Some(0.0));
+    }
+}
