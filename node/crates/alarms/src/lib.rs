@@ -112,7 +112,8 @@ impl AlarmUpdater {
             let status = status::build(view);
             LookResult { found: troubles::find(&view, &status, &marked), is_complete: is_complete(&view) }
         };
-        let look = self.status.look(subject, SilentMeters::OfLinesThatAreUp, look).await;
+        let mut look = self.status.look(subject, SilentMeters::OfLinesThatAreUp, look).await;
+        look.found.extend(self.leader_status.rules_error().as_deref().map(troubles::of_rules_error));
         let mut changes = self.decide(tracker, &applied, &look).await;
         changes.extend(reminders.due(&applied.state, self.config.alarms.repeat_every, cluster_now()));
         if changes.is_empty() {

@@ -79,6 +79,20 @@ fn of_problem(view: &ClusterView<'_>, problem: &api::Problem, examples: &[String
     found(Coded { code, parameters: parameters.into_iter().collect() }, severity, [what, remedy], since, lines, place)
 }
 
+/// The trouble that the leader cannot judge the alarm rules.
+pub fn of_rules_error(error: &str) -> FoundTrouble {
+    let what = format!("alarm rules are not judged, so their alarms neither open nor end: {error}");
+    let remedy = "check the database and the leader's log".to_owned();
+    found(
+        coded!(alarm::RulesNotJudged { error }),
+        Severity::Critical,
+        [what, remedy],
+        0,
+        BTreeSet::new(),
+        BTreeMap::new(),
+    )
+}
+
 /// An alarm is read hours later: its sentence has neither since when it is wrong, which stands beside it, nor how long ago.
 fn without_passing_time(what: &str) -> String {
     let without = |text: &str, begin: &str, end: &str| {

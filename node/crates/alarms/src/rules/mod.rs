@@ -39,6 +39,8 @@ pub const DURATION_MAX_MS: u64 = 72 * HOUR_MS;
 /// How far a rule looks back when it is set, and a dry run too.
 const WINDOW_MS: u64 = 7 * 24 * HOUR_MS;
 const ROUND_EVERY: Duration = Duration::from_secs(1);
+/// After a rollback of the database, the spools get so long to give its readings back. That of a dead node may never do so.
+const REPLAY_AWAITED_MS: u64 = 120_000;
 /// Keys of the feed that are in memory at once.
 const KEYS_AT_ONCE: usize = 10_000;
 
@@ -50,6 +52,8 @@ enum RoundError {
     Cluster(#[from] ProposeError),
     #[error("the feed has a gap")]
     FeedGap,
+    #[error("the leader has no database: set mysql.endpoints")]
+    NoDatabase,
 }
 
 /// The leader's task that opens and ends the alarms of rules.
@@ -67,8 +71,6 @@ struct Progress {
     /// `watch` has taken the readings before it.
     position: Option<FeedPosition>,
     session: Option<Session>,
-    /// Whether the last round failed.
-    is_failing: bool,
 }
 
 impl RuleWatcher {
@@ -76,16 +78,16 @@ impl RuleWatcher {
         let mut progress = Progress::default();
         let mut ticks = Ticks::every(ROUND_EVERY);
         while ticks.next(&stop).await {
-            match stop.run_until_cancelled(self.round(&mut progress)).await {
-                Some(Err(RoundError::FeedGap)) => progress = Progress::default(),
-                Some(Err(error)) => {
-                    if !std::mem::replace(&mut progress.is_failing, true) {
-                        tracing::warn!(%error, "alarm rules are not judged: it is tried again");
-                    }
-                }
-                Some(Ok(())) | None => progress.is_failing = false,
+            let error = stop.run_until_cancelled(self.round(&mut progress)).await.and_then(Result::err);
+            if matches!(error, Some(RoundError::FeedGap)) {
+                progress = Progress::default();
             }
+            if let Some(error) = error.as_ref().filter(|_| self.leader_status.rules_error().is_none()) {
+                tracing::warn!(%error, "alarm rules are not judged: it is tried again");
+            }
+            self.leader_status.set_rules_error(error.map(|error| error.to_string()));
         }
+        self.leader_status.set_rules_error(None);
     }
 
     async fn round(&self, progress: &mut Progress) -> Result<(), RoundError> {
@@ -95,6 +97,10 @@ impl RuleWatcher {
             *progress = Progress::default();
             return Ok(());
         }
+        if self.config.mysql.endpoints.is_empty() {
+            return Err(RoundError::NoDatabase);
+        }
+        // The database has alarms of its own.
         if !self.has_all_readings(&state) {
             return Ok(());
         }
@@ -122,7 +128,7 @@ impl RuleWatcher {
 
     /// Whether the database answers, and the spools have given back what a restore took from it.
     fn has_all_readings(&self, state: &State) -> bool {
-        let rollback = state.database.rollback.as_ref();
+        let rollback = state.database.rollback.as_ref().filter(|it| cluster_now() < it.until.plus(REPLAY_AWAITED_MS));
         self.leader_status.database().state() == DatabaseState::Ok
             && rollback.is_none_or(|rollback| rollback.awaited(&state.membership).next().is_none())
     }

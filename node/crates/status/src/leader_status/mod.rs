@@ -60,6 +60,7 @@ struct StatusValues {
     outbox_failure: Option<MailFailure>,
     information_failure: Option<MailFailure>,
     shared_ids: Vec<SharedId>,
+    rules_error: Option<String>,
 }
 
 /// What keeps meters that push from being read, as `LeaderViewReply` describes it.
@@ -161,6 +162,15 @@ impl LeaderStatus {
 
     pub fn alarm_channels(&self) -> Vec<AlarmChannel> {
         self.with(|status| status.alarm_channels.values().cloned().collect())
+    }
+
+    /// Why the alarm rules are not judged; `None` ends the failure.
+    pub fn set_rules_error(&self, error: Option<String>) {
+        self.with(|status| status.rules_error = error);
+    }
+
+    pub fn rules_error(&self) -> Option<String> {
+        self.with(|status| status.rules_error.clone())
     }
 
     pub fn set_outlet(&self, name: &str, progress: OutletProgress) {
