@@ -50,7 +50,7 @@ impl Town {
             }
         }
         assert_eq!(self.network.post(node, &messages).await, format!("{}|0|0|0|0", messages.len()));
-        self.network.nodes[node].flush().await;
+        self.network.nodes[node].flush_running_nodes().await;
     }
 
     /// Such as `meter 3: 0 3 -`: the steps of its start, its opening and its end.
