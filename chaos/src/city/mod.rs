@@ -1,7 +1,7 @@
 //! The real job: three nodes read a city with the console open, and lose their leader once.
 //!
 //! ```text
-//!   dense load | import, catch-up | first half | kill, restart, catch-up | second half | now | check of all rows | all meters silent | outage
+//!   dense load | import, catch-up | first half | kill, restart, catch-up | second half | rules, now | check of all rows | all meters silent | outage
 //! ```
 //!
 //! Latency, CPU and pages are those of the two halves. Memory is the peak from the import to the end of the second half.
@@ -11,8 +11,10 @@ pub mod growth;
 mod now;
 mod outage;
 mod report;
+mod rules;
 
 use std::collections::BTreeMap;
+use std::net::Ipv4Addr;
 use std::ops::Range;
 use std::path::Path;
 use std::time::Duration;
@@ -29,6 +31,7 @@ use crate::programs::{Node, peak_bytes};
 use crate::steady::plant::Plant;
 use crate::steady::rig::Rig;
 use crate::steady::usage::{self, Usage};
+use crate::webhook::AlarmReceiver;
 use crate::{scale, steady};
 
 /// For all meters to fall silent.
@@ -52,7 +55,7 @@ pub struct Options {
     /// For how many slots all nodes are down at the end; 0: they are not
     #[arg(long, default_value_t = 0)]
     pub outage_slots: u32,
-    /// For how many slots the leader runs without "now", and then with it; 0: that is not measured
+    /// For how many slots the leader runs without alarm rules and "now", and then with them; 0: that is not measured
     #[arg(long, default_value_t = 1)]
     pub now_slots: u32,
     /// The buffer pool of the private server, MiB
@@ -65,7 +68,9 @@ pub async fn run(hearth: &Path, options: &Options, seed: u64, dir: &Path) -> Res
     let plant = Plant::city(options.meters, options.interval_s, seed);
     plant.check()?;
     let dense_us = dense(hearth, options.dense_seconds, seed, &dir.join("dense")).await?;
-    let mut rig = Rig::start(hearth, plant, "", options.pool_mib, dir).await?;
+    let receiver = AlarmReceiver::listen(Ipv4Addr::LOCALHOST.into()).await?;
+    let settings = format!("[alarms.webhook]\nurl = \"{}\"\n", receiver.url());
+    let mut rig = Rig::start(hearth, plant, &settings, options.pool_mib, dir).await?;
     rig.until_calm().await?;
     eprintln!("chaos: {} meters are read for {} minutes", options.meters, options.minutes);
     let (began, whole) = (Instant::now(), Duration::from_secs(options.minutes * 60));
@@ -75,7 +80,7 @@ pub async fn run(hearth: &Path, options: &Options, seed: u64, dir: &Path) -> Res
     let failover = fail_over(&mut rig).await?;
     let (second, second_usage) = watch(&rig, (began + whole).max(Instant::now() + whole / 10), &mut pages).await?;
     note_peaks(&rig, &mut peaks);
-    let now = now::measure(&rig, options.now_slots).await?;
+    let now = now::measure(&mut rig, &receiver, options.now_slots).await?;
     let last_over = Stamp::now().wall / 1_000 - i64::from(options.interval_s) * 1_000;
     let outcome = rig.finish(rig.imported.wall / 1_000..last_over).await?;
     let spans = [first, second];

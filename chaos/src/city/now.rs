@@ -12,10 +12,12 @@ use protocol::api::admin::heat_client::HeatClient;
 use serde::Serialize;
 use tokio::time::{Instant, interval};
 
+use super::rules::{self, StationAlarm};
 use crate::pages::Times;
 use crate::programs::Node;
 use crate::steady::rig::Rig;
 use crate::steady::usage::{self, Taken, Watched};
+use crate::webhook::AlarmReceiver;
 
 /// As the console asks: for the values so often, and for the curve every third time.
 const EVERY: Duration = Duration::from_secs(10);
@@ -34,7 +36,7 @@ pub(super) struct Now {
 }
 
 /// `None` for no slots.
-pub(super) async fn measure(rig: &Rig, slots: u32) -> Result<Option<Now>> {
+pub(super) async fn measure(rig: &mut Rig, receiver: &AlarmReceiver, slots: u32) -> Result<Option<Now>> {
     if slots == 0 {
         return Ok(None);
     }
@@ -44,12 +46,15 @@ pub(super) async fn measure(rig: &Rig, slots: u32) -> Result<Option<Now>> {
     let span = Duration::from_secs(u64::from(slots * rig.plant.interval_s));
     let taken = async || usage::watch(&watched, Instant::now() + span).await?.processes.pop().context("no usage");
     let without = taken().await?;
+    let mut station = rules::fail_station(rig, receiver).await?;
+    let follower = super::follower(rig).await?;
     let mut times = Times::default();
     let with = tokio::select! {
         with = taken() => with?,
         failed = keep_open(leader, rig.plant.meters(), &mut times) => return failed.map(|()| None),
     };
-    Ok(Some(Now { times, without, with }))
+    station.alarms = rules::count_alarms(receiver);
+    Ok(Some(Now { station, times, without, with }))
 }
 
 /// Ends only with an error.
@@ -80,13 +85,17 @@ async fn keep_open(node: &Node, meters: u32, times: &mut Times) -> Result<()> {
 
 impl Now {
     /// Each with whether it was reached.
-    pub fn aims(&self, meters: u32) -> [(String, Option<bool>); 3] {
+    pub fn aims(&self, meters: u32) -> [(String, Option<bool>); 4] {
         let most_ms = if meters <= 100_000 { 1_000 } else { 3_000 };
         let is_small = |of: fn(&Taken) -> f64| Some(of(&self.with) <= GROWTH_MAX * of(&self.without));
         [
+            self.station.aim(),
             (format!("\"now\" within {most_ms} ms"), self.times.longest(NEW).map(|ms| ms <= most_ms)),
-            ("\"now\" adds at most a tenth to the leader's CPU time".into(), is_small(|it| it.cpu_s)),
-            ("\"now\" adds at most a tenth to the leader's memory".into(), is_small(|it| it.last_bytes as f64)),
+            ("rules and \"now\" add at most a tenth to the leader's CPU time".into(), is_small(|it| it.cpu_s)),
+            (
+                "rules and \"now\" add at most a tenth to the leader's memory".into(),
+                is_small(|it| it.last_bytes as f64),
+            ),
         ]
     }
 

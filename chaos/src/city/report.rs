@@ -61,7 +61,8 @@ impl Report {
             Err(error) => Some(format!("the outage: {error}")),
         });
         let silence = self.silence.is_none().then(|| "the run with silent meters failed: see above".to_owned());
-        self.counts.faults_and_misses().into_iter().chain(late).chain(silence).chain(outage).collect()
+        let station = self.now.as_ref().and_then(|now| now.station.failure());
+        self.counts.faults_and_misses().into_iter().chain(late).chain(station).chain(silence).chain(outage).collect()
     }
 
     pub fn is_kept(&self) -> bool {

@@ -103,6 +103,16 @@ impl Database {
         within(self.conn.query(ask)).await
     }
 
+    /// When the meters of a station have answered in this slot, in order, Unix ms.
+    pub async fn reply_times(&mut self, station: &str, slot_ms: i64) -> Result<Vec<i64>> {
+        let slot = Civil::of(Stamp { mono: 0, wall: slot_ms * 1000 });
+        let ask = format!(
+            "SELECT TIMESTAMPDIFF(MICROSECOND, '1970-01-01', read_at) DIV 1000 FROM meter_place JOIN reading USING (meter_id) \
+             WHERE station = '{station}' AND slot = '{slot}' ORDER BY 1"
+        );
+        within(self.conn.query(ask)).await
+    }
+
     /// How many rows there are.
     pub async fn count(&mut self) -> Result<u64> {
         Ok(within(self.conn.query_first("SELECT COUNT(*) FROM reading")).await?.unwrap_or(0))
