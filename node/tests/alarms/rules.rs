@@ -226,6 +226,7 @@ async fn a_rule_is_checked_and_stays_within_the_role_and_area_of_its_user() {
     north.is_refused(&format!("alarm acknowledge {}", alarm["number"]), "area");
     assert_eq!(north.list("alarm rule list", "rules", "name selector"), ["own|station=S1,building=1"]);
     town.expect(&south, &[]).await;
+    south.is_refused(&format!("alarm rule set other --for station=S1 {COLD_SUPPLY}"), "area");
     south.is_refused("alarm rule remove own", "area");
     south.is_refused(&format!("alarm rule set own {COLD_SUPPLY}"), "area");
 

@@ -119,7 +119,7 @@ impl RuleWatcher {
         progress.session = Some(session);
 
         let state = self.cluster.state().state;
-        if progress.watch.is_arranged_for(&state) {
+        if progress.watch.has_rules_of(&state) {
             self.propose(decision::decide(&mut progress.watch, &state.alarms, cluster_now())).await?;
             progress.watch.forget_ends();
         }

@@ -50,16 +50,17 @@ impl Trial {
             let mut pages = PresentPages::new(ids, self.from, self.to + CLOCK_TOLERANCE_MS);
             let mut before = PresentRow::default();
             while let Some(page) = pages.next(session).await? {
-                readings += page.len();
                 for row in page {
+                    if readings >= READINGS_MAX && row.meter != before.meter {
+                        self.judged.extend(meters.iter().filter(|meter| self.plant.tree.id(**meter) < row.meter));
+                        return Ok(());
+                    }
+                    readings += 1;
                     let verdict = self.limit.judge(&self.plant.season.next_reading(row, &mut before));
                     self.note(&row, verdict);
                 }
             }
             self.judged.extend(meters);
-            if readings >= READINGS_MAX {
-                break;
-            }
         }
         Ok(())
     }

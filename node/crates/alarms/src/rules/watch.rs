@@ -62,7 +62,11 @@ impl Watch {
     pub fn is_arranged_for(&self, state: &State) -> bool {
         self.plant.has_meters_of(state)
             && self.plant.season.calendar == state.plant.calendar
-            && self.arranged_rules == state.alarm_rules
+            && self.has_rules_of(state)
+    }
+
+    pub fn has_rules_of(&self, state: &State) -> bool {
+        self.arranged_rules == state.alarm_rules
     }
 
     /// The watch for the meters and rules of `state`, with all that still holds of this one.

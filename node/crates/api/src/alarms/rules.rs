@@ -110,12 +110,20 @@ impl Admin {
         self.area().is_none_or(|area| is_narrower(rule.selector.as_ref(), area))
     }
 
-    /// `selector` with the terms of the caller's area.
+    /// `selector` with the terms of the caller's area. Refuses one that contradicts them.
     fn within_area(&self, selector: Option<Selector>) -> Result<Option<Selector>, Status> {
         let Some(area) = self.area() else { return Ok(selector) };
+        let owned = |(name, value): (&str, &str)| (name.to_owned(), value.to_owned());
         let own = Vec::from_iter(selector.iter().flat_map(Selector::terms));
+        let is_outside = |(name, value): &&(&str, &str)| {
+            let limits: Selector = area.terms().filter(|term| term.0 == *name).map(owned).collect();
+            !limits.selects_by(|_| Some(value))
+        };
+        if let Some((name, value)) = own.iter().find(is_outside) {
+            return Err(coded!(error::OutsideArea { what: format!("{name}={value}"), area }).permission_denied());
+        }
         let terms = own.iter().copied().chain(area.terms().filter(|term| !own.contains(term)));
-        let joined: Selector = terms.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
+        let joined: Selector = terms.map(owned).collect();
         // A stored selector has to be one that parses, with no more terms than that allows.
         joined.to_string().parse().map(Some).map_err(Message::invalid_argument)
     }
