@@ -1,15 +1,14 @@
 //! The quantities that can be compared, and where each is read from.
 
 use billing::Unit;
-use heat::{RoomDay, Sums};
+use heat::Sums;
+use heat::present::{self, PresentValues};
 use mysql::ExportedRow;
-use protocol::meter::{ExtraQuantity, Measurement, Quantity};
+use protocol::meter::{ExtraQuantity, Quantity};
 
 use crate::wording::{amount, degrees};
 
 const HOUR_SECONDS: f64 = 3_600.0;
-/// mW in a kW, and mL in a m³.
-const MILLION: f64 = 1e6;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Measure {
@@ -65,7 +64,7 @@ impl Measure {
             Self::Energy => figures.energy.map(|energy| amount(energy_unit, energy)),
             Self::EnergyPerArea => figures.energy_per_area.map(|energy| amount(Unit::KWH, energy)),
             Self::Volume => volume,
-            Self::Power => figures.power.map(|milliwatt| milliwatt as f64 / MILLION),
+            Self::Power => figures.power.map(|milliwatt| present::Quantity::Power.shown(milliwatt)),
             Self::Flow => volume.map(|volume| volume * HOUR_SECONDS / seconds as f64),
             Self::Supply => figures.supply.map(degrees),
             Self::Return => figures.return_.map(degrees),
@@ -85,26 +84,32 @@ impl Measure {
         }
     }
 
-    /// Its value in one reading, unless that lacks it or no meter can show it.
+    /// Its value in one reading, if that has a valid one.
     pub fn of_reading(self, row: &ExportedRow) -> Option<f64> {
-        let read = |quantity: Quantity| {
-            let (_, value) = Quantity::ALL.into_iter().zip(row.values).find(|(known, _)| *known == quantity)?;
-            value.filter(|value| Measurement { quantity, value: *value }.is_plausible())
+        let quantity = match self {
+            Self::Energy | Self::EnergyPerArea | Self::Volume => return None,
+            Self::Power => present::Quantity::Power,
+            Self::Flow => present::Quantity::Flow,
+            Self::Supply => present::Quantity::SupplyTemp,
+            Self::Return => present::Quantity::ReturnTemp,
+            Self::Difference => present::Quantity::TempDifference,
+            Self::Room => present::Quantity::RoomTemp,
         };
-        match self {
-            Self::Energy | Self::EnergyPerArea | Self::Volume => None,
-            Self::Power => Some(read(Quantity::Power)? as f64 / MILLION),
-            Self::Flow => Some(read(Quantity::Flow)? as f64 / MILLION),
-            Self::Supply => read(Quantity::SupplyTemp).map(degrees),
-            Self::Return => read(Quantity::ReturnTemp).map(degrees),
-            Self::Difference => read(Quantity::TempDifference)
-                .or_else(|| Some(read(Quantity::SupplyTemp)? - read(Quantity::ReturnTemp)?))
-                .map(degrees),
-            Self::Room => {
-                let mut extras = ExtraQuantity::ALL.into_iter().zip(row.extra_values);
-                let (_, value) = extras.find(|(known, _)| *known == ExtraQuantity::RoomTemp)?;
-                value.filter(|value| RoomDay::PLAUSIBLE.contains(value)).map(degrees)
-            }
-        }
+        present_values(row).valid(quantity).map(|value| quantity.shown(value))
+    }
+}
+
+/// The values of a reading that can be compared.
+fn present_values(row: &ExportedRow) -> PresentValues {
+    let read = |quantity: Quantity| Quantity::ALL.into_iter().zip(row.values).find(|(known, _)| *known == quantity)?.1;
+    let mut extras = ExtraQuantity::ALL.into_iter().zip(row.extra_values);
+    PresentValues {
+        supply: read(Quantity::SupplyTemp),
+        return_: read(Quantity::ReturnTemp),
+        difference: read(Quantity::TempDifference),
+        power: read(Quantity::Power),
+        flow: read(Quantity::Flow),
+        room: extras.find(|(known, _)| *known == ExtraQuantity::RoomTemp).and_then(|(_, value)| value),
+        ..PresentValues::default()
     }
 }
