@@ -3,7 +3,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
-import { click, isUsable, press, shows, visits } from "./visitor";
+import { answer, click, fill, fitsPhone, isUsable, press, reads, send, shows, visits } from "./visitor";
 
 /** Nobody waits two minutes for an alarm here. */
 const visitor = visits(undefined, '[alarms]\nopen_after = "1s"\n');
@@ -44,4 +44,38 @@ test("messages about a place are silenced for some hours, until somebody ends th
   await isUsable(page);
   await click(page, "::-p-text(End silence)");
   await page.waitForFunction(() => !document.body.innerText.includes("Active silences"));
+});
+
+test("a rule is tried before it is saved, raises an alarm with a curve, and is changed and removed", async () => {
+  const page = await visitor.logIn("/rules");
+  await press(page, "Hot return");
+  expect(await page.$eval("[name=limit]", (field) => (field as HTMLInputElement).value)).toBe("");
+  await send(page, { limit: "5", clearsAt: "6", duration: "0" });
+  await reads(page, ".value-field:has([name=clearsAt])", "cannot clear at 6 °C");
+  await send(page, { clearsAt: "4.5", selector: "name=line-002-m001" });
+  await reads(page, ".rule-trial", "would have raised 1 alarm.");
+  expect(visitor.demo.hearth("alarm", "rule", "list", "-o", "json")).not.toContain("hot-return");
+  await isUsable(page);
+  await answer(page);
+  await reads(page, ".rules", "Return temperature above 5 °CClears at 4.5 °C · Only while water flows");
+  await isUsable(page);
+
+  await press(page, "Alarms", ".pages");
+  await press(page, "hot-return", ".alarms");
+  await reads(page, ".line-chart", "Limit 5 °C");
+  await isUsable(page);
+  await fitsPhone(page);
+
+  await press(page, "hot-return", "aside");
+  await press(page, "Change…");
+  await send(page, { limit: "150" });
+  await reads(page, ".rule-trial", "no alarm");
+  await fill(page, "dialog", { duration: "90" });
+  await press(page, "Try on the last 7 days", "dialog");
+  await press(page, "Save rule", "dialog");
+  await reads(page, ".rules", "above 150 °C for 90 min");
+  await fitsPhone(page);
+  await press(page, "Remove…");
+  await answer(page);
+  await reads(page, ".answer", "There is no rule yet");
 });

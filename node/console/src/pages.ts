@@ -21,6 +21,7 @@ import { Plant } from "./pages/plant/Plant";
 import { Profiles } from "./pages/profiles/Profiles";
 import { Radio } from "./pages/radio/Radio";
 import { Reports } from "./pages/reports/Reports";
+import { Rules } from "./pages/rules/Rules";
 import { Schedules } from "./pages/schedules/Schedules";
 import { Settings } from "./pages/settings/Settings";
 import { Setup } from "./pages/setup/Setup";
@@ -54,6 +55,7 @@ export const GROUPS: readonly Group[] = [
     pages: [
       { path: at.today(), title: ["Today", "今日", "Heute"], key: "t", View: Today },
       { path: at.alarms(), title: ["Alarms", "报警", "Alarme"], key: "w", View: Alarms },
+      { path: at.rules(), title: ["Alarm rules", "报警规则", "Alarmregeln"], about: ["limit threshold", "限值 阈值", "Grenzwert Schwelle"], View: Rules },
     ],
   },
   {

@@ -32,6 +32,8 @@ export const at = {
   radio: (of: { tab?: "gateways" | "keys" | "delivery" | "decode"; source?: string } = {}) => where("/radio", of),
   nodes: () => "/nodes",
   alarms: () => "/alarms",
+  alarm: (number: number) => `/alarms/${number}`,
+  rules: () => "/rules",
   commands: () => "/commands",
   profiles: () => "/profiles",
   import: (what?: "lines" | "meters") => where("/import", { what }),

@@ -11,6 +11,7 @@ const RADIO = page(["Radio", "无线", "Funk"]);
 
 /** By how a command begins. The first that fits counts. */
 const PLACES: readonly (readonly [command: RegExp, name: Translated<string>, href: string])[] = [
+  [/^alarm rule /, page(["Alarm rules", "报警规则", "Alarmregeln"]), at.rules()],
   [/^alarm /, page(["Alarms", "报警", "Alarme"]), at.alarms()],
   [/^finding /, page(["Findings", "诊断", "Befunde"]), at.findings()],
   [/^command /, page(["Commands", "指令", "Befehle"]), at.commands()],
@@ -29,7 +30,7 @@ const PLACES: readonly (readonly [command: RegExp, name: Translated<string>, hre
   [/^household list/, BILLING, at.billing("households")],
   [/^tariff list/, BILLING, at.billing("tariffs")],
   [/^billing explain/, ["the explanation of its row", "该行的计费依据", "die Erläuterung seiner Zeile"], at.billing()],
-  [/^status$/, page(["Today", "今日", "Heute"]), at.today()],
+  [/^(status|heat now)$/, page(["Today", "今日", "Heute"]), at.today()],
   [/^database accept-loss/, ["“Accept the loss” on Today", "“今日”页的“确认数据丢失”", "„Verlust hinnehmen“ auf der Seite „Heute“"], at.today()],
 ];
 

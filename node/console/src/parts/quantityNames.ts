@@ -11,6 +11,10 @@ const NAMES: Readonly<Record<string, Translated<string>>> = {
   return_temp: ["Return temperature", "回水温度", "Rücklauftemperatur"],
   temp_difference: ["Cooling ΔT", "供回水温差", "Spreizung"],
   room_temp: ["Room temperature", "室温", "Raumtemperatur"],
+  radiator_temp: ["Radiator temperature", "散热器温度", "Heizkörpertemperatur"],
+  target_temp: ["Target temperature", "设定温度", "Solltemperatur"],
+  humidity: ["Humidity", "相对湿度", "Luftfeuchte"],
+  valve_percent: ["Valve opening", "阀门开度", "Ventilöffnung"],
 };
 
 /** One that this console does not know keeps its name. */

@@ -10,6 +10,8 @@ const FIELDS: Readonly<Record<string, readonly string[]>> = {
   "edit-time-wrong": ["time"],
   "email-wrong": ["email"],
   "assignment-in-future": ["last"],
+  "clears-beyond-limit": ["clearsAt"],
+  "rule-duration-too-long": ["duration"],
   "tariff-term-open": ["last"],
   from: ["from", "first", "day"],
   to: ["last"],

@@ -210,6 +210,8 @@ export const ALARMS: Table = {
   "readings-doubtful": [{ when: {"line": [""]}, zh: "{lines} 条线路上 {meters} 块热表（例如 {meter}）：{mark|flag}", de: "{meters} Zähler an {lines} Linien, etwa {meter}: {mark|flag}" }, { zh: "线路 {line} 上 {meters} 块热表（例如 {meter}）：{mark|flag}", de: "{meters} Zähler an Linie {line}, etwa {meter}: {mark|flag}", remedyZh: "查看这些读数并核对热表", remedyDe: "Sehen Sie sich die Ablesungen an, und prüfen Sie die Zähler" }],
   "alarms-not-listed": [{ zh: "另有 {alarms} 个问题没有列出", de: "{alarms:weiteres Problem ist/weitere Probleme sind} nicht aufgeführt", remedyZh: "先处理已列出的问题", remedyDe: "Beheben Sie zuerst die aufgeführten" }],
   "findings-without-alarm": [{ zh: "另有 {findings} 条诊断结果没有单独告警", de: "{findings:weiterer Befund hat/weitere Befunde haben} keinen eigenen Alarm", remedyZh: "查看诊断结果列表", remedyDe: "Sehen Sie in die Liste der Befunde" }],
+  "rule-broken": [{ when: {"level": ["meter"]}, zh: "{name} 的{quantity|term}为 {value|decimal} {unit}，{side|term} {limit|decimal} {unit}（规则 {rule}）", de: "{quantity|term} von {name} liegt mit {value|decimal} {unit} {side|term} {limit|decimal} {unit} (Regel {rule})", remedyZh: "查看曲线，并与相邻住户比较", remedyDe: "Sehen Sie sich die Kurve an, und vergleichen Sie mit den Nachbarn" }, { when: {"level": ["plant"]}, zh: "全网 {of_meters} 块表中有 {meters} 块{quantity|term}{side|term} {limit|decimal} {unit}，约 {value|decimal} {unit}（规则 {rule}）", de: "Ganze Anlage: {quantity|term} bei {meters} von {of_meters} Zählern {side|term} {limit|decimal} {unit}, etwa {value|decimal} {unit} (Regel {rule})" }, { zh: "{level|term} {name}：{of_meters} 块表中有 {meters} 块{quantity|term}{side|term} {limit|decimal} {unit}，约 {value|decimal} {unit}（规则 {rule}）", de: "{level|term} {name}: {quantity|term} bei {meters} von {of_meters} Zählern {side|term} {limit|decimal} {unit}, etwa {value|decimal} {unit} (Regel {rule})", remedyZh: "查看曲线，并检查这些表共用的设备", remedyDe: "Sehen Sie sich die Kurve an, und prüfen Sie, was diese Zähler gemeinsam haben" }],
+  "rule-alarms-not-listed": [{ zh: "另有 {alarms} 处违反规则 {rule}，没有单独报警", de: "{alarms:weitere Verletzung/weitere Verletzungen} der Regel {rule} ohne eigenen Alarm", remedyZh: "先处理已列出的报警，或调整该规则", remedyDe: "Beheben Sie zuerst die aufgeführten, oder ändern Sie die Regel" }],
 };
 
 export const FINDINGS: Table = {
@@ -573,6 +575,14 @@ export const ERRORS: Table = {
   "page-token-of-no-search": [{ zh: "分页标记“{token}”不属于任何搜索：请使用上一页的标记，或留空", de: "page_token „{token}“ gehört zu keiner Suche: Senden Sie das der vorigen Seite oder keines" }],
   "too-many-to-sort": [{ zh: "超过 {most} 行，无法排序：请用筛选或搜索缩小范围", de: "Mehr als {most} Zeilen lassen sich nicht sortieren: Grenzen Sie die Liste mit einem Filter oder einer Suche ein" }],
   "page-too-long": [{ zh: "每页 {limit} 条超过上限 {most}：请分页获取", de: "limit {limit} liegt über {most}: Fordern Sie weniger an und danach die nächste Seite" }],
+  "quantity-not-present": [{ zh: "“{quantity}”不是读数中的瞬时量：请填写 {quantities} 之一", de: "„{quantity}“ ist kein Momentanwert einer Ablesung: Wählen Sie aus {quantities}" }],
+  "limit-wrong": [{ zh: "“{text}”不能作为{quantity|term}的限值：请填写 {least} 至 {most} {unit} 的数值，使用小数点，精度不高于热表", de: "„{text}“ ist kein Grenzwert für {quantity|term}: Schreiben Sie eine Zahl von {least} bis {most} {unit}, mit Dezimalpunkt und nicht feiner, als ein Zähler misst" }],
+  "limit-count-wrong": [{ zh: "一条规则只有一个限值：请填写“低于”或“高于”之一，另一侧请再设一条规则", de: "Eine Regel hat einen Grenzwert: Geben Sie „unter“ oder „über“ an, und legen Sie für die andere Seite eine zweite Regel an" }],
+  "clears-beyond-limit": [{ zh: "恢复值 {clears_at} {unit} {side|term}限值 {limit} {unit}，报警无法恢复：请填写限值另一侧的数值", de: "Ein Alarm kann nicht bei {clears_at} {unit} enden, denn das liegt {side|term} seinem Grenzwert von {limit} {unit}: Wählen Sie einen Wert auf der anderen Seite" }],
+  "rule-duration-too-long": [{ zh: "持续时间 {duration} 过长：最多 {hours} 小时", de: "Eine Dauer von {duration} ist für eine Regel zu lang: Geben Sie höchstens {hours} Stunden an" }],
+  "rule-without-season": [{ zh: "尚未设置采暖季，该规则将全年生效：请先在日历中设置采暖季", de: "Die Anlage hat keine Heizperiode, die Regel würde also ganzjährig gelten: Legen Sie zuerst im Kalender eine fest" }],
+  "alarm-rules-too-many": [{ zh: "报警规则已达上限 {most} 条：请先删除一条", de: "Es gibt {most} Alarmregeln, mehr sind nicht möglich: Entfernen Sie zuerst eine" }],
+  "alarm-without-curve": [{ zh: "报警 {number} 没有曲线：只有规则触发的报警才有曲线", de: "Alarm {number} hat keine Kurve: Die gibt es nur beim Alarm einer Regel" }],
   "scan-epoch-over": [{ zh: "该节点已不在纪元 {epoch} 下负责此线路：请重试", de: "Dieser Knoten bedient die Linie nicht in Epoche {epoch}: Versuchen Sie es erneut" }],
   "scan-under-way": [{ zh: "该线路正在扫描：请等待其结束，或先终止它", de: "Die Linie wird schon durchsucht: Warten Sie das Ende dieser Suche ab, oder beenden Sie sie" }],
   "scans-too-many": [{ zh: "该节点已有 {most} 条线路正在扫描（survey.at_once）：请稍后再试", de: "{most} Linien dieses Knotens werden schon durchsucht (survey.at_once): Versuchen Sie es später" }],
@@ -892,6 +902,9 @@ export const ACTS: Table = {
   "delivery-token-revoked": [{ zh: "吊销投递令牌 {token}", de: "Anlieferungstoken {token} widerrufen" }],
   "broker-password-set": [{ zh: "设置线路 {line} 的代理密码", de: "Broker-Passwort der Linie {line} setzen" }],
   "gateway-forgotten": [{ zh: "移除线路 {line} 的网关 {gateway}", de: "Gateway {gateway} der Linie {line} vergessen" }],
+  "alarm-rule-set": [{ zh: "设置报警规则 {name}：{rule}", de: "Alarmregel {name} festlegen: {rule}" }],
+  "alarm-rule-replaced": [{ zh: "将报警规则 {name}（{before}）改为：{rule}", de: "Alarmregel {name} ({before}) ersetzen durch: {rule}" }],
+  "alarm-rule-removed": [{ zh: "删除报警规则 {name}：{rule}", de: "Alarmregel {name} entfernen: {rule}" }],
   "spool-loss-acknowledged": [{ zh: "确认 {nodes} 的缓存丢失了 {records} 条记录", de: "Verlust von {records:Datensatz/Datensätzen} aus dem Puffer von {nodes} quittieren" }],
   "node-drained": [{ zh: "移出节点 {node} 的线路", de: "Knoten {node} räumen" }],
   "node-resumed": [{ zh: "恢复节点 {node}", de: "Knoten {node} freigeben" }],

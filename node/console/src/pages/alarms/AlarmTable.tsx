@@ -1,16 +1,16 @@
 import "./alarms.css";
 import { useState } from "preact/hooks";
-import { api, because } from "../../api/client";
 import { type Alarm, Alarms } from "../../api/generated/admin_pb";
 import { at } from "../../browser/places";
 import { alarmText } from "../../codes/alarms";
-import { ago, when } from "../../format/time";
+import { when } from "../../format/time";
 import { Act } from "../../parts/Act";
-import { AskNote } from "../../parts/AskNote";
-import { type Kind, Say } from "../../parts/Mark";
+import { Say } from "../../parts/Mark";
 import { placeText } from "../../parts/placeNames";
 import { Sentence } from "../../parts/Sentence";
 import { SortHeading } from "../../parts/SortHeading";
+import { Acknowledge } from "./Acknowledge";
+import { markOf, stateText } from "./state";
 import { w } from "./words";
 
 interface Props {
@@ -59,8 +59,8 @@ function AlarmRow({ alarm, onAsk }: { alarm: Alarm; onAsk: () => void }) {
   return (
     <tr>
       <td>
-        <Say kind={mark(alarm)}>
-          <span class="b" style={{ whiteSpace: "normal" }}>{what}</span>
+        <Say kind={markOf(alarm)}>
+          <a class="b link" href={at.alarm(alarm.number)} style={{ whiteSpace: "normal" }}>{what}</a>
         </Say>
         {alarm.parameters.finding && (
           <p>
@@ -83,7 +83,7 @@ function AlarmRow({ alarm, onAsk }: { alarm: Alarm; onAsk: () => void }) {
         <time dateTime={new Date(alarm.since).toISOString()}>{when(alarm.since)}</time>
       </td>
       <td>
-        {state(alarm)}
+        {stateText(alarm)}
         {alarm.note && (
           <>
             <br />
@@ -105,29 +105,5 @@ function AlarmRow({ alarm, onAsk }: { alarm: Alarm; onAsk: () => void }) {
         )}
       </td>
     </tr>
-  );
-}
-
-function mark({ state, severity }: Alarm): Kind {
-  if (state !== "open") return "sure";
-  return severity === "critical" ? "miss" : "late";
-}
-
-function state({ state, endedAt, partOf, acknowledgedAt, acknowledgedBy }: Alarm): string {
-  if (state !== "open") return partOf ? w.partOf(partOf) : w.over(ago(endedAt));
-  return acknowledgedAt ? w.by(acknowledgedBy, ago(acknowledgedAt)) : w.nobody;
-}
-
-function Acknowledge({ alarm, onClose }: { alarm: Alarm; onClose: () => void }) {
-  return (
-    <AskNote
-      title={w.acknowledgeTitle(alarm.number)}
-      sub={w.acknowledgeText}
-      label={w.note}
-      example={w.noteExample}
-      act={w.acknowledge}
-      onAct={(note) => api.alarms.acknowledge({ numbers: [alarm.number], note }, because(note))}
-      onClose={onClose}
-    />
   );
 }

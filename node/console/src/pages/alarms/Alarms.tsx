@@ -13,6 +13,7 @@ import { Choice } from "../../parts/Choice";
 import { Head } from "../../parts/Head";
 import { Mark } from "../../parts/Mark";
 import { askedSort } from "../../parts/SortHeading";
+import { AlarmPage } from "./AlarmPage";
 import { AlarmTable } from "./AlarmTable";
 import { EXAMPLE } from "./example";
 import { SilenceDialog, Silences } from "./Silences";
@@ -22,7 +23,11 @@ import { w } from "./words";
 const PAGE = 100;
 const EVERY_MS = 10_000;
 
-export function Alarms() {
+export function Alarms({ name }: { name?: string }) {
+  return name ? <AlarmPage key={name} name={name} /> : <AlarmList />;
+}
+
+function AlarmList() {
   const state = asked<"open" | "ended">("which", "open");
   const [limit, setLimit] = useState(PAGE);
   const [isSilencing, setSilencing] = useState(false);
@@ -96,9 +101,14 @@ function OfFindings({ count }: { count: number }) {
 function NoAlarms({ state }: { state: string }) {
   if (state === "ended") return <p class="sec dim">{w.noneEnded}</p>;
   const next = (
-    <a class="btn" href={changed({ which: "ended" })}>
-      {w.showEnded}
-    </a>
+    <>
+      <a class="btn" href={changed({ which: "ended" })}>
+        {w.showEnded}
+      </a>
+      <a class="btn" href={at.rules()}>
+        {w.rules}
+      </a>
+    </>
   );
   return (
     <Blank title={w.noneTitle} next={next}>

@@ -13,9 +13,17 @@ import { w } from "./words";
 const HOUR_MS = 3_600_000;
 const HOURS = [1, 4, 12, 24, 168, 720];
 
-/** The codes of `alarms` are offered. */
-export function SilenceDialog({ alarms, onClose }: { alarms: readonly Alarm[]; onClose: () => void }) {
-  const [form, field] = useForm({ selector: "", code: "", hours: "4" });
+interface DialogProps {
+  /** Their codes are offered. */
+  alarms: readonly Alarm[];
+  /** What the form begins with. */
+  selector?: string;
+  code?: string;
+  onClose: () => void;
+}
+
+export function SilenceDialog({ alarms, selector = "", code = "", onClose }: DialogProps) {
+  const [form, field] = useForm({ selector, code, hours: "4" });
   const codes = [...new Map(alarms.map((alarm) => [alarm.code, alarmText(alarm)[0]]))];
   const save = (reason: string) =>
     api.alarms.silence({ selector: form.selector.trim(), code: form.code.trim(), until: now() + Number(form.hours) * HOUR_MS }, because(reason));

@@ -17,11 +17,12 @@ export const w = words({
   noneEnded: ["No alarm has ended within the last 7 days.", "最近 7 天没有已结束的报警。", "In den letzten 7 Tagen hat kein Alarm geendet."],
   noneTitle: ["No open alarms", "当前没有报警", "Keine offenen Alarme"],
   noneText: [
-    "An alarm opens when a meter, line or node fault persists.",
-    "热表、线路或节点的故障持续一段时间后才会报警。",
-    "Ein Alarm entsteht, wenn die Störung eines Zählers, einer Linie oder eines Knotens anhält.",
+    "An alarm opens when a meter, line or node fault persists, or when a value breaks an alarm rule.",
+    "热表、线路或节点的故障持续一段时间，或数值违反报警规则时，才会报警。",
+    "Ein Alarm entsteht, wenn die Störung eines Zählers, einer Linie oder eines Knotens anhält oder ein Wert eine Alarmregel verletzt.",
   ],
   showEnded: ["Show ended alarms", "查看已结束的报警", "Beendete Alarme zeigen"],
+  rules: ["Alarm rules", "报警规则", "Alarmregeln"],
   older: ["Show more", "继续显示", "Mehr zeigen"],
 
   // rows
@@ -35,6 +36,30 @@ export const w = words({
   over: (ago: string) => [`ended ${ago}`, `已结束，${ago}`, `beendet ${ago}`],
   partOf: (what: string) => [`merged into: ${what}`, `并入：${what}`, `aufgegangen in: ${what}`],
   silencedUntil: (when: string) => [`silenced until ${when}`, `静音至 ${when}`, `stummgeschaltet bis ${when}`],
+
+  // one alarm
+  alarm: (number: string) => [`Alarm ${number}`, `报警 ${number}`, `Alarm ${number}`],
+  opened: ["Raised", "报警时间", "Ausgelöst"],
+  endedAt: ["Ended", "结束时间", "Beendet"],
+  handled: ["Acknowledged by", "处理人", "Quittiert von"],
+  rule: ["Rule", "规则", "Regel"],
+  meter: ["Meter", "热表", "Zähler"],
+  next: ["What to do", "处理建议", "Was zu tun ist"],
+  limit: (value: string) => [`Limit ${value}`, `限值 ${value}`, `Grenzwert ${value}`],
+  clearsAt: (value: string) => [`Clears at ${value}`, `恢复值 ${value}`, `Endet bei ${value}`],
+  curve: (quantity: string, limit: string) => [
+    `${quantity} over time, with the limit of ${limit}`,
+    `${quantity}随时间的变化，限值 ${limit}`,
+    `${quantity} im Verlauf, mit dem Grenzwert ${limit}`,
+  ],
+  newest: (value: string, when: string) => [`Last value: ${value} at ${when}.`, `最新值：${value}（${when}）。`, `Letzter Wert: ${value}, ${when}.`],
+  ofMeters: (n: number) => [
+    `The line is the median of ${counted(n, "meter")}, and the band their range.`,
+    `曲线为 ${number(n)} 块热表的中位数，色带为其范围。`,
+    `Die Linie ist der Median von ${counted(n, "Zähler", "Zählern")}, das Band ihre Spanne.`,
+  ],
+  shaded: ["The limit was broken in the shaded time.", "阴影为超出限值的时段。", "Im schattierten Zeitraum war der Grenzwert verletzt."],
+  noCurve: ["No valid value was read in this time.", "此期间没有读到有效数值。", "In dieser Zeit wurde kein gültiger Wert abgelesen."],
 
   // acknowledge
   evidence: ["See the evidence", "查看依据", "Zum Nachweis"],

@@ -7,12 +7,12 @@ import { Drawing } from "../Drawing";
 import { decimalsOf } from "../measured";
 import { gridLines } from "../scale";
 import type { Time } from "../times";
-import { linePath, markedSpots, markPath, type Point } from "./shapes";
+import { bandPath, linePath, markedSpots, markPath, type Point } from "./shapes";
 
 export interface Line {
   /** Its colour and shape, from 0 to 7. */
   look: number;
-  /** Of an earlier period, or of lesser weight. */
+  /** Of an earlier period. */
   isDashed?: boolean;
   points: readonly Point[];
 }
@@ -58,7 +58,7 @@ const LETTER = 7;
 const TIME_WIDTH = 72;
 
 export function LineChart({ label, from, to, lines, isFromZero, levels = [], marked = [], times, tip }: Props) {
-  const values = [...lines.flatMap(({ points }) => points), ...levels].flatMap(({ value }) => value ?? []);
+  const values = [...lines.flatMap(({ points }) => points.flatMap(({ value, range }) => range ?? value ?? [])), ...levels.map(({ value }) => value)];
   const least = values.reduce((least, value) => Math.min(least, value), values[0] ?? 0);
   const most = values.reduce((most, value) => Math.max(most, value), least);
   const grid = gridLines([least, most], isFromZero, GRID_GAPS);
@@ -116,10 +116,12 @@ export function LineChart({ label, from, to, lines, isFromZero, levels = [], mar
 function Drawn({ line, x, y }: { line: Line; x: (moment: number) => number; y: (value: number) => number }) {
   const { look, isDashed, points } = line;
   const spots = points.map(({ at, value, isPartial }) => ({ x: x(at), y: value === undefined ? undefined : y(value), isPartial }));
+  const edge = (side: 0 | 1) => points.map(({ at, range }) => ({ x: x(at), y: range && y(range[side]) }));
   const marks = markedSpots(spots, look);
   const marksPath = (isPartial: boolean) => marks.flatMap((mark) => (mark.isPartial === isPartial ? markPath(look, mark.x, mark.y) : [])).join("");
   return (
     <g class={`series look-${look} ${isDashed ? "dashed" : ""}`}>
+      <path class="band" d={bandPath(edge(0), edge(1))} />
       <path class="line" d={linePath(spots)} />
       <path class="marks" d={marksPath(false)} />
       <path class="marks hollow" d={marksPath(true)} />

@@ -6,6 +6,8 @@ export interface Point {
   value?: number;
   /** It rests on less than the others do, so it stands apart from the line, with a hollow mark. */
   isPartial?: boolean;
+  /** The lowest and the highest of the values that it stands for. */
+  range?: readonly [number, number];
 }
 
 /** A point in pixels. */
@@ -40,6 +42,13 @@ const isOnLine = (spot?: Spot): boolean => spot?.y !== undefined && !spot.isPart
 export function linePath(spots: readonly Spot[]): string {
   const step = (spot: Spot, index: number) => (isOnLine(spot) ? `${isOnLine(spots[index - 1]) ? "L" : "M"}${tenths(spot.x)} ${tenths(spot.y ?? 0)}` : "");
   return spots.map(step).join("");
+}
+
+/** The area between two lines that have the same gaps. */
+export function bandPath(lower: readonly Spot[], upper: readonly Spot[]): string {
+  const begins = lower.flatMap((spot, index) => (isOnLine(spot) && !isOnLine(lower[index - 1]) ? index : []));
+  const ends = lower.flatMap((spot, index) => (isOnLine(spot) && !isOnLine(lower[index + 1]) ? index + 1 : []));
+  return begins.map((begin, run) => `${linePath([...lower.slice(begin, ends[run]), ...upper.slice(begin, ends[run]).toReversed()])}z`).join("");
 }
 
 /** The spots that get a mark: some along the line, each that has no neighbour, and each that is partial. Lines take turns, so that their marks do not hide each other. */

@@ -82,7 +82,7 @@ function AlarmRow({ alarm }: { alarm: Alarm }) {
   const details = [placeText(alarm.place, 3), ago(alarm.since), alarm.acknowledgedBy && w.taken(alarm.acknowledgedBy)];
   return (
     <li>
-      <a href={at.alarms()}>
+      <a href={at.alarm(alarm.number)}>
         <Mark kind={isCritical ? "miss" : "late"} />
         <span class={isCritical ? "bad b" : "med"}>{alarmText(alarm)[0]}</span>
         <span class="dim">{details.filter(Boolean).join(" · ")}</span>

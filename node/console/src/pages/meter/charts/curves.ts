@@ -1,6 +1,7 @@
 // Which curves there are, and their points. Where a slot was missed, or a meter was not due, its line is broken.
 import { bookedAt } from "../bookedAt";
 import type { Reading } from "../../../api/generated/admin_pb";
+import { breaks } from "../../../parts/lines/breaks";
 import { type Quantity, measured, unitOf } from "../../../parts/measured";
 import { w } from "../words";
 
@@ -56,25 +57,8 @@ export interface Points {
   values: Map<Quantity, (number | null)[]>;
 }
 
-/** So many usual distances without a reading are a gap. */
-const BROKEN = 2.5;
-
-/** The usual distance is that of so many readings on either side: a schedule may change. */
-const AROUND = 3;
-
-const median = (values: readonly number[]): number => values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0;
-
-/** Whether nothing was due for long after each reading but the last. */
-function breaks(readings: readonly Reading[]): boolean[] {
-  const distances = readings.slice(1).map((reading, index) => bookedAt(reading) - bookedAt(readings[index]!));
-  return distances.map((distance, index) => {
-    const [before, after] = [distances.slice(Math.max(0, index - AROUND), index), distances.slice(index + 1, index + 1 + AROUND)];
-    return distances.length > 1 && distance > BROKEN * Math.max(median(before), median(after));
-  });
-}
-
 export function points(readings: readonly Reading[], quantities: readonly Quantity[]): Points {
-  const isBroken = breaks(readings);
+  const isBroken = breaks(readings.map(bookedAt));
   const found: Points = { at: [], values: new Map(quantities.map((quantity) => [quantity, []])) };
   const put = (at: number, value: (quantity: Quantity) => number | null) => {
     found.at.push(at);

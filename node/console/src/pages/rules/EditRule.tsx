@@ -1,0 +1,75 @@
+// The form of a rule. It saves only what it has just tried on the last seven days.
+import { useState } from "preact/hooks";
+import { api, because } from "../../api/client";
+import type { AlarmRuleQuantity, SetAlarmRuleReply } from "../../api/generated/admin_pb";
+import { Ask, STAY } from "../../parts/Ask";
+import { type Bound, Input, Select, useForm } from "../../parts/Field";
+import { PlacePicker } from "../../parts/PlacePicker";
+import { quantityName } from "../../parts/quantityNames";
+import { SEVERITIES, severityName } from "../../parts/severity";
+import { ValueInput } from "../../parts/ValueInput";
+import { type Draft, requestOf, TICKED } from "./draft";
+import { Trial } from "./Trial";
+import { w } from "./words";
+
+export interface Editing {
+  title: string;
+  about?: string;
+  draft: Draft;
+  isNew: boolean;
+}
+
+interface Props extends Editing {
+  quantities: readonly AlarmRuleQuantity[];
+  onClose: () => void;
+}
+
+/** A dry run, and the request that it was of. */
+interface Tried {
+  request: string;
+  reply: SetAlarmRuleReply;
+}
+
+export function EditRule({ title, about, draft, isNew, quantities, onClose }: Props) {
+  const [form, field] = useForm(draft);
+  const [tried, setTried] = useState<Tried>();
+  const request = requestOf(form);
+  const trial = tried?.request === JSON.stringify(request) ? tried.reply : undefined;
+  const act = async (reason: string) => {
+    if (trial) return api.alarms.setRule(request, because(reason));
+    setTried({ request: JSON.stringify(request), reply: await api.alarms.setRule({ ...request, dryRun: true }) });
+    return STAY;
+  };
+  const unit = quantities.find(({ name }) => name === form.quantity)?.unit ?? "";
+  const named = (keys: readonly ("below" | "above" | "s" | "min" | "h")[]) => keys.map((key) => [key, w[key]] as const);
+  return (
+    <Ask title={title} sub={about} leave={w.cancel} act={trial ? w.save : w.tryIt} onAct={act} onClose={onClose}>
+      <div class="fields ask">
+        <Input label={w.name} required disabled={!isNew} {...field("name")} />
+        <Select label={w.severity} among={SEVERITIES.map((severity) => [severity, severityName(severity)])} {...field("severity")} />
+        <Select label={w.quantity} among={quantities.map(({ name }) => [name, quantityName(name)])} {...field("quantity")} />
+        <Select label={w.side} among={named(["below", "above"])} {...field("side")} />
+        <ValueInput label={w.limit(unit)} kind="decimal" required {...field("limit")} />
+        <ValueInput label={w.clearsAt(unit)} kind="decimal" hint={w.clearsHint} {...field("clearsAt")} />
+        <ValueInput label={w.duration} kind="decimal" required min="0" max="999999" {...field("duration")} />
+        <Select label={w.timeUnit} among={named(["s", "min", "h"])} {...field("timeUnit")} />
+      </div>
+      <div class="row wrap rule-ticks">
+        <Tick label={w.whileFlowing} {...field("whileFlowing")} />
+        <Tick label={w.inSeason} {...field("inSeason")} />
+      </div>
+      <PlacePicker label={w.place} class="ask" {...field("selector")} />
+      {draft.label && <Input label={w.label} class="ask" kind="key" required {...field("label")} />}
+      {trial && <Trial reply={trial} isNew={isNew} />}
+    </Ask>
+  );
+}
+
+function Tick({ label, name, value, onValue }: Bound & { label: string }) {
+  return (
+    <label class="row">
+      <input type="checkbox" name={name} checked={Boolean(value)} onChange={(event) => onValue(event.currentTarget.checked ? TICKED : "")} />
+      {label}
+    </label>
+  );
+}
