@@ -43,6 +43,21 @@ export class Demo {
     return demo;
   }
 
+  /** With its live screen, on a terminal that `script` gives it. */
+  static async onScreen(size: readonly string[]): Promise<Demo> {
+    const outer = mkdtempSync(join(tmpdir(), "hearth-console-"));
+    const command = `stty cols 160 rows 40 && exec "$HEARTH" demo --keep "$KEEP" --nodes 1 ${size.join(" ")}`;
+    const env = { ...Demo.environment(outer), HEARTH, KEEP: join(outer, "demo"), SHELL: "/bin/sh", TERM: "xterm" };
+    const demo = new Demo(spawn("script", ["--quiet", "--return", "--flush", "--command", command, "/dev/null"], { env, stdio: ["pipe", "pipe", "inherit"] }), outer);
+    await demo.prints("polls/s");
+    return demo;
+  }
+
+  /** Presses a key on the live screen. */
+  press(key: string): void {
+    this.process.stdin?.write(key);
+  }
+
   /** Its own logins: nobody's `hearth` is pointed to the demo. */
   private static environment(outer: string): NodeJS.ProcessEnv {
     return { ...process.env, HEARTH_CONTEXTS: join(outer, "contexts.toml") };
@@ -120,7 +135,12 @@ export class Demo {
   }
 
   async stop(): Promise<void> {
-    if (this.process.kill("SIGINT")) await once(this.process, "close");
+    const isRunning = this.process.exitCode === null && this.process.signalCode === null;
+    if (isRunning) {
+      if (this.process.stdin) this.press("q");
+      else this.process.kill("SIGINT");
+      await once(this.process, "close");
+    }
     rmSync(this.outer, { recursive: true, force: true });
   }
 }

@@ -15,12 +15,12 @@ function manual(name: string): string {
 
 /** The size of the town that a page tells its reader to start. */
 export function townOf(name: string): string[] {
-  return /make demo ARGS="--nodes 1 (.*) --exit-after/.exec(manual(name))?.[1]?.split(" ") ?? [];
+  return /make demo ARGS="--nodes 1 (.*?)(?: --exit-after|")/.exec(manual(name))?.[1]?.split(" ") ?? [];
 }
 
 export class Walk {
   private readonly text: string;
-  /** The blocks of commands that have not been typed yet. */
+  /** The blocks of commands that have not been typed yet. The demo has been started. */
   private readonly blocks: string[];
   private readonly folder: string;
 
@@ -30,7 +30,7 @@ export class Walk {
     readonly page: Page,
   ) {
     this.text = manual(name);
-    this.blocks = this.text.split("\n\n").filter((paragraph) => paragraph.startsWith("    "));
+    this.blocks = this.text.split("\n\n").filter((paragraph) => paragraph.startsWith("    ") && !paragraph.includes("make demo"));
     this.folder = mkdtempSync(`${demo.folder}-reader-`);
   }
 

@@ -1,6 +1,7 @@
 // The walks of docs/walks, each as its page describes it.
 import { beforeAll, describe, expect, test } from "vitest";
-import { answer, click, downloaded, fill, press, reads, send, type Visitor, visits } from "./visitor";
+import { Demo } from "./demo";
+import { answer, browses, click, downloaded, fill, press, reads, send, type Visitor, visits } from "./visitor";
 import { PATIENCE_MS, townOf, Walk } from "./walk";
 
 const DAY = 86_400_000;
@@ -161,6 +162,46 @@ describe("in one town", () => {
     await visitor.demo.stop();
     await visitor.demo.prints("\nas promised");
   }, 240_000);
+});
+
+describe("on the live screen", () => {
+  const visitor = browses(() => Demo.onScreen(townOf("dispatcher")));
+
+  test("the dispatcher follows a failed station from its alarm to its end", async () => {
+    const { demo } = visitor;
+    const walk = await Walk.begin("dispatcher", demo, await visitor.newPage());
+    const { page } = walk;
+    await walk.open("Today › Alarm rules");
+    await walk.choose("Cold supply");
+    await reads(page, "dialog", walk.named("Clears at (°C)"));
+    await fill(page, "dialog", { limit: "50", clearsAt: "55", duration: "10", timeUnit: "s" });
+    await walk.choose("Try on the last 7 days", "dialog");
+    await reads(page, ".rule-trial", "would have raised no alarm");
+    await walk.picture("walk-rule");
+    await walk.choose("Save rule", "dialog");
+    await reads(page, ".rules", "Supply temperature below 50 °C for 10 s");
+    expect(walk.type()).toContain("cold-supply");
+
+    demo.press("s");
+    await walk.typeUntil("station Harbour");
+    await walk.open("Today › Alarms");
+    await reads(page, ".alarms", "Station Harbour: supply temperature below 50 °C");
+    expect(await page.$$(".alarms tbody tr")).toHaveLength(1);
+    await press(page, "Station Harbour", ".alarms");
+    await reads(page, ".line-chart", "Limit 50 °C");
+    await walk.choose("Acknowledge");
+    await answer(page, { note: "Li drives to Harbour" });
+    await reads(page, "aside", "Li drives to Harbour");
+    await walk.picture("walk-alarm");
+
+    demo.press("s");
+    await walk.typeUntil("ended");
+    await reads(page, ".alarm-state", walk.named("Ended"));
+    expect(walk.blocksLeft).toBe(0);
+    await page.close();
+    await demo.stop();
+    await demo.prints("\nas promised");
+  }, 180_000);
 });
 
 describe("in Chinese", () => {
