@@ -1,7 +1,7 @@
-//! "The network now" of the whole city: how long an answer takes, and what an open page costs the leader.
+//! Watching the whole city live: how long "now" takes, and what alarm rules and an open page cost the leader and the node that answers.
 //!
 //! ```text
-//!   whole slots without any page | as many with Today's "now" and its curve open on the leader
+//!   whole slots without rules and pages | a station fails | as many with the rules, and Today's "now" and its curve open on a follower
 //! ```
 
 use std::time::Duration;
@@ -29,10 +29,17 @@ const GROWTH_MAX: f64 = 1.1;
 
 #[derive(Debug, Serialize)]
 pub(super) struct Now {
+    pub(super) station: StationAlarm,
     times: Times,
-    /// What the leader took.
-    without: Taken,
-    with: Taken,
+    without: Cost,
+    with: Cost,
+}
+
+/// What two nodes took in the same time.
+#[derive(Debug, Serialize)]
+struct Cost {
+    leader: Taken,
+    follower: Taken,
 }
 
 /// `None` for no slots.
@@ -42,16 +49,22 @@ pub(super) async fn measure(rig: &mut Rig, receiver: &AlarmReceiver, slots: u32)
     }
     let name = rig.leader().await?;
     let leader = rig.cluster.up().find(|node| node.name == name).context("the leader does not run")?;
-    let watched = [Watched { pid: leader.pid().context("the leader has no process")?, name }];
+    let follower = super::follower(rig).await?;
+    let watch = |node: &Node| anyhow::Ok(Watched { name: node.name.clone(), pid: node.pid().context("no process")? });
+    let watched = [watch(leader)?, watch(follower)?];
     let span = Duration::from_secs(u64::from(slots * rig.plant.interval_s));
-    let taken = async || usage::watch(&watched, Instant::now() + span).await?.processes.pop().context("no usage");
+    let taken = async || {
+        let usage = usage::watch(&watched, Instant::now() + span).await?;
+        let [leader, follower] = usage.processes.try_into().ok().context("two nodes were watched")?;
+        anyhow::Ok(Cost { leader, follower })
+    };
     let without = taken().await?;
     let mut station = rules::fail_station(rig, receiver).await?;
     let follower = super::follower(rig).await?;
     let mut times = Times::default();
     let with = tokio::select! {
         with = taken() => with?,
-        failed = keep_open(leader, rig.plant.meters(), &mut times) => return failed.map(|()| None),
+        failed = keep_open(follower, rig.plant.meters(), &mut times) => return failed.map(|()| None),
     };
     station.alarms = rules::count_alarms(receiver);
     Ok(Some(Now { station, times, without, with }))
@@ -87,7 +100,7 @@ impl Now {
     /// Each with whether it was reached.
     pub fn aims(&self, meters: u32) -> [(String, Option<bool>); 4] {
         let most_ms = if meters <= 100_000 { 1_000 } else { 3_000 };
-        let is_small = |of: fn(&Taken) -> f64| Some(of(&self.with) <= GROWTH_MAX * of(&self.without));
+        let is_small = |of: fn(&Taken) -> f64| Some(of(&self.with.leader) <= GROWTH_MAX * of(&self.without.leader));
         [
             self.station.aim(),
             (format!("\"now\" within {most_ms} ms"), self.times.longest(NEW).map(|ms| ms <= most_ms)),
@@ -102,7 +115,11 @@ impl Now {
     /// For people.
     pub fn table(&self) -> Vec<String> {
         let cost = |it: &Taken| format!("{:.1} s of CPU, {} MB", it.cpu_s, it.last_bytes / 1_000_000);
-        let leader = format!("leader       without \"now\" {}   with it {}", cost(&self.without), cost(&self.with));
-        [vec![leader], self.times.table()].concat()
+        let row = |node: &str, without: &Taken, with: &Taken| {
+            format!("{node:<12} without rules and \"now\" {}   with them {}", cost(without), cost(with))
+        };
+        let leader = row("leader", &self.without.leader, &self.with.leader);
+        let follower = row("follower", &self.without.follower, &self.with.follower);
+        [vec![self.station.row(), leader, follower], self.times.table()].concat()
     }
 }
