@@ -1,4 +1,4 @@
-//! The network now: main meters, stale meters, areas and the curve.
+//! The network now: main meters, stale meters, areas, alarms and the curve.
 
 use protocol::api::admin as api;
 use protocol::api::admin::heat_client::HeatClient;
@@ -7,6 +7,7 @@ use tonic::Code;
 use super::answer;
 use super::town::{KWH, Town};
 use crate::harness::access::Console;
+use crate::harness::eventually;
 
 const COLUMNS: &str = "energy_joule, volume_millilitre, power_milliwatt, flow_millilitre_per_hour, supply_milli_celsius, \
                        return_milli_celsius, valve, extra";
@@ -123,8 +124,30 @@ async fn the_network_now_counts_each_kilowatt_once_and_no_stale_meter_as_zero() 
     assert_eq!(course(&station.points), [Some(50.0), None, Some(16.0), Some(15.0)]);
     assert_eq!((course(&station.previous_points).pop(), station.meters), (Some(Some(50.0)), 1));
 
+    store(&town, &[("b1", 0, reported(0, 100, 0))]);
+    assert_eq!(powers(south, "household=1").await, "1 stale - 0/1", "a supply of 0.00 °C is a broken sensor's");
+
     let each_minute = (60..120).map(|minutes| ("fast", minutes, reported(2, 100, 70)));
     store(&town, &Vec::from_iter(each_minute.chain([("fast", 0, reported(4, 100, 70))])));
     assert_eq!(course(&curve(&town, "station=W").await.points), [None, Some(2.0), Some(4.0)]);
     assert!(town.run("heat now --for station=W --by time -o csv").lines().count() > 2 * 96);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_alarm_of_a_station_puts_it_first_and_shows_on_every_place_in_it() {
+    let Some(town) = Town::open(1, "").await else { return };
+    let warm = ["main", "a1", "a2", "a3", "a4", "a5"].map(|meter| (meter, 5, reported(3, 100, 70)));
+    let cold = ["b1", "b2"].map(|meter| (meter, 5, reported(0, 100, 30)));
+    store(&town, &[&warm[..], &cold[..]].concat());
+    town.run("alarm rule set cold --quantity supply_temp --below 50 --duration 0s --severity critical");
+    let all = &town.heat();
+    let is_raised = || async { now(all, "station=S").await.ok()?.alarms.pop() };
+    assert_eq!(eventually("the station has an alarm", is_raised).await.severity, "critical");
+    let plant = now(all, "").await.expect("the plant");
+    let states = Vec::from_iter(plant.places.iter().map(|it| (it.name.as_str(), it.state.as_str(), it.open_alarms)));
+    assert_eq!(states, [("S", "critical", 1), ("N", "ok", 0)]);
+    assert_eq!(powers(all, "station=S,building=2").await, "2 critical 0 2/2, 1 critical 0 1/1, 2 critical 0 1/1");
+    let north = HeatClient::new(town.console_of("north", "--role viewer --area station=N"));
+    let alarms = now(&north, "").await.expect("the area").alarms;
+    assert!(alarms.iter().all(|alarm| !alarm.parameters.contains_key("rule")), "{alarms:?}");
 }

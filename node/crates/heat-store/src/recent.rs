@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use heat::now::{Reading, STEP};
+use heat::present::PresentValues;
 use mysql::extra;
 use mysql::meter_sets::{among, around};
 use mysql_async::{Row, Value};
@@ -13,11 +14,7 @@ use sql::connection::{DatabaseError, as_ms, cell, millis};
 use crate::samples::CLOSED;
 use crate::store::HeatStore;
 
-/// A device that reports one of these is on a radiator, and feels that more than the room.
-const ON_RADIATOR: [ExtraQuantity; 3] =
-    [ExtraQuantity::RadiatorTemp, ExtraQuantity::ValvePercent, ExtraQuantity::AllocatorUnits];
-
-/// The columns of the table `reading` as `r` that [`reading`] takes.
+/// The columns of the table `reading` as `r` that [`reading`] takes. Only a device without registers needs `extra`.
 fn columns(quality: &str) -> String {
     format!(
         "r.meter_id, {}, {}, {quality} AS quality, CRC32(r.identity) AS device, r.energy_joule, r.volume_millilitre, \
@@ -29,34 +26,35 @@ fn columns(quality: &str) -> String {
     )
 }
 
-fn room_temperature(extra: &[u8]) -> Option<i64> {
-    let extra = extra::parse(Some(extra))?;
-    let is_on_radiator = ON_RADIATOR.iter().any(|quantity| extra.contains_key(quantity.name()));
-    extra.get(ExtraQuantity::RoomTemp.name())?.as_i64().filter(|_| !is_on_radiator)
+fn present_values(row: &Row) -> Option<PresentValues> {
+    let extra = extra::parse(cell::<Option<Vec<u8>>>(row, "extra")?.as_deref()).unwrap_or_default();
+    let of_extra = |quantity: ExtraQuantity| extra.get(quantity.name())?.as_i64();
+    let is_allocator = of_extra(ExtraQuantity::AllocatorUnits).is_some();
+    Some(PresentValues {
+        power: cell(row, "power_milliwatt")?,
+        flow: cell(row, "flow_millilitre_per_hour")?,
+        supply: cell(row, "supply_milli_celsius")?,
+        return_: cell(row, "return_milli_celsius")?,
+        difference: cell(row, "difference_millikelvin")?,
+        room: of_extra(ExtraQuantity::RoomTemp).filter(|_| !is_allocator),
+        radiator: of_extra(ExtraQuantity::RadiatorTemp),
+        valve_percent: of_extra(ExtraQuantity::ValvePercent),
+        quality: Quality(cell(row, "quality")?),
+        ..PresentValues::default()
+    })
 }
 
 /// A reading with its meter.
 fn reading(row: &Row) -> Option<(u64, Reading)> {
-    let supply: Option<i64> = cell(row, "supply_milli_celsius")?;
-    let return_: Option<i64> = cell(row, "return_milli_celsius")?;
     let reading = Reading {
         slot: cell(row, "slot_ms")?,
         read_at: cell(row, "read_at_ms")?,
-        quality: Quality(cell(row, "quality")?),
         device: cell(row, "device")?,
         energy: cell(row, "energy_joule")?,
         volume: cell(row, "volume_millilitre")?,
         has_cooling_energy: cell::<Option<i64>>(row, "cooling_energy_joule")?.is_some(),
-        power: cell(row, "power_milliwatt")?,
-        flow: cell(row, "flow_millilitre_per_hour")?,
-        supply,
-        return_,
-        difference: supply
-            .zip(return_)
-            .map(|(supply, return_)| supply - return_)
-            .or(cell(row, "difference_millikelvin")?),
-        room: cell::<Option<Vec<u8>>>(row, "extra")?.as_deref().and_then(room_temperature),
         is_closed: cell::<Option<u8>>(row, "valve")? == Some(CLOSED),
+        ..Reading::of(&present_values(row)?)
     };
     Some((cell(row, "meter_id")?, reading))
 }

@@ -2,14 +2,14 @@
 
 use heat::now::{Counted, Tally};
 
+use super::curve::Source;
 use super::meters::Path;
 
 /// The state of some meters, and which of them a curve is made of.
 #[derive(Debug, Default)]
 pub(super) struct Branch {
     pub tally: Tally,
-    /// By their numbers in the survey.
-    pub sources: Vec<u32>,
+    pub sources: Vec<Source>,
 }
 
 #[derive(Debug, Default)]
@@ -33,10 +33,17 @@ pub(super) struct Summit {
     pub unplaced: Tally,
 }
 
+/// In no order. The longer list is not copied: it may have most meters of the plant.
+fn joined(one: Vec<Source>, other: Vec<Source>) -> Vec<Source> {
+    let (mut longer, shorter) = if one.len() < other.len() { (other, one) } else { (one, other) };
+    longer.extend(shorter);
+    longer
+}
+
 impl Branch {
-    fn add(&mut self, tally: Tally, sources: impl IntoIterator<Item = u32>) {
-        self.tally += tally;
-        self.sources.extend(sources);
+    fn add(&mut self, other: Self) {
+        self.tally += other.tally;
+        self.sources = joined(std::mem::take(&mut self.sources), other.sources);
     }
 }
 
@@ -46,8 +53,7 @@ impl OpenPlace<'_> {
         let sources = match Counted::of(&own.tally, &below.tally) {
             Counted::Below if !below.sources.is_empty() => below.sources,
             Counted::Own | Counted::Below => own.sources,
-            Counted::Both if below.sources.is_empty() => own.sources,
-            Counted::Both => [own.sources, below.sources].concat(),
+            Counted::Both => joined(own.sources, below.sources),
         };
         Branch { tally: Tally::of_place(own.tally, below.tally), sources }
     }
@@ -58,21 +64,22 @@ impl<'r, F: FnMut(&Path<'r>, &Path<'r>, &Tally)> Ascent<'r, F> {
         Self { plant: OpenPlace::default(), open: Vec::new(), take }
     }
 
-    pub fn add(&mut self, path: Path<'r>, meter: Tally, source: Option<u32>) {
+    pub fn add(&mut self, path: Path<'r>, meter: Branch) {
         let shared = self.lowest().path.shared_with(&path).depth();
         self.close_below(shared);
         let places = (shared + 1..=path.depth()).map(|depth| (depth, path.top(depth)));
         let places = places.filter(|(depth, place)| place.depth() == *depth);
         self.open.extend(places.map(|(_, path)| OpenPlace { path, ..OpenPlace::default() }));
-        self.lowest().own.add(meter, source);
+        self.lowest().own.add(meter);
     }
 
     pub fn finish(mut self) -> Summit {
         self.close_below(0);
         // A meter without any place is not the main meter of the plant.
         let OpenPlace { own, below: mut total, .. } = self.plant;
-        total.add(own.tally, own.sources);
-        Summit { total, unplaced: own.tally }
+        let unplaced = own.tally;
+        total.add(own);
+        Summit { total, unplaced }
     }
 
     fn lowest(&mut self) -> &mut OpenPlace<'r> {
@@ -82,10 +89,10 @@ impl<'r, F: FnMut(&Path<'r>, &Path<'r>, &Tally)> Ascent<'r, F> {
     fn close_below(&mut self, depth: usize) {
         while let Some(place) = self.open.pop_if(|place| place.path.depth() > depth) {
             let path = place.path;
-            let Branch { tally, sources } = place.close();
+            let branch = place.close();
             let parent = self.open.last_mut().unwrap_or(&mut self.plant);
-            (self.take)(&path, &parent.path, &tally);
-            parent.below.add(tally, sources);
+            (self.take)(&path, &parent.path, &branch.tally);
+            parent.below.add(branch);
         }
     }
 }

@@ -11,9 +11,9 @@ use heat::now::{Curve, Pace, Point, Reading, STEP};
 use heat_store::HeatStore;
 use mysql::DatabaseError;
 use protocol::api::admin as api;
-use raft_store::state::registry::{Meter, Registry};
+use protocol::meter::MeterId;
 
-use super::meters::{Paces, Path};
+use super::meters::Path;
 use super::reply::{cubic_metres, kilowatts, thousandths};
 use super::survey::Survey;
 
@@ -39,26 +39,38 @@ struct Stratum {
     sampled: Vec<u64>,
 }
 
-/// Whether a meter with this last reading has anything to add.
-pub(super) fn is_source(last: &Reading, now: u64) -> bool {
-    last.is_of_network() && last.at() + 2 * DAY >= now
+/// A meter that may be sampled.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Source {
+    meter: u64,
+    depth: u8,
+    interval_s: u32,
+}
+
+impl Source {
+    /// `None` if a meter with this `last` reading has nothing to add.
+    pub fn of(meter: MeterId, path: &Path<'_>, pace: Pace, last: &Reading, now: u64) -> Option<Self> {
+        let source =
+            Self { meter: meter.0, depth: path.depth() as u8, interval_s: (pace.interval / 1_000).max(1) as u32 };
+        (last.is_of_network() && last.at() + 2 * DAY >= now).then_some(source)
+    }
 }
 
 impl Sample {
     /// Takes the meters whose ids have the lowest hashes, so that the sample stays the same from call to call.
-    pub fn of<'r>(registry: &'r Registry, sources: impl Iterator<Item = &'r Meter>, paces: &mut Paces<'_>) -> Self {
+    pub fn of(sources: Vec<Source>) -> Self {
         let hasher = BuildHasherDefault::<DefaultHasher>::default();
-        let mut kinds = BTreeMap::<(usize, Pace), (usize, BinaryHeap<(u64, u64)>)>::new();
-        for meter in sources {
-            let (count, lowest) = kinds.entry((Path::of(registry, meter).depth(), paces.of(meter))).or_default();
+        let mut kinds = BTreeMap::<(u8, u32), (usize, BinaryHeap<(u64, u64)>)>::new();
+        for Source { meter, depth, interval_s } in sources {
+            let (count, lowest) = kinds.entry((depth, interval_s)).or_default();
             *count += 1;
-            lowest.push((hasher.hash_one(meter.id.0), meter.id.0));
+            lowest.push((hasher.hash_one(meter), meter));
             if lowest.len() > SAMPLED_MAX {
                 lowest.pop();
             }
         }
-        let mut strata = Vec::from_iter(kinds.into_iter().map(|((_, pace), (meters, lowest))| Stratum {
-            pace,
+        let mut strata = Vec::from_iter(kinds.into_iter().map(|((_, interval_s), (meters, lowest))| Stratum {
+            pace: Pace { interval: u64::from(interval_s) * 1_000 },
             meters,
             sampled: lowest.into_sorted_vec().into_iter().map(|(_, id)| id).collect(),
         }));

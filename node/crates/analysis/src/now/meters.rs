@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, HashMap};
 use base::timetable::{Timetable, Zone};
 use billing::{BUILDING, Place};
 use heat::now::Pace;
-use protocol::meter::MeterId;
+use protocol::meter::{LineId, MeterId};
 use raft_store::state::State;
 use raft_store::state::plant::schedule::Schedule;
 use raft_store::state::registry::{Meter, PLACES, Registry};
@@ -18,14 +18,14 @@ const DAY: u64 = 86_400_000;
 pub(super) struct Path<'r>([&'r str; PLACES.len()]);
 
 impl<'r> Path<'r> {
-    pub fn of(registry: &'r Registry, meter: &'r Meter) -> Self {
-        let mut path = Self::default();
-        for (name, value) in registry.labels(meter) {
-            if let Some((_, level)) = PLACES.iter().zip(&mut path.0).find(|(level, _)| **level == name) {
+    /// With these labels in place of its own.
+    fn with(mut self, labels: impl Iterator<Item = (&'r str, &'r str)>) -> Self {
+        for (name, value) in labels {
+            if let Some((_, level)) = PLACES.iter().zip(&mut self.0).find(|(level, _)| **level == name) {
                 *level = value;
             }
         }
-        path
+        self
     }
 
     /// As [`Place::depth`].
@@ -49,15 +49,40 @@ impl<'r> Path<'r> {
     }
 }
 
+/// Where meters are. It remembers the last line, which the next meter mostly shares.
+pub(super) struct Paths<'r> {
+    registry: &'r Registry,
+    of_line: Option<(LineId, Path<'r>)>,
+}
+
+impl<'r> Paths<'r> {
+    pub const fn new(registry: &'r Registry) -> Self {
+        Self { registry, of_line: None }
+    }
+
+    pub fn of(&mut self, meter: &'r Meter) -> Path<'r> {
+        self.of_line.take_if(|(line, _)| *line != meter.line);
+        let (_, of_line) = self.of_line.get_or_insert_with(|| {
+            let labels = self.registry.lines.get(&meter.line).into_iter().flat_map(|line| &line.spec.labels);
+            (meter.line, Path::default().with(labels.map(|(name, value)| (name.as_str(), value.as_str()))))
+        });
+        of_line.with(meter.labels.iter())
+    }
+}
+
 /// Those of `meters` that are read, in the order of their places.
 pub fn in_place_order<'r>(registry: &'r Registry, meters: impl Iterator<Item = &'r Meter>) -> Vec<MeterId> {
+    let mut paths = Paths::new(registry);
+    let mut meters =
+        meters.filter(|meter| meter.enabled).map(|meter| (paths.of(meter).top(BUILDING), meter)).peekable();
     // The paths of all meters at once would take much memory.
     let mut buildings = BTreeMap::<Path<'_>, Vec<&Meter>>::new();
-    for meter in meters.filter(|meter| meter.enabled) {
-        buildings.entry(Path::of(registry, meter).top(BUILDING)).or_default().push(meter);
+    while let Some(&(building, _)) = meters.peek() {
+        let next_in_it = || meters.next_if(|(next, _)| *next == building).map(|(_, meter)| meter);
+        buildings.entry(building).or_default().extend(std::iter::from_fn(next_in_it));
     }
     let ids = |mut meters: Vec<&'r Meter>| {
-        meters.sort_by_cached_key(|meter| Path::of(registry, meter));
+        meters.sort_by_cached_key(|meter| paths.of(meter));
         meters.into_iter().map(|meter| meter.id)
     };
     buildings.into_values().flat_map(ids).collect()

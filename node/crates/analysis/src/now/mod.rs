@@ -3,10 +3,11 @@
 //! ```text
 //!   meters    the selected meters of the registry, in the order of their places
 //!   survey    reads their last readings, some thousands at a time; ascent: adds them up from the homes to the plant
-//!   reply     adds the open alarms, and puts the worst place first
+//!   reply     puts the worst place first; alarms: which open alarms concern a place
 //!   curve     the last two days of the meters that count, or of a sample of them
 //! ```
 
+mod alarms;
 mod ascent;
 mod curve;
 mod meters;

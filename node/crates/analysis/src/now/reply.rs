@@ -1,14 +1,15 @@
 //! A survey as a message, with the alarms that are open now.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use billing::Place;
 use heat::now::{Tally, Value};
 use protocol::api::admin as api;
 use raft_store::state::State;
-use raft_store::state::alarms::{Alarm, Severity, Trouble};
+use raft_store::state::alarms::{Alarm, Trouble};
 
+use super::alarms::{AlarmCounts, Alarmed, place_of, whole_place};
 use super::meters::Path;
 use super::survey::Survey;
 use crate::selection::narrowed;
@@ -17,8 +18,6 @@ use crate::selection::narrowed;
 const PLACES_MAX: usize = 10_000;
 const PLACES_USUAL: usize = 100;
 const ALARMS_MAX: usize = 5;
-/// An alarm that names one of these is about that thing, and not about all of its place.
-const DEVICES: [&str; 3] = ["meter", "line", "gateway"];
 
 /// The places directly within those of one depth. Of very many, only the worst are kept.
 #[derive(Debug)]
@@ -40,13 +39,6 @@ enum Condition {
     None,
 }
 
-/// Open alarms.
-#[derive(Debug, Clone, Copy, Default)]
-struct Alarmed {
-    open: u32,
-    critical: u32,
-}
-
 /// kW of mW, to the W.
 pub(super) fn kilowatts(milliwatts: f64) -> f64 {
     thousandths(milliwatts / 1_000.0)
@@ -60,13 +52,6 @@ pub(super) fn cubic_metres(millilitres: f64) -> f64 {
 /// The number that has so many whole thousandths.
 pub(super) fn thousandths(count: f64) -> f64 {
     count.round() / 1_000.0
-}
-
-impl Alarmed {
-    fn add(&mut self, trouble: &Trouble) {
-        self.open += 1;
-        self.critical += u32::from(trouble.severity == Severity::Critical);
-    }
 }
 
 impl Condition {
@@ -100,11 +85,6 @@ fn rank(tally: &Tally, alarms: Alarmed) -> impl Ord + use<> {
     let counts =
         [alarms.critical, tally.cold_homes(), alarms.open, tally.stale_mains, tally.stale, tally.closed_valves];
     (Condition::of(tally, alarms), Reverse(counts))
-}
-
-/// Where an alarm is, as [`Trouble::is_within`] sees it.
-fn place_of(trouble: &Trouble) -> Place {
-    Place::of(trouble.place.iter().chain(&trouble.thing))
 }
 
 impl Tiles {
@@ -163,14 +143,12 @@ impl Survey {
         describe: impl Fn(u64, &Alarm) -> api::Alarm,
     ) -> api::GetHeatNowReply {
         let asked = self.asked.as_ref();
-        let is_within = |trouble: &Trouble| asked.is_none_or(|asked| trouble.is_within(asked));
-        let mut of_all = Alarmed::default();
-        let mut by_place = BTreeMap::<Place, Alarmed>::new();
-        for trouble in open.iter().map(|(_, alarm)| &alarm.trouble).filter(|trouble| is_within(trouble)) {
-            of_all.add(trouble);
-            place_of(trouble).lineage().for_each(|place| by_place.entry(place).or_default().add(trouble));
-        }
-        let alarms_at = |place: &Place| by_place.get(place).copied().unwrap_or_default();
+        let is_concerned = |trouble: &Trouble| {
+            let lies_in = |whole: Place| self.place.as_ref().is_some_and(|place| place.top(whole.depth()) == whole);
+            asked.is_none_or(|asked| trouble.is_within(asked)) || whole_place(trouble).is_some_and(lies_in)
+        };
+        let mut worst = Vec::from_iter(open.iter().filter(|(_, alarm)| is_concerned(&alarm.trouble)));
+        let counts = AlarmCounts::of(worst.iter().map(|(_, alarm)| &alarm.trouble));
         let of_place = |place: &Place, tally: &Tally, alarms: Alarmed| {
             let (label, name) = place.levels().last().unwrap_or_default();
             let selector = narrowed(asked, place).to_string();
@@ -178,24 +156,16 @@ impl Survey {
         };
         let listed = self.lower_tiles.as_ref().filter(|_| request.descend).unwrap_or(&self.tiles);
         let mut tiles = Vec::from_iter(&listed.kept);
-        tiles.sort_by_cached_key(|(place, tally)| (rank(tally, alarms_at(place)), place.sort_key()));
+        tiles.sort_by_cached_key(|(place, tally)| (rank(tally, counts.at(place)), place.sort_key()));
         tiles.truncate(if request.limit == 0 { PLACES_USUAL } else { PLACES_MAX.min(request.limit as usize) });
-        let mut worst =
-            Vec::from_iter(open.iter().filter(|(_, it)| is_within(&it.trouble) || self.lies_in(&it.trouble)));
         worst.sort_by_key(|(number, it)| (Reverse(it.trouble.severity), it.acknowledged.is_some(), Reverse(*number)));
         api::GetHeatNowReply {
             at: self.at,
-            total: Some(of_place(&self.place.clone().unwrap_or_default(), &self.total, of_all)),
-            places: tiles.into_iter().map(|(place, tally)| of_place(place, tally, alarms_at(place))).collect(),
+            total: Some(of_place(&self.place.clone().unwrap_or_default(), &self.total, counts.all)),
+            places: tiles.into_iter().map(|(place, tally)| of_place(place, tally, counts.at(place))).collect(),
             places_total: listed.total,
             unplaced: self.unplaced.map(|tally| message(&tally, Alarmed::default())),
             alarms: worst.into_iter().take(ALARMS_MAX).map(|(number, alarm)| describe(*number, alarm)).collect(),
         }
-    }
-
-    /// Whether `trouble` is about a whole place that the asked one lies in.
-    fn lies_in(&self, trouble: &Trouble) -> bool {
-        let is_of_device = DEVICES.iter().any(|device| trouble.thing.contains_key(*device));
-        !is_of_device && self.place.as_ref().is_some_and(|place| place.is_within(&place_of(trouble)))
     }
 }

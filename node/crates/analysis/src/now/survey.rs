@@ -12,9 +12,9 @@ use raft_store::state::State;
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::{Meter, Registry};
 
-use super::ascent::{Ascent, Summit};
-use super::curve::{self, Sample};
-use super::meters::{Paces, Path};
+use super::ascent::{Ascent, Branch, Summit};
+use super::curve::{Sample, Source};
+use super::meters::{Paces, Path, Paths};
 use super::reply::Tiles;
 use crate::labels;
 use crate::selection::depth_of;
@@ -61,7 +61,8 @@ impl Survey {
         now: u64,
     ) -> Result<Self, DatabaseError> {
         let registry = &state.registry;
-        let path_of = |id: Option<&MeterId>| Some(Path::of(registry, registry.meter(*id?)?));
+        let mut paths = Paths::new(registry);
+        let mut path_of = |id: Option<&MeterId>| Some(paths.of(registry.meter(*id?)?));
         let ends = path_of(meters.first()).zip(path_of(meters.last()));
         let depth = asked.map_or(0, depth_of);
         // A place that has places within it, and all the meters.
@@ -72,21 +73,19 @@ impl Survey {
             lower_tiles.iter_mut().chain([&mut tiles]).for_each(|tiles| tiles.offer(path, parent, tally));
         });
         let mut paces = Paces::new(state, now);
-        let mut numbers = 0..;
         for ids in meters.chunks(METERS_AT_ONCE) {
             let meters = ids.iter().filter_map(|id| registry.meter(*id));
             let unread = |meter| Surveyed { meter, pace: paces.of(meter), last: None, earlier: Vec::new() };
             let mut batch = Vec::from_iter(meters.map(unread));
             read_last(store, &mut batch).await?;
             read_earlier(store, &mut batch, now).await?;
-            for (it, number) in batch.iter().zip(&mut numbers) {
-                let path = Path::of(registry, it.meter);
-                let is_source = it.last.is_some_and(|last| curve::is_source(&last, now));
-                ascent.add(path, it.tally(registry, &path, now), is_source.then_some(number));
+            for it in batch {
+                let path = paths.of(it.meter);
+                let source = it.last.and_then(|last| Source::of(it.meter.id, &path, it.pace, &last, now));
+                ascent.add(path, Branch { tally: it.tally(registry, &path, now), sources: Vec::from_iter(source) });
             }
         }
         let Summit { total, unplaced } = ascent.finish();
-        let sources = total.sources.iter().filter_map(|number| registry.meter(*meters.get(*number as usize)?));
         Ok(Self {
             at: now,
             meters: meters.len(),
@@ -98,7 +97,7 @@ impl Survey {
             unplaced: ends.is_some_and(|(first, _)| first.depth() == 0).then_some(unplaced),
             tiles,
             lower_tiles,
-            sample: Sample::of(registry, sources, &mut paces),
+            sample: Sample::of(total.sources),
         })
     }
 }

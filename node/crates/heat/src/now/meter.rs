@@ -3,6 +3,7 @@
 use protocol::meter::{Quality, booked_at, true_at};
 
 use super::values::{Value, Values};
+use crate::present::{PresentValues, Quantity};
 use crate::{DAILY, HOUR, MINUTE, physics};
 
 /// The weight of temperatures whose flow is not known: that of a home, mL/h.
@@ -27,7 +28,7 @@ pub struct Reading {
     pub slot: u64,
     pub read_at: u64,
     pub quality: Quality,
-    /// Differs between two devices, and between two units of their registers.
+    /// Differs between two devices.
     pub device: u32,
     pub energy: Option<i64>,
     pub volume: Option<i64>,
@@ -41,6 +42,8 @@ pub struct Reading {
     /// Only of a room sensor.
     pub room: Option<i64>,
     pub is_closed: bool,
+    /// Its energy register stands still then, whatever heat passes.
+    pub has_broken_sensor: bool,
 }
 
 /// How fast the registers rose between two readings.
@@ -67,6 +70,24 @@ impl Pace {
 }
 
 impl Reading {
+    /// With the flags and the valid values of `sent`, and nothing else. A device on a radiator feels that more than the room.
+    pub fn of(sent: &PresentValues) -> Self {
+        let supply = sent.valid(Quantity::SupplyTemp);
+        let return_ = sent.valid(Quantity::ReturnTemp);
+        let is_on_radiator = sent.radiator.is_some() || sent.valve_percent.is_some();
+        Self {
+            quality: sent.quality,
+            power: sent.valid(Quantity::Power),
+            flow: sent.valid(Quantity::Flow),
+            supply,
+            return_,
+            difference: sent.valid(Quantity::TempDifference),
+            room: sent.valid(Quantity::RoomTemp).filter(|_| !is_on_radiator),
+            has_broken_sensor: supply != sent.supply || return_ != sent.return_,
+            ..Self::default()
+        }
+    }
+
     pub const fn at(&self) -> u64 {
         true_at(self.quality, self.slot, self.read_at)
     }
@@ -81,7 +102,8 @@ impl Reading {
 
     /// Meters of water and of cooling are none, nor are allocators and sensors.
     pub const fn is_of_heat_meter(&self) -> bool {
-        let measures_heat = self.power.is_some() || self.has_water() && self.difference.is_some();
+        let measures_heat =
+            self.power.is_some() || self.has_water() && (self.difference.is_some() || self.has_broken_sensor);
         let lacks_its_energy = self.volume.is_some() && self.quality.has(Quality::INVALID_VALUE);
         self.energy.is_some() || !self.has_cooling_energy && (measures_heat || lacks_its_energy)
     }
@@ -117,7 +139,7 @@ impl Reading {
         let (first, between) = earlier.get(self.reference(earlier, pace)?..)?.split_first()?;
         let span = self.at() - first.at();
         let is_changed = between.iter().chain([self]).any(|it| it.quality.0 & Quality::CHANGES.0 != 0);
-        let is_doubted = self.quality.0 & DOUBTED.0 != 0;
+        let is_doubted = self.quality.0 & DOUBTED.0 != 0 || self.has_broken_sensor;
         if is_changed || is_doubted || first.device != self.device || span > pace.span_max() {
             return None;
         }
@@ -208,6 +230,7 @@ pub(super) mod tests {
             flagged(Quality::JUMP),
             flagged(Quality::METER_ERROR),
             registers(27 * HOUR, 104),
+            Reading { has_broken_sensor: true, ..registers(HOUR, 100) },
         ] {
             assert_eq!(kilowatts(&[first, last]), None, "{last:?}");
         }
