@@ -9,11 +9,11 @@ import { words } from "../language/words";
 const EVERY_MS = 10_000;
 
 const w = words({
-  unknown: ["Whether an alarm is open is not known", "告警状态未知", "Ob ein Alarm offen ist, ist nicht bekannt"],
-  none: ["No alarm is open", "当前无告警", "Kein Alarm ist offen"],
+  unknown: ["Whether an alarm is open is not known", "报警状态未知", "Ob ein Alarm offen ist, ist nicht bekannt"],
+  none: ["No alarm is open", "当前无报警", "Kein Alarm ist offen"],
   open: (n: number, critical: number) => [
     `${counted(n, "open alarm")}, ${number(critical)} critical`,
-    `${number(n)} 条告警，${number(critical)} 条严重`,
+    `${number(n)} 条报警，${number(critical)} 条严重`,
     `${counted(n, "offener Alarm", "offene Alarme")}, ${number(critical)} kritisch`,
   ],
 });

@@ -29,11 +29,11 @@ export const w = words({
   stale: ["Stale", "数据过期", "Veraltet"],
   warning: ["Warning", "警告", "Warnung"],
   ok: ["OK", "正常", "OK"],
-  alarms: (n: number) => [counted(n, "open alarm"), `${number(n)} 条告警`, counted(n, "offener Alarm", "offene Alarme")],
+  alarms: (n: number) => [counted(n, "open alarm"), `${number(n)} 条报警`, counted(n, "offener Alarm", "offene Alarme")],
   alarmsWithCritical: (n: number, critical: number) =>
     n === critical
-      ? [counted(n, "critical alarm"), `${number(n)} 条严重告警`, counted(n, "kritischer Alarm", "kritische Alarme")]
-      : [`${number(n)} open alarms, ${number(critical)} critical`, `${number(n)} 条告警，${number(critical)} 条严重`, `${number(n)} offene Alarme, ${number(critical)} kritisch`],
+      ? [counted(n, "critical alarm"), `${number(n)} 条严重报警`, counted(n, "kritischer Alarm", "kritische Alarme")]
+      : [`${number(n)} open alarms, ${number(critical)} critical`, `${number(n)} 条报警，${number(critical)} 条严重`, `${number(n)} offene Alarme, ${number(critical)} kritisch`],
   taken: (user: string) => [`with ${user}`, `${user} 处理中`, `bei ${user}`],
   coldHomes: (n: number) => [counted(n, "cold home"), `${number(n)} 户室温偏低`, counted(n, "kalte Wohnung", "kalte Wohnungen")],
   closedValves: (n: number) => [counted(n, "closed valve"), `${number(n)} 个阀门关闭`, counted(n, "Ventil geschlossen", "Ventile geschlossen")],
