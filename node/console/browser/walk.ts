@@ -2,12 +2,14 @@
 import { type SpawnSyncReturns, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { setTimeout } from "node:timers/promises";
 import type { Page } from "puppeteer-core";
 import { expect } from "vitest";
 import { type Demo, HEARTH } from "./demo";
 import { isLoaded, press } from "./visitor";
 
 export const PATIENCE_MS = 90_000;
+const LINGER_MS = 75_000;
 
 function manual(name: string): string {
   return readFileSync(new URL(`../../../docs/walks/${name}.md`, import.meta.url), "utf8");
@@ -81,6 +83,11 @@ export class Walk {
 
   get blocksLeft(): number {
     return this.blocks.length;
+  }
+
+  /** Takes as long as a reader would, so that the curves in pictures have some length. A test goes on at once. */
+  async linger(): Promise<void> {
+    if (process.env.PICTURES) await setTimeout(LINGER_MS);
   }
 
   async picture(name: string): Promise<void> {

@@ -182,12 +182,18 @@ describe("on the live screen", () => {
     await reads(page, ".rules", "Supply temperature below 50 °C for 10 s");
     expect(walk.type()).toContain("cold-supply");
 
+    await walk.linger();
+    await walk.open("Today");
+    await reads(page, ".now-head", walk.named("The network now"));
     demo.press("s");
     await walk.typeUntil("station Harbour");
-    await walk.open("Today › Alarms");
-    await reads(page, ".alarms", "Station Harbour: supply temperature below 50 °C");
-    expect(await page.$$(".alarms tbody tr")).toHaveLength(1);
-    await press(page, "Station Harbour", ".alarms");
+    await reads(page, ".tile.is-critical", `north${walk.named("Critical")}`);
+    await page.waitForSelector(".alarm-dot.is-critical");
+    await reads(page, ".now-alarms", "Station Harbour: supply temperature below 50 °C");
+    expect(await page.$$(".now-alarms ::-p-text(cold-supply)")).toHaveLength(1);
+    await walk.linger();
+    await walk.picture("walk-now");
+    await press(page, "Station Harbour", ".now-alarms");
     await reads(page, ".line-chart", "Limit 50 °C");
     await walk.choose("Acknowledge");
     await answer(page, { note: "Li drives to Harbour" });
@@ -201,7 +207,7 @@ describe("on the live screen", () => {
     await page.close();
     await demo.stop();
     await demo.prints("\nas promised");
-  }, 180_000);
+  }, 300_000);
 });
 
 describe("in Chinese", () => {

@@ -68,7 +68,7 @@ function Shown({ alarm, onChanged }: { alarm: Alarm; onChanged: () => void }) {
         <Say kind={markOf(alarm)}>
           <b>{isOpen ? severityName(alarm.severity) : w.ended}</b>
         </Say>
-        <span>{stateText(alarm)}</span>
+        <span>{isOpen && alarm.acknowledgedAt ? w.acknowledged(stateText(alarm)) : stateText(alarm)}</span>
         {alarm.silencedUntil > 0 && <span class="dim">{w.silencedUntil(when(alarm.silencedUntil))}</span>}
       </p>
       <div class="pane r alarm">

@@ -41,6 +41,7 @@ export const w = words({
   alarm: (number: string) => [`Alarm ${number}`, `报警 ${number}`, `Alarm ${number}`],
   opened: ["Raised", "报警时间", "Ausgelöst"],
   endedAt: ["Ended", "结束时间", "Beendet"],
+  acknowledged: (by: string) => [`acknowledged by ${by}`, `已确认：${by}`, `quittiert von ${by}`],
   handled: ["Acknowledged by", "处理人", "Quittiert von"],
   rule: ["Rule", "规则", "Regel"],
   meter: ["Meter", "热表", "Zähler"],
