@@ -891,10 +891,11 @@ fn entries_about_alarm_rules_and_states_with_them_stay_readable_and_are_written_
     };
     let trouble = raft_store::state::alarms::Trouble { code: "rule-broken".into(), ..alarm.trouble };
     let changes = vec![
-        AlarmChange::OpenAt { trouble, is_told: true, opened_at: UnixMillis(32) },
+        AlarmChange::OpenAt { trouble: trouble.clone(), is_told: true, opened_at: UnixMillis(32) },
         AlarmChange::Retime { number, since: UnixMillis(33), opened_at: UnixMillis(34) },
         AlarmChange::Remind { number: state.alarms.last_number + 1 },
         AlarmChange::EndAt { number, ended_at: UnixMillis(35) },
+        AlarmChange::AddEnded { trouble, opened_at: UnixMillis(29), ended_at: UnixMillis(30) },
     ];
     for (name, entry) in [
         ("set-alarm-rule", Entry::SetAlarmRule { name: "cold".into(), rule: Some(rule) }),

@@ -140,31 +140,46 @@ async fn the_alarms_follow_the_stored_readings_and_a_backlog_notifies_only_of_wh
     admin.run(&format!("alarm rule set cold-supply {COLD_SUPPLY}"));
     // Over by the time it arrives; a broken sensor; too short; and one that holds across a gap and a broken sensor.
     town.send(0, [1], 0, &[40.0, 40.0, 40.0, 40.0, 52.0, 55.0]).await;
+    town.expect(admin, &["meter 1: 0 3 5"]).await;
     town.send(0, [2], 0, &[70.0, 0.0, 0.0, 0.0, 0.0, 0.0]).await;
     town.send(0, [3], 0, &[40.0, 40.0, 40.0, 50.0, 40.0, 40.0]).await;
     town.send(0, [4], 0, &[70.0, gap, 40.0, gap, 99.98, 40.0, 99.98]).await;
-    town.expect(admin, &["meter 4: 2 5 -"]).await;
+    town.expect(admin, &["meter 1: 0 3 5", "meter 4: 2 5 -"]).await;
     assert_eq!(town.dry_run(COLD_SUPPLY), ["meter 1: 0 3 5", "meter 4: 2 5 -"]);
 
     // Late readings move the alarm's start, and then show that there was none.
     town.send(0, [4], 1, &[40.0]).await;
-    town.expect(admin, &["meter 4: 1 5 -"]).await;
+    town.expect(admin, &["meter 1: 0 3 5", "meter 4: 1 5 -"]).await;
     town.send(0, [4], 3, &[70.0]).await;
-    town.expect(admin, &["meter 4: 1 5 6"]).await;
+    town.expect(admin, &["meter 1: 0 3 5", "meter 4: 1 5 6"]).await;
 
     // A second event is a second alarm, also where one delivery has the end of the first.
     town.send(0, [3], 6, &[40.0, 40.0]).await;
-    town.expect(admin, &["meter 4: 1 5 6", "meter 3: 4 7 -"]).await;
+    town.expect(admin, &["meter 1: 0 3 5", "meter 4: 1 5 6", "meter 3: 4 7 -"]).await;
     town.send(0, [3], 8, &[60.0, 60.0, 40.0, 40.0, 40.0, 40.0]).await;
-    let alarms = town.expect(admin, &["meter 4: 1 5 6", "meter 3: 4 7 8", "meter 3: 10 13 -"]).await;
+    let alarms = town.expect(admin, &["meter 1: 0 3 5", "meter 4: 1 5 6", "meter 3: 4 7 8", "meter 3: 10 13 -"]).await;
     town.expect_events(&["opened|4", "ended|4", "opened|3", "ended|3", "opened|3"]).await;
 
-    let request = format!(r#"{{"number": {}}}"#, alarms[1]["number"]);
+    let request = format!(r#"{{"number": {}}}"#, alarms[2]["number"]);
     let mut curl = crate::connect::curl(&town.network.nodes[0], "/api/v1/Alarms/GetCurve");
     let curve = crate::connect::json(&crate::connect::fetch(curl.args(["--data", &request])).1);
     assert_eq!((curve["limit"].as_f64(), curve["clears_at"].as_f64()), (Some(50.0), Some(55.0)));
     let values = Vec::from_iter(items(&curve["points"]).iter().filter_map(|point| point["value"].as_f64()));
     assert_eq!(values, [40, 40, 40, 50, 40, 40, 40, 40, 60, 60, 40, 40, 40, 40].map(f64::from));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_failure_that_was_over_when_its_readings_arrived_is_listed_as_one_alarm_and_not_sent() {
+    let Some(town) = Town::start(1, &[6, 6], "").await else { return };
+    let admin = &town.network.admin;
+    admin.run(&format!("alarm rule set cold-supply {COLD_SUPPLY}"));
+    // The newest readings overtake the backlog.
+    town.send(0, 1..=6, 8, &[70.0]).await;
+    town.send(0, 1..=6, 0, &[70.0, 30.0, 30.0, 30.0, 30.0, 30.0, 70.0]).await;
+    town.expect(admin, &["station S1: 1 4 6"]).await;
+    town.send(0, 7..=12, 0, &[30.0; 4]).await;
+    town.expect(admin, &["station S1: 1 4 6", "station S2: 0 3 -"]).await;
+    town.expect_events(&["opened|S2"]).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -71,6 +71,7 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] AlarmChange = al
     Sent { channel: String, upto: u64 },
     OpenAt { trouble: Trouble, is_told: bool, opened_at: u64 },
     EndAt { number: u64, ended_at: u64 },
+    AddEnded { trouble: Trouble, opened_at: u64, ended_at: u64 },
     Retime { number: u64, since: u64, opened_at: u64 },
     Remind { number: u64 },
 });

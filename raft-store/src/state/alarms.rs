@@ -266,6 +266,15 @@ pub enum AlarmChange {
         /// The time of the reading that ended it.
         ended_at: UnixMillis,
     },
+    /// Lists an alarm that was over when its readings arrived. Nobody is told of it.
+    AddEnded {
+        /// What was wrong.
+        trouble: Trouble,
+        /// The time of the reading that opened it.
+        opened_at: UnixMillis,
+        /// The time of the reading that ended it.
+        ended_at: UnixMillis,
+    },
     /// Corrects the times of an open alarm, after a late or changed reading.
     Retime {
         /// The alarm.
@@ -285,9 +294,11 @@ pub enum AlarmChange {
 impl AlarmChange {
     pub(super) const fn level(&self) -> FeatureLevel {
         match self {
-            Self::OpenAt { .. } | Self::EndAt { .. } | Self::Retime { .. } | Self::Remind { .. } => {
-                FeatureLevel::ALARM_RULES
-            }
+            Self::OpenAt { .. }
+            | Self::EndAt { .. }
+            | Self::AddEnded { .. }
+            | Self::Retime { .. }
+            | Self::Remind { .. } => FeatureLevel::ALARM_RULES,
             Self::Open { .. }
             | Self::Update { .. }
             | Self::Tell { .. }
@@ -357,6 +368,14 @@ impl Alarms {
             AlarmChange::End { number, part_of } => Ok(self.end(at, *number, End { at, part_of: part_of.clone() })),
             AlarmChange::EndAt { number, ended_at } => {
                 Ok(self.end(at, *number, End { at: *ended_at, part_of: String::new() }))
+            }
+            AlarmChange::AddEnded { trouble, opened_at, ended_at } => {
+                let end = Some(End { at: *ended_at, part_of: String::new() });
+                let alarm =
+                    Alarm { trouble: trouble.clone(), opened_at: *opened_at, end, acknowledged: None, is_told: false };
+                self.last_number += 1;
+                self.alarms.insert(self.last_number, alarm);
+                Ok(true)
             }
             AlarmChange::Retime { number, since, opened_at } => {
                 let retime = |alarm: &mut Alarm| {

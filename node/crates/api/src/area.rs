@@ -180,6 +180,7 @@ fn is_alarm_inside(visible: &State, state: &State, area: &Selector, change: &Ala
         | AlarmChange::End { .. }
         | AlarmChange::OpenAt { .. }
         | AlarmChange::EndAt { .. }
+        | AlarmChange::AddEnded { .. }
         | AlarmChange::Retime { .. }
         | AlarmChange::Remind { .. }
         | AlarmChange::AddChannel(_)

@@ -6,18 +6,15 @@ use heat::limits::{Cause, STATION, Scope, WITHHELD_MAX};
 use raft_store::state::alarms::{Alarm, AlarmChange, Alarms, Severity, Trouble};
 use raft_store::state::{State, UnixMillis};
 
-use super::WINDOW_MS;
 use super::watch::{Watch, WatchedRule};
 use super::wording::{self, limit_of, limit_of_alarm};
+use super::{QUIET_AWAITED_MS, QUIET_MS, WINDOW_MS};
 
 /// Open alarms of one rule, and of all rules, at most.
 const OF_RULE_MAX: usize = 100;
 const OF_RULES_MAX: usize = 250;
 /// Further room in both limits that only places get, so that single meters never crowd out a station.
 const ROOM_OF_PLACES: usize = 50;
-/// An alarm waits until its neighbours and its backlog have been quiet for so long, but not beyond the second time, ms.
-const QUIET_MS: u64 = 4_000;
-const QUIET_AWAITED_MS: u64 = 120_000;
 /// Counts and values in open alarms are written so often at most, ms.
 const UPDATE_EVERY_MS: u64 = 5_000;
 

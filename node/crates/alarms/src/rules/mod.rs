@@ -7,9 +7,11 @@
 //!   a new leader, rule or meter ------+--> history: read back until a reading that clears
 //! ```
 
+mod backlog;
 pub mod curve;
 mod decision;
 mod history;
+mod past;
 mod plant;
 pub mod trial;
 mod watch;
@@ -38,6 +40,9 @@ const HOUR_MS: u64 = 3_600_000;
 pub const DURATION_MAX_MS: u64 = 72 * HOUR_MS;
 /// How far a rule looks back when it is set, and a dry run too.
 const WINDOW_MS: u64 = 7 * 24 * HOUR_MS;
+/// An alarm waits until its neighbours and its backlog have been quiet for so long, but not beyond the second time, ms.
+const QUIET_MS: u64 = 4_000;
+const QUIET_AWAITED_MS: u64 = 120_000;
 const ROUND_EVERY: Duration = Duration::from_secs(1);
 /// After a rollback of the database, the spools get so long to give its readings back. That of a dead node may never do so.
 const REPLAY_AWAITED_MS: u64 = 120_000;
@@ -116,13 +121,16 @@ impl RuleWatcher {
         };
         follow_feed(&mut session, progress).await?;
         history::load(&mut session, &mut progress.watch, &state.alarms, Instant::now() + ROUND_EVERY).await?;
-        progress.session = Some(session);
 
         let state = self.cluster.state().state;
         if progress.watch.has_rules_of(&state) {
             self.propose(decision::decide(&mut progress.watch, &state.alarms, cluster_now())).await?;
             progress.watch.forget_ends();
+            let alarms = &self.cluster.state().state.alarms;
+            self.propose(backlog::past_alarms(&mut session, &mut progress.watch, alarms, cluster_now().0).await?)
+                .await?;
         }
+        progress.session = Some(session);
         Ok(())
     }
 
@@ -151,9 +159,9 @@ async fn follow_feed(session: &mut Session, progress: &mut Progress) -> Result<(
         let Some(last) = batches.last() else { return Ok(()) };
         let position = FeedPosition { offset: last.start.offset + last.keys.len() as u32, ..last.start };
         let now = cluster_now().0;
-        let next_readings = progress.watch.sort_out(batches.into_iter().flat_map(|batch| batch.keys), now);
-        for row in mysql::present_rows_with(session, &next_readings).await? {
-            progress.watch.take(&row, now);
+        let keys = progress.watch.watched(batches.into_iter().flat_map(|batch| batch.keys), now);
+        for row in mysql::present_rows_with(session, &keys).await? {
+            progress.watch.arrive(&row, now);
         }
         progress.position = Some(position);
         if position.batch >= end.batch {

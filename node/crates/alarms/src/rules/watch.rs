@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use heat::limits::{Limit, Scope, Standing};
+use heat::limits::{Limit, Reading, Scope, Standing, Verdict};
 use mysql::{CLOCK_TOLERANCE_MS, PresentRow, SlotKey};
 use raft_store::state::State;
 use raft_store::state::alarm_rules::{AlarmRule, AlarmRules};
@@ -14,6 +14,10 @@ use super::wording::limit_of;
 
 /// A reading that is stored later than this after it was read is part of a backlog, ms.
 const BACKLOG_AFTER_MS: u64 = 5 * 60_000;
+
+const fn is_backlog(row: &PresentRow, now: u64) -> bool {
+    row.read_at + BACKLOG_AFTER_MS < now
+}
 
 /// Meters are named by their positions in the plant's tree.
 #[derive(Debug, Default)]
@@ -43,6 +47,7 @@ pub(super) struct WatchedRule {
     pub unread: RoaringBitmap,
     /// The meters that have just completed the duration, or whose backlog is arriving.
     pub recent: BTreeMap<u32, RecentChange>,
+    pub backlog: Option<Backlog>,
     /// The slot that cleared, of each meter that has cleared since the last decision.
     pub ends: BTreeMap<u32, u64>,
     /// Since when each alarm is withheld, Unix ms.
@@ -56,6 +61,16 @@ pub(super) struct RecentChange {
     /// When the leader saw it, Unix ms.
     pub seen_at: u64,
     pub is_backlog: bool,
+}
+
+/// The readings of a backlog that break a rule.
+#[derive(Debug, Clone)]
+pub(super) struct Backlog {
+    pub meters: RoaringBitmap,
+    pub oldest_slot: u64,
+    /// When the leader saw the first of them, and the last backlog of their meters, Unix ms.
+    pub first_seen_at: u64,
+    pub last_seen_at: u64,
 }
 
 impl Watch {
@@ -104,25 +119,34 @@ impl Watch {
         self.newest.get(meter as usize).map_or(0, |newest| newest.slot)
     }
 
-    /// Returns those of the stored `keys` that continue their meters' series. The meters of the others become outdated.
-    pub fn sort_out(&mut self, keys: impl Iterator<Item = SlotKey>, now: u64) -> Vec<SlotKey> {
+    /// Those of `keys` that a rule judges, each once.
+    pub fn watched(&self, keys: impl Iterator<Item = SlotKey>, now: u64) -> Vec<SlotKey> {
         let judged_slots = now.saturating_sub(WINDOW_MS)..now + CLOCK_TOLERANCE_MS;
-        let watched = self.rules.iter().fold(RoaringBitmap::new(), |all, rule| all | rule.standing.selected());
-        let unread = self.unread();
-        let mut next_readings = Vec::new();
-        for key in keys.filter(|key| judged_slots.contains(&key.slot)) {
-            let Some(meter) = self.plant.tree.position(key.meter).filter(|meter| watched.contains(*meter)) else {
-                continue;
-            };
-            if key.slot > self.newest_slot(meter) && !unread.contains(meter) {
-                next_readings.push(key);
-            } else {
-                self.outdated.insert(meter);
+        let has_rule = |meter| self.rules.iter().any(|rule| rule.standing.selected().contains(meter));
+        let is_watched = |key: &SlotKey| {
+            judged_slots.contains(&key.slot) && self.plant.tree.position(key.meter).is_some_and(has_rule)
+        };
+        let mut watched = Vec::from_iter(keys.filter(is_watched));
+        watched.sort_unstable();
+        watched.dedup();
+        watched
+    }
+
+    /// Takes a reading that was just stored or changed. Unless it continues its meter's series, the meter becomes outdated.
+    pub fn arrive(&mut self, row: &PresentRow, now: u64) {
+        let Some(meter) = self.plant.tree.position(row.meter) else { return };
+        if is_backlog(row, now) {
+            // The volume before is not known here, so water is taken to flow.
+            let reading = Reading { has_volume_risen: Some(true), ..self.plant.season.reading(row, None) };
+            for rule in self.rules.iter_mut().filter(|rule| rule.standing.selected().contains(meter)) {
+                rule.note_backlog(meter, row.slot, rule.limit.judge(&reading), now);
             }
         }
-        next_readings.sort_unstable();
-        next_readings.dedup();
-        next_readings
+        if row.slot > self.newest_slot(meter) && self.rules.iter().all(|rule| !rule.unread.contains(meter)) {
+            self.take(row, now);
+        } else {
+            self.outdated.insert(meter);
+        }
     }
 
     /// The meters that some rule has not judged yet.
@@ -136,7 +160,7 @@ impl Watch {
         let Some(newest) = self.newest.get_mut(meter as usize) else { return };
         let reading = self.plant.season.reading(row, newest.volume);
         *newest = NewestReading { slot: row.slot, volume: row.volume };
-        let change = RecentChange { seen_at: now, is_backlog: row.read_at + BACKLOG_AFTER_MS < now };
+        let change = RecentChange { seen_at: now, is_backlog: is_backlog(row, now) };
         for rule in self.rules.iter_mut().filter(|rule| rule.standing.selected().contains(meter)) {
             let was_open = rule.standing.is_open(meter);
             rule.standing.take(meter, row.slot, rule.limit.judge(&reading), rule.limit.duration_ms);
@@ -183,14 +207,32 @@ impl WatchedRule {
             unread: selected.clone(),
             standing: Standing::new(selected),
             recent: BTreeMap::new(),
+            backlog: None,
             ends: BTreeMap::new(),
             withheld: HashMap::new(),
             updated_at: 0,
         }
     }
 
+    fn note_backlog(&mut self, meter: u32, slot: u64, verdict: Verdict, now: u64) {
+        if matches!(verdict, Verdict::Breaks(_)) {
+            let empty =
+                || Backlog { meters: RoaringBitmap::new(), oldest_slot: slot, first_seen_at: now, last_seen_at: now };
+            let backlog = self.backlog.get_or_insert_with(empty);
+            backlog.meters.insert(meter);
+            backlog.oldest_slot = backlog.oldest_slot.min(slot);
+        }
+        if let Some(backlog) = self.backlog.as_mut().filter(|backlog| backlog.meters.contains(meter)) {
+            backlog.last_seen_at = now;
+        }
+    }
+
     /// Takes over the meters that `known` has judged. `former_of` gives a meter's position there.
     fn inherit(&mut self, known: &Self, former_of: impl Fn(u32) -> Option<u32>) {
+        self.backlog = known.backlog.as_ref().map(|backlog| {
+            let has_backlog = |meter: &u32| former_of(*meter).is_some_and(|former| backlog.meters.contains(former));
+            Backlog { meters: self.unread.iter().filter(has_backlog).collect(), ..*backlog }
+        });
         let is_judged = |former: &u32| known.standing.selected().contains(*former) && !known.unread.contains(*former);
         for meter in std::mem::take(&mut self.unread) {
             let Some(former) = former_of(meter).filter(is_judged) else {
