@@ -12,6 +12,7 @@ test("Today shows the network now, renews itself, and leads to the place where a
   expect(await textOf(page, ".network-now")).not.toContain("closed valve");
 
   visitor.demo.hearth("command", "submit", "line-002-m001", "valve-close", "--yes", "--wait", "--reason", "unpaid");
+  visitor.demo.hearth("command", "submit", "line-002-m001", "read-now", "--wait");
   await reads(page, ".now-tiles", "1 closed valve");
   await isLoaded(page);
   await isUsable(page);

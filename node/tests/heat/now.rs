@@ -147,6 +147,10 @@ async fn the_alarm_of_a_station_puts_it_first_and_shows_on_every_place_in_it() {
     let states = Vec::from_iter(plant.places.iter().map(|it| (it.name.as_str(), it.state.as_str(), it.open_alarms)));
     assert_eq!(states, [("S", "critical", 1), ("N", "ok", 0)]);
     assert_eq!(powers(all, "station=S,building=2").await, "2 critical 0 2/2, 1 critical 0 1/1, 2 critical 0 1/1");
+    for home in 1..=5 {
+        town.run(&format!("meter set a{home} unit=1"));
+    }
+    assert_eq!(now(all, "station=N").await.expect("a station").places_total, 5, "the only unit is skipped too");
     let north = HeatClient::new(town.console_of("north", "--role viewer --area station=N"));
     let alarms = now(&north, "").await.expect("the area").alarms;
     assert!(alarms.iter().all(|alarm| !alarm.parameters.contains_key("rule")), "{alarms:?}");

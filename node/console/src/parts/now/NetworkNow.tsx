@@ -13,7 +13,7 @@ import { alarmText } from "../../codes/alarms";
 import { ago, atSecond, when } from "../../format/time";
 import { Greyed } from "../Greyed";
 import { Mark, Say } from "../Mark";
-import { placeText } from "../placeNames";
+import { placeName, placesOf, placeText } from "../placeNames";
 import { Curve } from "./Curve";
 import { EXAMPLE } from "./example";
 import { PresentValues } from "./PresentValues";
@@ -30,11 +30,15 @@ export function NetworkNow({ place = "" }: { place?: string }) {
   const { value, failure } = useAnswer((options) => api.heat.getHeatNow({ selector: place, limit, descend: true }, options), [place, limit], EVERY_MS);
   // The full screen hides what the shell says of a lost connection.
   const trouble = failure ? failureTitle(failure) : isStale.value && w.noAnswer;
+  const here = placesOf(place).at(-1);
   const toggleFullScreen = () => void (document.fullscreenElement ? document.exitFullscreen() : box.current?.requestFullscreen());
   return (
     <div class={`network-now sec live ${trouble ? "outdated" : ""}`} ref={box}>
       <div class="now-head">
-        <h2 class="h2">{place ? w.ofPlace : w.ofNetwork}</h2>
+        <h2 class="h2">
+          {here && <span class="now-place">{placeName(here.label, here.value)} · </span>}
+          {place ? w.ofPlace : w.ofNetwork}
+        </h2>
         {value?.total && <StateName state={value.total.state} />}
         {value && <span class="dim">{w.asOf(atSecond(value.at))}</span>}
         {value && document.fullscreenEnabled && (

@@ -88,6 +88,25 @@ pub fn in_place_order<'r>(registry: &'r Registry, meters: impl Iterator<Item = &
     buildings.into_values().flat_map(ids).collect()
 }
 
+/// The depth of the lowest place that has places within it, on the way down from `depth` through levels of only one place. `meters`
+/// are in the order of their places.
+pub(super) fn branching_depth(registry: &Registry, meters: &[MeterId], mut depth: usize) -> usize {
+    let mut paths = Paths::new(registry);
+    let mut all = meters.iter().filter_map(|id| Some(paths.of(registry.meter(*id)?)));
+    let Some(last) = all.next_back() else { return depth };
+    let above_last = last.top(last.depth().saturating_sub(1));
+    // The own meters of a place come before those of the places within.
+    for first in all.chain([last]) {
+        if first.depth() > depth {
+            depth = depth.max(first.shared_with(&above_last).depth());
+        }
+        if first.depth() > depth {
+            break;
+        }
+    }
+    depth
+}
+
 /// How often meters are read at present.
 pub(super) struct Paces<'s> {
     state: &'s State,

@@ -14,7 +14,7 @@ use raft_store::state::registry::{Meter, Registry};
 
 use super::ascent::{Ascent, Branch, Summit};
 use super::curve::{Sample, Source};
-use super::meters::{Paces, Path, Paths};
+use super::meters::{Paces, Path, Paths, branching_depth};
 use super::reply::Tiles;
 use crate::labels;
 use crate::selection::depth_of;
@@ -37,7 +37,7 @@ pub struct Survey {
     pub(super) total: Tally,
     pub(super) unplaced: Option<Tally>,
     pub(super) tiles: Tiles,
-    /// Those within the lowest place that has all the meters, where that is further down.
+    /// Those of the first level that has several places, where that is further down.
     pub(super) lower_tiles: Option<Tiles>,
     pub(super) sample: Sample,
 }
@@ -65,10 +65,9 @@ impl Survey {
         let mut path_of = |id: Option<&MeterId>| Some(paths.of(registry.meter(*id?)?));
         let ends = path_of(meters.first()).zip(path_of(meters.last()));
         let depth = asked.map_or(0, depth_of);
-        // A place that has places within it, and all the meters.
-        let shared = ends.map(|(first, last)| first.shared_with(&last.top(last.depth().saturating_sub(1))));
         let mut tiles = Tiles::new(state, depth);
-        let mut lower_tiles = shared.filter(|it| it.depth() > depth).map(|it| Tiles::new(state, it.depth()));
+        let branching = branching_depth(registry, meters, depth);
+        let mut lower_tiles = (branching > depth).then(|| Tiles::new(state, branching));
         let mut ascent = Ascent::new(|path: &Path<'_>, parent: &Path<'_>, tally: &Tally| {
             lower_tiles.iter_mut().chain([&mut tiles]).for_each(|tiles| tiles.offer(path, parent, tally));
         });
@@ -118,7 +117,7 @@ impl Surveyed<'_> {
 
     fn lacks_earlier(&self, now: u64) -> bool {
         let is_needed = |last: &Reading| last.needs_earlier() && last.is_present(self.pace, now);
-        self.last.filter(is_needed).is_some_and(|last| last.reference(&self.earlier, self.pace).is_none())
+        self.last.filter(is_needed).is_some_and(|last| !last.has_reference(&self.earlier))
     }
 }
 
@@ -133,16 +132,15 @@ async fn read_last(store: &mut HeatStore, batch: &mut [Surveyed<'_>]) -> Result<
     Ok(())
 }
 
-/// Looks for earlier registers in the last few slots, where nearly all meters have them, and then as far back as they count.
+/// Reads the earlier registers of the meters that need them.
 async fn read_earlier(store: &mut HeatStore, batch: &mut [Surveyed<'_>], now: u64) -> Result<(), DatabaseError> {
-    let reaches: [fn(Pace) -> u64; 2] = [|pace| pace.life(), |pace| pace.life() + pace.span_max()];
-    for reach in reaches {
-        let mut by_pace = BTreeMap::<Pace, Vec<&mut Surveyed<'_>>>::new();
-        for it in batch.iter_mut().filter(|it| it.lacks_earlier(now)) {
-            by_pace.entry(it.pace).or_default().push(it);
-        }
-        for (pace, mut meters) in by_pace {
-            let reach = reach(pace) + pace.interval;
+    let mut by_pace = BTreeMap::<Pace, Vec<&mut Surveyed<'_>>>::new();
+    for it in batch.iter_mut().filter(|it| it.lacks_earlier(now)) {
+        by_pace.entry(it.pace).or_default().push(it);
+    }
+    for (pace, mut meters) in by_pace {
+        for reach in pace.reaches() {
+            meters.retain(|it| it.lacks_earlier(now));
             let at_once = (READINGS_AT_ONCE * pace.interval / reach).max(1);
             for meters in meters.chunks_mut(at_once as usize) {
                 let ids = Vec::from_iter(meters.iter().map(|it| it.meter.id.0));

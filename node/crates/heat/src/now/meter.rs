@@ -12,6 +12,8 @@ const USUAL_FLOW: f64 = 100_000.0;
 const MILLIWATT: f64 = 1_000.0 / 3_600.0;
 /// Registers that were read within less time may differ by one step of the display, which says little about the power.
 const SPAN_MIN: u64 = 5 * MINUTE;
+/// Registers further apart than this say less about the present than the last two, however close those are.
+const SPAN_RECENT: u64 = 75 * MINUTE;
 /// The registers of a reading with one of these flags may be wrong.
 const DOUBTED: Quality = Quality::METER_ERROR.with(Quality::IMPLAUSIBLE);
 
@@ -59,8 +61,14 @@ impl Pace {
         (2 * self.interval + MINUTE).min(DAILY)
     }
 
+    /// How far back a meter's earlier registers are looked for, step by step. Nearly all meters have them within the first.
+    pub fn reaches(self) -> [u64; 3] {
+        let last_slots = self.life() + self.interval;
+        [last_slots.max(2 * SPAN_MIN), last_slots.max(SPAN_RECENT), last_slots + self.span_max()]
+    }
+
     /// How far apart two registers may be to give a power.
-    pub fn span_max(self) -> u64 {
+    fn span_max(self) -> u64 {
         (self.interval.min(DAILY) + self.life()).max(DAILY)
     }
 
@@ -128,15 +136,22 @@ impl Reading {
         self.has_cooling_energy && self.supply.zip(self.return_).is_some_and(|(supply, return_)| supply < return_)
     }
 
-    /// Which of `earlier`, in the order of time, its registers are compared with.
-    pub fn reference(&self, earlier: &[Self], pace: Pace) -> Option<usize> {
-        let is_usable = |it: &Self| it.energy.is_some() && it.quality.0 & DOUBTED.0 == 0;
-        earlier.iter().rposition(|it| is_usable(it) && it.at() + pace.span_min() <= self.at())
+    /// Whether no reading before those of `earlier` would be a better one to compare its registers with.
+    pub fn has_reference(&self, earlier: &[Self]) -> bool {
+        self.since_older(earlier, SPAN_MIN).is_some()
+    }
+
+    /// The end of `earlier`, which is in the order of time, from the last sound registers that are at least `span` older.
+    fn since_older<'e>(&self, earlier: &'e [Self], span: u64) -> Option<&'e [Self]> {
+        let is_sound = |it: &Self| it.energy.is_some() && it.quality.0 & DOUBTED.0 == 0;
+        earlier.get(earlier.iter().rposition(|it| is_sound(it) && it.at() + span <= self.at())?..)
     }
 
     /// None across an exchange, a rollback, a jump or a long gap.
     fn rates(&self, earlier: &[Self], pace: Pace) -> Option<Rates> {
-        let (first, between) = earlier.get(self.reference(earlier, pace)?..)?.split_first()?;
+        let is_recent = |since: &&[Self]| since.first().is_some_and(|first| self.at() - first.at() <= SPAN_RECENT);
+        let since = self.since_older(earlier, SPAN_MIN).filter(is_recent);
+        let (first, between) = since.or_else(|| self.since_older(earlier, pace.span_min()))?.split_first()?;
         let span = self.at() - first.at();
         let is_changed = between.iter().chain([self]).any(|it| it.quality.0 & Quality::CHANGES.0 != 0);
         let is_doubted = self.quality.0 & DOUBTED.0 != 0 || self.has_broken_sensor;
@@ -217,6 +232,16 @@ pub(super) mod tests {
         assert_eq!(kilowatts(&[last]), None, "one register is no power");
         let on_demand = registers(3 * HOUR + 1_000, 108);
         assert_eq!(kilowatts(&[earlier[1], last, on_demand]), Some(3.999), "a second is too short to count");
+    }
+
+    #[test]
+    fn registers_that_come_every_minute_are_compared_over_five_minutes() {
+        let milliwatts = |earlier: &[Reading]| {
+            registers(2 * HOUR, 1).values(earlier, Pace { interval: MINUTE }).power.total().map(f64::round)
+        };
+        let before = |minutes: u64, kwh| registers(2 * HOUR - minutes * MINUTE, kwh);
+        assert_eq!(milliwatts(&[before(6, 0), before(5, 0), before(1, 1)]), Some(12e6), "the display has not moved");
+        assert_eq!(milliwatts(&[before(120, 0), before(2, 0)]), Some(30e6), "after a silence, the last two count");
     }
 
     #[test]
