@@ -68,7 +68,10 @@ function Chart({ plot, times }: { plot: Plot; times: readonly number[] }) {
     point(index >= 0 && index < times.length ? index : undefined);
   };
   const lines = plot.series.filter(({ shape }) => shape === "line");
-  const legend = [...(lines.length > 1 ? lines : [{ name: w.lastDay, shape: "line", colour: "heat" }]), { name: w.previousDay, shape: "dashed", colour: "faint" }];
+  const legend = [
+    ...(lines.length > 1 ? lines : [{ name: w.lastDay, shape: "line", colour: "heat" }]),
+    { name: w.previousDay, shape: "dashed", colour: "faint" },
+  ];
   return (
     <figure class="day-charts" onPointerMove={move} onPointerDown={move} onPointerLeave={(event) => event.pointerType === "mouse" && point(undefined)}>
       <Caption title={plot.title} unit={plot.unit} series={legend} />

@@ -17,7 +17,11 @@ export const w = words({
   return: ["Return", "回水温度", "Rücklauf"],
   deltaT: ["ΔT", "供回水温差", "Spreizung"],
   meters: (n: number) => [counted(n, "meter"), `${number(n)} 块热表`, `${number(n)} Zähler`],
-  someMeters: (n: number, all: number) => [`${number(n)} of ${number(all)} meters`, `${number(all)} 块热表中的 ${number(n)} 块`, `${number(n)} von ${number(all)} Zählern`],
+  someMeters: (n: number, all: number) => [
+    `${number(n)} of ${number(all)} meters`,
+    `${number(all)} 块热表中的 ${number(n)} 块`,
+    `${number(n)} von ${number(all)} Zählern`,
+  ],
   age: (age: string) => [`${age} old`, `${age}前`, `${age} alt`],
   oldest: (age: string) => [`up to ${age} old`, `最早 ${age}前`, `bis ${age} alt`],
   noFlow: ["no water flows", "无水流", "kein Durchfluss"],
@@ -33,7 +37,11 @@ export const w = words({
   alarmsWithCritical: (n: number, critical: number) =>
     n === critical
       ? [counted(n, "critical alarm"), `${number(n)} 条严重报警`, counted(n, "kritischer Alarm", "kritische Alarme")]
-      : [`${number(n)} open alarms, ${number(critical)} critical`, `${number(n)} 条报警，${number(critical)} 条严重`, `${number(n)} offene Alarme, ${number(critical)} kritisch`],
+      : [
+          `${number(n)} open alarms, ${number(critical)} critical`,
+          `${number(n)} 条报警，${number(critical)} 条严重`,
+          `${number(n)} offene Alarme, ${number(critical)} kritisch`,
+        ],
   taken: (user: string) => [`with ${user}`, `${user} 处理中`, `bei ${user}`],
   coldHomes: (n: number) => [counted(n, "cold home"), `${number(n)} 户室温偏低`, counted(n, "kalte Wohnung", "kalte Wohnungen")],
   closedValves: (n: number) => [counted(n, "closed valve"), `${number(n)} 个阀门关闭`, counted(n, "Ventil geschlossen", "Ventile geschlossen")],
@@ -61,7 +69,11 @@ export const w = words({
     "缺少读数时，功率曲线按其他热表估算补齐。",
     "Wo Ablesungen fehlen, ist die Leistungskurve aus den anderen Zählern ergänzt.",
   ],
-  noCurve: (why: string) => [`The last 24 hours are not known: ${why}`, `无法获取最近 24 小时的数据：${why}`, `Die letzten 24 Stunden sind nicht bekannt: ${why}`],
+  noCurve: (why: string) => [
+    `The last 24 hours are not known: ${why}`,
+    `无法获取最近 24 小时的数据：${why}`,
+    `Die letzten 24 Stunden sind nicht bekannt: ${why}`,
+  ],
 
   // tiles
   unplaced: ["No place yet", "尚未指定位置", "Noch ohne Ort"],
