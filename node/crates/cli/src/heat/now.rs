@@ -130,7 +130,7 @@ fn places_text(reply: &api::GetHeatNowReply) -> String {
         0 => {}
         1 => lines.push("a main meter is stale: the meters below it count instead".to_owned()),
         many => {
-            lines.push(format!("{} main meters are stale: the meters below them count instead", count(many.into())))
+            lines.push(format!("{} main meters are stale: the meters below them count instead", count(many.into())));
         }
     }
     lines
