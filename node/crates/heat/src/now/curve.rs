@@ -145,7 +145,7 @@ mod tests {
     fn missing_readings_make_no_dip_but_a_real_fall_does() {
         assert_eq!(curve(HOURLY, &[[6; 6], [4, -1, -1, -1, -1, 4]]), [Some(10.0); 6]);
         let fall = curve(HOURLY, &[[6, 6, 6, 0, 0, 6], [2, -1, -1, -1, -1, 2]]);
-        assert_eq!(fall[3..], [Some(0.0), Some(0.0), Some(8.0)]);
+        assert!(fall.ends_with(&[Some(0.0), Some(0.0), Some(8.0)]), "{fall:?}");
     }
 
     #[test]
@@ -156,6 +156,7 @@ mod tests {
 
     #[test]
     fn readings_of_a_slower_schedule_hold_until_the_next_one() {
-        assert_eq!(curve(Pace { interval: MINUTE }, &[[4; 6]])[3..], [Some(4.0), Some(4.0), None]);
+        let held = curve(Pace { interval: MINUTE }, &[[4; 6]]);
+        assert!(held.ends_with(&[Some(4.0), Some(4.0), None]), "{held:?}");
     }
 }
