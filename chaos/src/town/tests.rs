@@ -73,7 +73,7 @@ fn a_district_changes_no_other_building_and_shares_no_place_with_one() {
 fn july_is_warm_and_takes_a_fraction_of_the_heat_of_january() {
     let town = town(1, 4, 32);
     let july = NOW - 182 * DAY_S;
-    let main_meter = town.buildings[1].last().expect("meters");
+    let main_meter = town.buildings.get(1).and_then(|sites| sites.last()).expect("meters");
     let heat = |middle: i64| used(main_meter, middle - 23 * DAY_S, middle + 23 * DAY_S).heat;
     assert!((0.15..0.3).contains(&(heat(july) / heat(NOW))), "{} of {}", heat(july), heat(NOW));
     assert!(town.weather.outdoor().at(july as f64) > 15.0);
@@ -84,7 +84,7 @@ fn july_is_warm_and_takes_a_fraction_of_the_heat_of_january() {
 #[test]
 fn a_failed_supply_chills_its_station_alone_and_registers_keep_the_loss() {
     let town = town(1, 8, 64);
-    let home = &town.buildings[1][0];
+    let home = town.buildings.get(1).and_then(|sites| sites.first()).expect("a home");
     let usual = used(home, NOW, NOW + 600);
     let (_, harbour) = town.stations().next().expect("a station");
     harbour.switch(NOW as f64);
