@@ -88,3 +88,14 @@ test("what was selected stays while a page is stale, and nothing can be changed"
   visitor.demo.node("SIGCONT");
   await page.waitForSelector(".note.late", { hidden: true });
 });
+
+test("the demo's link logs in although the browser cancels its first requests", async () => {
+  const page = await visitor.newPage();
+  await page.evaluateOnNewDocument(() => {
+    const real = fetch;
+    let cancelled = 0;
+    window.fetch = (...request) => (request[0] === "/session" && cancelled++ < 2 ? Promise.reject(new TypeError("cancelled")) : real(...request));
+  });
+  await page.goto(visitor.demo.link);
+  await page.waitForSelector(".top");
+});

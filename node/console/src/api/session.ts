@@ -37,13 +37,19 @@ function linkedLogin(): string[] | undefined {
   return found;
 }
 
+/** Asks twice if need be: a browser that has just started may cancel a request, and the link is gone from the address. */
+async function logInByLink(user: string, password: string): Promise<void> {
+  const attempt = () => logIn(user, password).catch((): LoginEnd => "away");
+  if ((await attempt()) === "away") await attempt();
+}
+
 export async function begin(): Promise<void> {
   const [user, password] = linkedLogin() ?? [];
+  const isLoggedIn = (await ways())?.logged_in;
+  if (user && password && !isLoggedIn) await logInByLink(user, password);
+  if (me.value) return;
   // A call without a login would be refused, and every refusal is recorded.
-  if ((await ways())?.logged_in === false) {
-    if (user && password && (await logIn(user, password)) === "in") return;
-    return endOfLogin();
-  }
+  if (isLoggedIn === false) return endOfLogin();
   await whoAmI().catch((error: unknown) => {
     const found = noted(error);
     unknown.value = found.kind === "login" ? undefined : found;
