@@ -184,7 +184,9 @@ async fn a_failure_that_was_over_when_its_readings_arrived_is_listed_as_one_alar
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_critical_alarm_is_sent_again_until_it_is_acknowledged_and_ends_with_its_rule() {
-    let Some(town) = Town::start(1, &[4, 4], "repeat_every = \"1s\"").await else { return };
+    let Some(town) = Town::start(1, &[4, 4], "repeat_every = \"1s\"\nconsole = \"https://localhost\"").await else {
+        return;
+    };
     let admin = &town.network.admin;
     // The readings are there before the rule.
     town.send(0, 1..=8, 0, &[30.0; 4]).await;
@@ -198,6 +200,7 @@ async fn a_critical_alarm_is_sent_again_until_it_is_acknowledged_and_ends_with_i
     };
     let reminder = eventually("it is sent again", async || sent("reminder").into_iter().nth(1)).await;
     assert!(pick(&reminder, "text").starts_with("still critical, not acknowledged: station S1"), "{reminder}");
+    assert_eq!(pick(&reminder, "link"), format!("https://localhost/alarms/{}", reminder["alarm"]["number"]));
     assert_eq!(sent("opened").len(), 1, "the silenced alarm was sent");
 
     admin.run(&format!("alarm acknowledge {}", reminder["alarm"]["number"]));

@@ -80,8 +80,10 @@ pub fn lines(notice: &Notice) -> Vec<String> {
     lines
 }
 
+/// The address of the list of alarms in the console, or of the page with the curve where the alarm has one.
 fn link(notice: &Notice) -> Option<String> {
-    notice.console.as_ref().map(|console| format!("{}/alarms", console.trim_end_matches('/')))
+    let list = format!("{}/alarms", notice.console.as_ref()?.trim_end_matches('/'));
+    Some(if notice.event.alarm.trouble.is_broken_rule() { format!("{list}/{}", notice.event.number) } else { list })
 }
 
 /// For programs: docs/operate/alarms.md explains the fields.

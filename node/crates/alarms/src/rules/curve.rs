@@ -19,7 +19,7 @@ const METERS_MAX: usize = 50;
 
 /// The values of one point.
 struct Bucket {
-    first_slot: u64,
+    last_slot: u64,
     lowest: i64,
     highest: i64,
     /// The last value of each meter, by its id.
@@ -54,9 +54,9 @@ pub async fn read(
         for row in page {
             let is_standing = limit.judge(&season.next_reading(row, &mut before)) == Verdict::NotFlowing;
             let Some(value) = row.values.valid(limit.quantity).filter(|_| !is_standing) else { continue };
-            let empty = Bucket { first_slot: row.slot, lowest: value, highest: value, values: BTreeMap::new() };
+            let empty = Bucket { last_slot: row.slot, lowest: value, highest: value, values: BTreeMap::new() };
             let bucket = buckets.entry(row.slot.saturating_sub(from) / width).or_insert(empty);
-            bucket.first_slot = bucket.first_slot.min(row.slot);
+            bucket.last_slot = bucket.last_slot.max(row.slot);
             bucket.lowest = bucket.lowest.min(value);
             bucket.highest = bucket.highest.max(value);
             bucket.values.insert(row.meter, value);
@@ -67,7 +67,7 @@ pub async fn read(
         let mut values = Vec::from_iter(bucket.values.into_values());
         values.sort_unstable();
         Some(api::AlarmCurvePoint {
-            at: bucket.first_slot,
+            at: bucket.last_slot,
             value: quantity.shown(*values.get(values.len() / 2)?),
             lowest: quantity.shown(bucket.lowest),
             highest: quantity.shown(bucket.highest),

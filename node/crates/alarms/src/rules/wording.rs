@@ -159,9 +159,7 @@ pub(super) fn trouble(plant: &Plant, name: &str, rule: &AlarmRule, limit: &Limit
         severity: rule.severity,
         parameters: parameters.into_iter().collect(),
         what,
-        remedy: format!(
-            "{remedy}; `hearth heat now` has the present values, and the alarm's page in the console its curve"
-        ),
+        remedy: format!("{remedy}; `hearth heat now` has the present values"),
         since: UnixMillis(cause.since),
         lines: Vec::new(),
         place: selected_labels(rule).into_iter().chain(subject.labels).collect(),
