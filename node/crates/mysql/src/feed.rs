@@ -13,7 +13,9 @@ mod keys;
 mod rows;
 
 use base::clock::cluster_now;
-pub use batches::{FeedBatch, FeedBatches, FeedGap, FeedPosition, batches, end_before, ends_of, newest, oldest};
+pub use batches::{
+    FeedBatch, FeedBatches, FeedGap, FeedPosition, batches, end_at, end_before, ends_of, newest, oldest,
+};
 pub use expiry::expire_feed;
 pub use rows::readings_with;
 pub(crate) use rows::{DAY_MS, key_condition, lookups};

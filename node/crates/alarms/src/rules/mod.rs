@@ -46,6 +46,8 @@ const QUIET_AWAITED_MS: u64 = 120_000;
 const ROUND_EVERY: Duration = Duration::from_secs(1);
 /// After a rollback of the database, the spools get so long to give its readings back. That of a dead node may never do so.
 const REPLAY_AWAITED_MS: u64 = 120_000;
+/// A new leader takes the commits of so long before its first round as new.
+const TAKEOVER_MS: u64 = 30_000;
 /// Keys of the feed that are in memory at once.
 const KEYS_AT_ONCE: usize = 10_000;
 
@@ -119,7 +121,7 @@ impl RuleWatcher {
             Some(session) => session,
             None => mysql::connect(&self.config.mysql, SessionPurpose::Write).await?,
         };
-        follow_feed(&mut session, progress).await?;
+        follow_feed(&mut session, progress, &state).await?;
         history::load(&mut session, &mut progress.watch, &state.alarms, Instant::now() + ROUND_EVERY).await?;
 
         let state = self.cluster.state().state;
@@ -151,10 +153,13 @@ impl RuleWatcher {
 }
 
 /// Gives the watch the readings that were stored until this call.
-async fn follow_feed(session: &mut Session, progress: &mut Progress) -> Result<(), RoundError> {
+async fn follow_feed(session: &mut Session, progress: &mut Progress, state: &State) -> Result<(), RoundError> {
     let end = feed::newest(session).await?;
     loop {
-        let start = *progress.position.get_or_insert(end);
+        let start = match progress.position {
+            Some(position) => position,
+            None => *progress.position.insert(feed::end_at(session, first_commit(state)).await?),
+        };
         let batches = feed::batches(session, start, KEYS_AT_ONCE).await?.map_err(|_| RoundError::FeedGap)?.batches;
         let Some(last) = batches.last() else { return Ok(()) };
         let position = FeedPosition { offset: last.start.offset + last.keys.len() as u32, ..last.start };
@@ -168,4 +173,10 @@ async fn follow_feed(session: &mut Session, progress: &mut Progress) -> Result<(
             return Ok(());
         }
     }
+}
+
+/// From when a watch that begins follows the feed, so that it notices the backlog that came with its election or its first rule.
+fn first_commit(state: &State) -> u64 {
+    let first_rule = state.alarm_rules.all.values().map(|rule| rule.set_at.0).min().unwrap_or(0);
+    first_rule.max(cluster_now().0.saturating_sub(TAKEOVER_MS))
 }

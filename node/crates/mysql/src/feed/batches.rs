@@ -101,6 +101,13 @@ pub async fn end_before(session: &mut Session, lost: FeedPosition) -> Result<Fee
     Ok(earlier.first().map(StoredBatch::end).unwrap_or_default())
 }
 
+/// The end of the last batch that was committed before `moment`, Unix ms.
+pub async fn end_at(session: &mut Session, moment: u64) -> Result<FeedPosition, DatabaseError> {
+    let before = vec![session.moment(moment)?];
+    let earlier = select_without_keys(session, "WHERE committed_at < ? ORDER BY number DESC LIMIT 1", before).await?;
+    Ok(earlier.first().map(StoredBatch::end).unwrap_or_default())
+}
+
 /// The batches from `start` on, until they have about `keys_wanted` keys.
 pub async fn batches(
     session: &mut Session,
