@@ -268,7 +268,9 @@ impl Demo {
                 let meter = if meter == ANY { first()? } else { meter };
                 self.valves.operate(&meter, action).await
             }
-            Operation::Supply { station, change } => supply::change(&self.town, &station, change, &self.events),
+            Operation::Supply { station, change } => {
+                supply::change(&self.town, Some(station.as_str()).filter(|name| *name != ANY), change, &self.events)
+            }
         };
         self.processes.update(self.cluster.nodes());
         done

@@ -3,7 +3,6 @@
 use anyhow::{Context as _, Result, ensure};
 
 use super::events::EventLog;
-use super::operations::ANY;
 use crate::clock::{MICROS_PER_SECOND, Stamp};
 use crate::field::supply::FAILED_CELSIUS;
 use crate::town::Town;
@@ -17,11 +16,12 @@ pub(super) enum Change {
     Toggle,
 }
 
-/// Changes the supply of the station with this name; for [`ANY`], that of the first one.
-pub(super) fn change(town: &Town, station: &str, change: Change, events: &EventLog) -> Result<()> {
-    let found = town.stations().find(|(name, _)| station == ANY || name == station);
+/// Changes the supply of the station with this name; without a name, that of the first one.
+pub(super) fn change(town: &Town, station: Option<&str>, change: Change, events: &EventLog) -> Result<()> {
+    let found = town.stations().find(|(name, _)| station.is_none_or(|station| name == station));
     let (name, supply) = found.with_context(|| {
         let names = Vec::from_iter(town.stations().map(|(name, _)| name)).join(", ");
+        let station = station.unwrap_or_default();
         format!("the town has no station \"{station}\": use one of {names}")
     })?;
     let has_failed = supply.has_failed();

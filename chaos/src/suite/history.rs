@@ -18,6 +18,8 @@ pub type Ms = i64;
 pub const DAY: Ms = 86_400_000;
 /// Of each day that is archived.
 pub const READINGS_A_DAY: u32 = 10;
+/// The register that is a user. Its area is `station=vVALUE`, which the audit log shows.
+pub const USER_REGISTER: &str = "user";
 
 pub fn now() -> Ms {
     Stamp::now().wall / 1_000

@@ -15,7 +15,6 @@ use protocol::coded;
 use protocol::codes::{alarm, finding};
 use protocol::meter::LineId;
 
-use super::level::FeatureLevel;
 use super::plant::Selector;
 use super::{Refused, Reply, UnixMillis};
 
@@ -289,27 +288,6 @@ pub enum AlarmChange {
         /// The alarm.
         number: u64,
     },
-}
-
-impl AlarmChange {
-    pub(super) const fn level(&self) -> FeatureLevel {
-        match self {
-            Self::OpenAt { .. }
-            | Self::EndAt { .. }
-            | Self::AddEnded { .. }
-            | Self::Retime { .. }
-            | Self::Remind { .. } => FeatureLevel::ALARM_RULES,
-            Self::Open { .. }
-            | Self::Update { .. }
-            | Self::Tell { .. }
-            | Self::End { .. }
-            | Self::Acknowledge { .. }
-            | Self::AddSilence(_)
-            | Self::RemoveSilence(_)
-            | Self::AddChannel(_)
-            | Self::Sent { .. } => FeatureLevel::LOWEST,
-        }
-    }
 }
 
 /// All alarms, and what is to be told about them.

@@ -258,6 +258,27 @@ impl Entry {
     }
 }
 
+impl AlarmChange {
+    const fn level(&self) -> FeatureLevel {
+        match self {
+            Self::OpenAt { .. }
+            | Self::EndAt { .. }
+            | Self::AddEnded { .. }
+            | Self::Retime { .. }
+            | Self::Remind { .. } => FeatureLevel::ALARM_RULES,
+            Self::Open { .. }
+            | Self::Update { .. }
+            | Self::Tell { .. }
+            | Self::End { .. }
+            | Self::Acknowledge { .. }
+            | Self::AddSilence(_)
+            | Self::RemoveSilence(_)
+            | Self::AddChannel(_)
+            | Self::Sent { .. } => FeatureLevel::LOWEST,
+        }
+    }
+}
+
 impl State {
     /// Adds `act` to the audit log, with its codes if the state's bytes have them.
     pub(super) fn add_act(&mut self, mut act: RecordedAct) {

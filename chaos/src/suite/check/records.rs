@@ -6,8 +6,7 @@ use super::commands::sendings;
 use super::evidence::CLOCK_TOLERANCE;
 use super::{Evidence, Findings};
 use crate::suite::fault::Fault;
-use crate::suite::history::{Ms, Span};
-use crate::suite::workload::USER_REGISTER;
+use crate::suite::history::{Ms, Span, USER_REGISTER};
 
 pub fn restore(evidence: &Evidence, findings: &mut Findings) {
     let history = evidence.history;

@@ -27,7 +27,6 @@ pub use commands::ask_for_outcomes;
 pub use feed::compare_feed;
 pub use imports::import_between_restores;
 pub use radio::read_broker_log;
-pub use registers::USER_REGISTER;
 pub use residents::{names_at_end, repeat_withdrawals};
 
 use super::testbed::Testbed;

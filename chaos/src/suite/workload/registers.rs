@@ -16,12 +16,10 @@ use tonic::{Response, Status};
 use super::Client;
 use crate::programs::Console;
 use crate::random::Random;
-use crate::suite::history::{RegisterCall, now};
+use crate::suite::history::{RegisterCall, USER_REGISTER, now};
 use crate::suite::retry::retry;
 use crate::suite::testbed::Testbed;
 
-/// Its area is `station=vVALUE`, which the audit log shows.
-pub const USER_REGISTER: &str = "user";
 const REGISTERS: [&str; 3] = [USER_REGISTER, "line", "policy"];
 const NAME: &str = "register";
 const LINE: &str = "modbus-tcp";

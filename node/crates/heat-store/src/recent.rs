@@ -28,20 +28,9 @@ fn columns(quality: &str) -> String {
 
 fn present_values(row: &Row) -> Option<PresentValues> {
     let extra = extra::parse(cell::<Option<Vec<u8>>>(row, "extra")?.as_deref()).unwrap_or_default();
-    let of_extra = |quantity: ExtraQuantity| extra.get(quantity.name())?.as_i64();
-    let is_allocator = of_extra(ExtraQuantity::AllocatorUnits).is_some();
-    Some(PresentValues {
-        power: cell(row, "power_milliwatt")?,
-        flow: cell(row, "flow_millilitre_per_hour")?,
-        supply: cell(row, "supply_milli_celsius")?,
-        return_: cell(row, "return_milli_celsius")?,
-        difference: cell(row, "difference_millikelvin")?,
-        room: of_extra(ExtraQuantity::RoomTemp).filter(|_| !is_allocator),
-        radiator: of_extra(ExtraQuantity::RadiatorTemp),
-        valve_percent: of_extra(ExtraQuantity::ValvePercent),
-        quality: Quality(cell(row, "quality")?),
-        ..PresentValues::default()
-    })
+    let values = mysql::present_values(row, &extra)?;
+    let is_allocator = extra.contains_key(ExtraQuantity::AllocatorUnits.name());
+    Some(PresentValues { room: values.room.filter(|_| !is_allocator), ..values })
 }
 
 /// A reading with its meter.

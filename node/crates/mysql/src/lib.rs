@@ -58,7 +58,7 @@ pub use flagged::{forget_old_flags, index_older_flags};
 pub use kept::{KeptRow, kept_telegrams};
 pub use order::{Columns, Order, Page};
 pub use plant_zone::{PlantZone, QUARTER_MS};
-pub use present_values::{PresentPages, PresentRow, present_rows_with};
+pub use present_values::{PresentPages, PresentRow, present_rows_with, present_values};
 pub use read::places::places as meter_places;
 pub use read::{
     ActQuery, CommandColumn, CommandCount, CommandQuery, Export, ExportQuery, ExportedRow, MarkedMeter, MarkedMeters,

@@ -7,7 +7,7 @@ use mysql_async::Row;
 use protocol::meter::{ExtraQuantity, Quality};
 use sql::connection::{DatabaseError, Session, as_ms, cell};
 
-use crate::extra;
+use crate::extra::{self, Extra};
 use crate::feed::{DAY_MS, key_condition, lookups};
 use crate::meter_sets::list;
 use crate::slot_key::SlotKey;
@@ -36,28 +36,33 @@ fn select() -> String {
     )
 }
 
+/// The present values in a row that has the columns of `reading` for them and `quality`. `extra` is its column of that name.
+pub fn present_values(row: &Row, extra: &Extra) -> Option<PresentValues> {
+    let of_extra = |quantity: ExtraQuantity| extra.get(quantity.name())?.as_i64();
+    Some(PresentValues {
+        supply: cell(row, "supply_milli_celsius")?,
+        return_: cell(row, "return_milli_celsius")?,
+        difference: cell(row, "difference_millikelvin")?,
+        power: cell(row, "power_milliwatt")?,
+        flow: cell(row, "flow_millilitre_per_hour")?,
+        room: of_extra(ExtraQuantity::RoomTemp),
+        radiator: of_extra(ExtraQuantity::RadiatorTemp),
+        target: of_extra(ExtraQuantity::TargetTemp),
+        humidity: of_extra(ExtraQuantity::Humidity),
+        valve_percent: of_extra(ExtraQuantity::ValvePercent),
+        quality: Quality(cell(row, "quality")?),
+    })
+}
+
 fn present_row(row: &Row) -> Option<PresentRow> {
     let extra = extra::parse(cell::<Option<Vec<u8>>>(row, "extra")?.as_deref()).unwrap_or_default();
-    let extra = |quantity: ExtraQuantity| extra.get(quantity.name())?.as_i64();
     Some(PresentRow {
         meter: cell(row, "meter_id")?,
         slot: cell(row, "slot_ms")?,
         read_at: cell(row, "read_at_ms")?,
         is_pushed: cell::<u64>(row, "epoch")? == 0,
         volume: cell(row, "volume_millilitre")?,
-        values: PresentValues {
-            supply: cell(row, "supply_milli_celsius")?,
-            return_: cell(row, "return_milli_celsius")?,
-            difference: cell(row, "difference_millikelvin")?,
-            power: cell(row, "power_milliwatt")?,
-            flow: cell(row, "flow_millilitre_per_hour")?,
-            room: extra(ExtraQuantity::RoomTemp),
-            radiator: extra(ExtraQuantity::RadiatorTemp),
-            target: extra(ExtraQuantity::TargetTemp),
-            humidity: extra(ExtraQuantity::Humidity),
-            valve_percent: extra(ExtraQuantity::ValvePercent),
-            quality: Quality(cell(row, "quality")?),
-        },
+        values: present_values(row, &extra)?,
     })
 }
 

@@ -14,8 +14,7 @@ use protocol::api::admin as api;
 use protocol::meter::MeterId;
 
 use super::meters::Path;
-use super::reply::{cubic_metres, kilowatts, thousandths};
-use super::survey::Survey;
+use super::units::{cubic_metres, kilowatts, thousandths};
 
 const DAY: u64 = 86_400_000;
 /// The size of a sample of meters that are read every [`STEP`] or less often.
@@ -130,10 +129,10 @@ fn message(point: Point) -> api::HeatPoint {
     }
 }
 
-/// The curve of the meters that count in `survey`, up to `now`. `zone` is the name of the plant's time zone.
-pub async fn curve(
+/// The curve of the meters that the sample stands for, up to `now`. `zone` is the name of the plant's time zone.
+pub(super) async fn curve(
     store: &mut HeatStore,
-    survey: &Survey,
+    Sample(strata): &Sample,
     zone: &str,
     now: u64,
 ) -> Result<api::GetHeatCurveReply, DatabaseError> {
@@ -141,7 +140,6 @@ pub async fn curve(
     let previous = Vec::from_iter(moments(now).map(|moment| day_before(&zone, moment)));
     let first = previous.iter().copied().min().unwrap_or(now);
     let mut curve = Curve::new(previous.iter().copied().chain(moments(now)));
-    let Sample(strata) = &survey.sample;
     for stratum in strata {
         stratum.add_to(&mut curve, store, first).await?;
     }

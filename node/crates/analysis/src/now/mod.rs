@@ -3,7 +3,7 @@
 //! ```text
 //!   meters    the selected meters of the registry, in the order of their places
 //!   survey    reads their last readings, some thousands at a time; ascent: adds them up from the homes to the plant
-//!   reply     puts the worst place first; alarms: which open alarms concern a place
+//!   reply     the message; tiles: which place is the worst; alarms: which open alarms concern a place
 //!   curve     the last two days of the meters that count, or of a sample of them
 //! ```
 
@@ -13,7 +13,8 @@ mod curve;
 mod meters;
 mod reply;
 mod survey;
+mod tiles;
+mod units;
 
-pub use curve::curve;
 pub use meters::in_place_order;
 pub use survey::Survey;

@@ -1,112 +1,20 @@
 //! A survey as a message, with the alarms that are open now.
 
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
 
 use billing::Place;
 use heat::now::{Tally, Value};
 use protocol::api::admin as api;
-use raft_store::state::State;
 use raft_store::state::alarms::{Alarm, Trouble};
 
-use super::alarms::{AlarmCounts, Alarmed, place_of, whole_place};
-use super::meters::Path;
+use super::alarms::{AlarmCounts, Alarmed, whole_place};
 use super::survey::Survey;
+use super::tiles::{Condition, PLACES_MAX, rank};
+use super::units::{cubic_metres, kilowatts, thousandths};
 use crate::selection::narrowed;
 
-/// The most places in one reply.
-const PLACES_MAX: usize = 10_000;
 const PLACES_USUAL: usize = 100;
 const ALARMS_MAX: usize = 5;
-
-/// The places directly within those of one depth. Of very many, only the worst are kept.
-#[derive(Debug)]
-pub(super) struct Tiles {
-    depth: usize,
-    kept: Vec<(Place, Tally)>,
-    total: u32,
-    /// The places that had an open alarm when the survey began.
-    alarmed: BTreeSet<Place>,
-}
-
-/// The worst first.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Condition {
-    Critical,
-    Stale,
-    Warning,
-    Ok,
-    None,
-}
-
-/// kW of mW, to the W.
-pub(super) fn kilowatts(milliwatts: f64) -> f64 {
-    thousandths(milliwatts / 1_000.0)
-}
-
-/// m3 of mL, to the litre.
-pub(super) fn cubic_metres(millilitres: f64) -> f64 {
-    thousandths(millilitres / 1_000.0)
-}
-
-/// The number that has so many whole thousandths.
-pub(super) fn thousandths(count: f64) -> f64 {
-    count.round() / 1_000.0
-}
-
-impl Condition {
-    fn of(tally: &Tally, alarms: Alarmed) -> Self {
-        if alarms.critical > 0 {
-            Self::Critical
-        } else if tally.stale > 0 && tally.stale >= tally.values.power.meters {
-            Self::Stale
-        } else if alarms.open > 0 || tally.cold_homes() > 0 || tally.stale_mains > 0 {
-            Self::Warning
-        } else if *tally == Tally::default() {
-            Self::None
-        } else {
-            Self::Ok
-        }
-    }
-
-    const fn name(self) -> &'static str {
-        match self {
-            Self::Critical => "critical",
-            Self::Stale => "stale",
-            Self::Warning => "warning",
-            Self::Ok => "ok",
-            Self::None => "none",
-        }
-    }
-}
-
-/// Sorts the worst place first.
-fn rank(tally: &Tally, alarms: Alarmed) -> impl Ord + use<> {
-    let counts =
-        [alarms.critical, tally.cold_homes(), alarms.open, tally.stale_mains, tally.stale, tally.closed_valves];
-    (Condition::of(tally, alarms), Reverse(counts))
-}
-
-impl Tiles {
-    pub fn new(state: &State, depth: usize) -> Self {
-        let alarmed = state.alarms.open().flat_map(|(_, alarm)| place_of(&alarm.trouble).lineage()).collect();
-        Self { depth, kept: Vec::new(), total: 0, alarmed }
-    }
-
-    /// Takes the place at `path` if it is one of them.
-    pub fn offer(&mut self, path: &Path<'_>, parent: &Path<'_>, tally: &Tally) {
-        if !(parent.depth()..path.depth()).contains(&self.depth) {
-            return;
-        }
-        self.total += 1;
-        self.kept.push((path.place(), *tally));
-        if self.kept.len() == 2 * PLACES_MAX {
-            let alarmed = &self.alarmed;
-            self.kept.sort_by_cached_key(|(place, tally)| (!alarmed.contains(place), rank(tally, Alarmed::default())));
-            self.kept.truncate(PLACES_MAX);
-        }
-    }
-}
 
 fn present(value: Value, number: Option<f64>) -> Option<api::PresentValue> {
     Some(api::PresentValue { value: number?, meters: value.meters, oldest_at: value.oldest, newest_at: value.newest })

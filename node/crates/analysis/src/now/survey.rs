@@ -6,6 +6,7 @@ use billing::Place;
 use heat::now::{Pace, Reading, Tally};
 use heat_store::HeatStore;
 use mysql::DatabaseError;
+use protocol::api::admin as api;
 use protocol::labels::{MEASURES, RATING_FACTOR};
 use protocol::meter::MeterId;
 use raft_store::state::State;
@@ -13,9 +14,9 @@ use raft_store::state::plant::Selector;
 use raft_store::state::registry::{Meter, Registry};
 
 use super::ascent::{Ascent, Branch, Summit};
-use super::curve::{Sample, Source};
+use super::curve::{Sample, Source, curve};
 use super::meters::{Paces, Path, Paths, branching_depth};
-use super::reply::Tiles;
+use super::tiles::Tiles;
 use crate::labels;
 use crate::selection::depth_of;
 use crate::tree::HOME;
@@ -39,7 +40,7 @@ pub struct Survey {
     pub(super) tiles: Tiles,
     /// Those of the first level that has several places, where that is further down.
     pub(super) lower_tiles: Option<Tiles>,
-    pub(super) sample: Sample,
+    sample: Sample,
 }
 
 /// A meter with its last readings.
@@ -98,6 +99,16 @@ impl Survey {
             lower_tiles,
             sample: Sample::of(total.sources),
         })
+    }
+
+    /// The curve of the meters that count, up to `now`. `zone` is the name of the plant's time zone.
+    pub async fn curve(
+        &self,
+        store: &mut HeatStore,
+        zone: &str,
+        now: u64,
+    ) -> Result<api::GetHeatCurveReply, DatabaseError> {
+        curve(store, &self.sample, zone, now).await
     }
 }
 

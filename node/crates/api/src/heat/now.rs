@@ -36,7 +36,7 @@ impl Admin {
             let survey = self.survey(&state, asked.as_ref()).await?;
             let store = &mut *self.heat_store().await?;
             let _permits = self.add_connections(store, survey.meters > FEW_METERS).await;
-            analysis::now::curve(store, &survey, &state.plant.calendar.zone, cluster_now().0).await.map_err(failed)
+            survey.curve(store, &state.plant.calendar.zone, cluster_now().0).await.map_err(failed)
         };
         let life = |curve: &api::GetHeatCurveReply, _| {
             if curve.sampled_meters < curve.meters { CURVE_LIFE } else { Duration::ZERO }
