@@ -1,7 +1,7 @@
 //! Lists the alarms that were over by the time their readings arrived, such as after an outage. Nobody is notified of them.
 
 use heat::limits::{Episode, Scope};
-use mysql::{CLOCK_TOLERANCE_MS, DatabaseError, Session};
+use mysql::{CLOCK_TOLERANCE_MS, DatabaseError, Reader, Session};
 use raft_store::state::UnixMillis;
 use raft_store::state::alarms::{AlarmChange, Alarms, Trouble};
 
@@ -17,7 +17,7 @@ const LISTED_MAX: usize = 100;
 
 /// Judges each rule's backlog that has paused, or has been arriving for long.
 pub(super) async fn past_alarms(
-    session: &mut Session,
+    reader: &Reader,
     watch: &mut Watch,
     alarms: &Alarms,
     now: u64,
@@ -30,7 +30,8 @@ pub(super) async fn past_alarms(
             continue;
         }
         let slots = backlog.oldest_slot.saturating_sub(rule.limit.duration_ms + RUN_UP_MS)..now + CLOCK_TOLERANCE_MS;
-        let past = Past::read(session, plant, &rule.limit, &backlog.meters, slots).await?;
+        let read = async |session: &mut Session| Past::read(session, plant, &rule.limit, &backlog.meters, slots).await;
+        let past = reader.in_session(read).await?;
         let episodes = past.episodes(plant, &rule.limit, rule.standing.selected().clone());
         changes.extend(unlisted(plant, rule, alarms, episodes));
         rule.backlog = None;

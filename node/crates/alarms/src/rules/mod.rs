@@ -24,8 +24,8 @@ use base::clock::cluster_now;
 use base::config::Config;
 use cluster::ticks::Ticks;
 use cluster::{Cluster, ProposeError};
-use mysql::feed::{self, FeedPosition};
-use mysql::{DatabaseError, Session, SessionPurpose};
+use mysql::feed::{self, FeedBatches, FeedPosition};
+use mysql::{DatabaseError, ExpectedCheckpoint, Reader, Session};
 pub use plant::is_in_place_of;
 use protocol::api::admin::database_status::State as DatabaseState;
 use raft_store::state::alarms::AlarmChange;
@@ -77,15 +77,18 @@ struct Progress {
     watch: Watch,
     /// `watch` has taken the readings before it.
     position: Option<FeedPosition>,
-    session: Option<Session>,
 }
 
 impl RuleWatcher {
     pub async fn run(self, stop: CancellationToken) {
         let mut progress = Progress::default();
+        let applied = self.cluster.applied();
+        let expected = ExpectedCheckpoint(Arc::new(move || applied.borrow().state.readable_checkpoint()));
+        // It follows a switchover, after which the former primary would answer without any new reading.
+        let reader = Reader::new(self.config.mysql.clone()).expecting(expected);
         let mut ticks = Ticks::every(ROUND_EVERY);
         while ticks.next(&stop).await {
-            let error = stop.run_until_cancelled(self.round(&mut progress)).await.and_then(Result::err);
+            let error = stop.run_until_cancelled(self.round(&reader, &mut progress)).await.and_then(Result::err);
             if matches!(error, Some(RoundError::FeedGap)) {
                 progress = Progress::default();
             }
@@ -97,7 +100,7 @@ impl RuleWatcher {
         self.leader_status.set_rules_error(None);
     }
 
-    async fn round(&self, progress: &mut Progress) -> Result<(), RoundError> {
+    async fn round(&self, reader: &Reader, progress: &mut Progress) -> Result<(), RoundError> {
         let state = self.cluster.state().state;
         self.propose(decision::end_outdated(&state)).await?;
         if state.alarm_rules.all.is_empty() {
@@ -117,22 +120,25 @@ impl RuleWatcher {
             // An empty watch reads all meters again.
             progress.watch = tokio::task::spawn_blocking(move || watch.arranged_for(&state)).await.unwrap_or_default();
         }
-        let mut session = match progress.session.take() {
-            Some(session) => session,
-            None => mysql::connect(&self.config.mysql, SessionPurpose::Write).await?,
+        let catch_up = async |session: &mut Session| {
+            let is_whole = follow_feed(session, progress, &state).await?;
+            if is_whole {
+                history::load(session, &mut progress.watch, &state.alarms, Instant::now() + ROUND_EVERY).await?;
+            }
+            Ok(is_whole)
         };
-        follow_feed(&mut session, progress, &state).await?;
-        history::load(&mut session, &mut progress.watch, &state.alarms, Instant::now() + ROUND_EVERY).await?;
+        if !reader.in_session(catch_up).await? {
+            return Err(RoundError::FeedGap);
+        }
 
         let state = self.cluster.state().state;
         if progress.watch.has_rules_of(&state) {
             self.propose(decision::decide(&mut progress.watch, &state.alarms, cluster_now())).await?;
             progress.watch.forget_ends();
-            let alarms = &self.cluster.state().state.alarms;
-            self.propose(backlog::past_alarms(&mut session, &mut progress.watch, alarms, cluster_now().0).await?)
+            let state = self.cluster.state().state;
+            self.propose(backlog::past_alarms(reader, &mut progress.watch, &state.alarms, cluster_now().0).await?)
                 .await?;
         }
-        progress.session = Some(session);
         Ok(())
     }
 
@@ -152,16 +158,18 @@ impl RuleWatcher {
     }
 }
 
-/// Gives the watch the readings that were stored until this call.
-async fn follow_feed(session: &mut Session, progress: &mut Progress, state: &State) -> Result<(), RoundError> {
+/// Gives the watch the readings that were stored until this call. Returns false if the feed has a gap.
+async fn follow_feed(session: &mut Session, progress: &mut Progress, state: &State) -> Result<bool, DatabaseError> {
     let end = feed::newest(session).await?;
     loop {
         let start = match progress.position {
             Some(position) => position,
             None => *progress.position.insert(feed::end_at(session, first_commit(state)).await?),
         };
-        let batches = feed::batches(session, start, KEYS_AT_ONCE).await?.map_err(|_| RoundError::FeedGap)?.batches;
-        let Some(last) = batches.last() else { return Ok(()) };
+        let Ok(FeedBatches { batches, .. }) = feed::batches(session, start, KEYS_AT_ONCE).await? else {
+            return Ok(false);
+        };
+        let Some(last) = batches.last() else { return Ok(true) };
         let position = FeedPosition { offset: last.start.offset + last.keys.len() as u32, ..last.start };
         let now = cluster_now().0;
         let keys = progress.watch.watched(batches.into_iter().flat_map(|batch| batch.keys), now);
@@ -170,7 +178,7 @@ async fn follow_feed(session: &mut Session, progress: &mut Progress, state: &Sta
         }
         progress.position = Some(position);
         if position.batch >= end.batch {
-            return Ok(());
+            return Ok(true);
         }
     }
 }
