@@ -32,7 +32,7 @@ pub(super) struct StationAlarm {
     /// From the reply that made the station's majority until the webhook had the alarm. That includes the reply's commit.
     latency_ms: i64,
     homes: String,
-    /// Of all rules, until a slot later.
+    /// How many alarms all rules have raised, up to a slot after the station's.
     pub(super) alarms: usize,
 }
 

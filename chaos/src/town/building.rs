@@ -45,7 +45,7 @@ pub(super) struct Site {
 pub(super) struct Builder<'a> {
     pub(super) random: Random,
     weather: &'a Weather,
-    /// Of the station that was begun last.
+    /// The supply of the station that is being built.
     supply: Arc<Supply>,
     /// The last midnight.
     today: f64,

@@ -27,7 +27,7 @@ pub fn target_room(labels: &Labels) -> i32 {
     target_room_of(labels.get(TARGET_ROOM).map(String::as_str))
 }
 
-/// The same from the value of that label.
+/// Returns a room's target temperature in m°C from the value of its label, or the usual one.
 pub(crate) fn target_room_of(text: Option<&str>) -> i32 {
     text.and_then(|text| thousandths(text, ROOM_RANGE)).unwrap_or(heat::RoomDay::USUAL_TARGET)
 }

@@ -67,7 +67,7 @@ struct Decision<'a> {
 
 /// The places that bear on whether a new alarm has to wait.
 #[derive(Default)]
-struct Surroundings {
+struct NearbyPlaces {
     /// Most of their meters break the limit, though not yet for the duration.
     failing: Vec<Scope>,
     /// Their alarms have ended with these slots.
@@ -81,7 +81,7 @@ impl<'a> Decision<'a> {
     fn follow_causes(&mut self, all_open: &mut usize) -> HashMap<Scope, u64> {
         let causes = self.rule.standing.causes(&self.watch.plant.tree);
         let mut new: HashMap<&Scope, &Cause> = causes.iter().map(|cause| (&cause.scope, cause)).collect();
-        let mut around = Surroundings::default();
+        let mut around = NearbyPlaces::default();
         let mut absorbed = Vec::new();
         let mut open = 0;
         for (number, alarm) in
@@ -202,7 +202,7 @@ impl<'a> Decision<'a> {
     }
 
     /// Whether the next readings may still show that `cause` is a part of something larger, or is over.
-    fn has_to_wait(&self, cause: &Cause, around: &Surroundings, waited_ms: u64) -> bool {
+    fn has_to_wait(&self, cause: &Cause, around: &NearbyPlaces, waited_ms: u64) -> bool {
         let scope = &cause.scope;
         let is_unread_since = |slot: u64| {
             let slots =

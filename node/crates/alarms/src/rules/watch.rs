@@ -119,7 +119,7 @@ impl Watch {
         self.newest.get(meter as usize).map_or(0, |newest| newest.slot)
     }
 
-    /// Those of `keys` that a rule judges, each once.
+    /// Returns the keys of the readings that a rule judges, each once.
     pub fn watched(&self, keys: impl Iterator<Item = SlotKey>, now: u64) -> Vec<SlotKey> {
         let judged_slots = now.saturating_sub(WINDOW_MS)..now + CLOCK_TOLERANCE_MS;
         let has_rule = |meter| self.rules.iter().any(|rule| rule.standing.selected().contains(meter));

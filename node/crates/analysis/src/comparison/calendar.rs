@@ -66,7 +66,7 @@ pub struct Timeline {
     intervals: Vec<Interval>,
 }
 
-/// The same date a year before; for 29 February, 1 March.
+/// Returns the date one year before `day`. For 29 February that is 1 March.
 fn year_before(day: Date) -> Date {
     let earlier = day.saturating_sub(1.year());
     if earlier.day() == day.day() { earlier } else { earlier.saturating_add(1.day()) }

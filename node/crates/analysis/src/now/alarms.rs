@@ -9,18 +9,18 @@ use raft_store::state::registry::PLACES;
 
 /// A number of open alarms.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(super) struct Alarmed {
+pub(super) struct OpenAlarms {
     pub open: u32,
     pub critical: u32,
 }
 
 #[derive(Debug, Default)]
 pub(super) struct AlarmCounts {
-    pub all: Alarmed,
+    pub all: OpenAlarms,
     /// At a place or within it.
-    within: BTreeMap<Place, Alarmed>,
+    within: BTreeMap<Place, OpenAlarms>,
     /// About all of a place.
-    whole: BTreeMap<Place, Alarmed>,
+    whole: BTreeMap<Place, OpenAlarms>,
 }
 
 /// Where an alarm is, as [`Trouble::is_within`] sees it.
@@ -34,7 +34,7 @@ pub(super) fn whole_place(trouble: &Trouble) -> Option<Place> {
     (trouble.is_broken_rule() && trouble.meter().is_none() && names_only_places).then(|| place_of(trouble))
 }
 
-impl AddAssign for Alarmed {
+impl AddAssign for OpenAlarms {
     fn add_assign(&mut self, other: Self) {
         self.open += other.open;
         self.critical += other.critical;
@@ -45,7 +45,7 @@ impl AlarmCounts {
     pub fn of<'t>(troubles: impl Iterator<Item = &'t Trouble>) -> Self {
         let mut counts = Self::default();
         for trouble in troubles {
-            let one = Alarmed { open: 1, critical: (trouble.severity == Severity::Critical).into() };
+            let one = OpenAlarms { open: 1, critical: (trouble.severity == Severity::Critical).into() };
             counts.all += one;
             place_of(trouble).lineage().for_each(|place| *counts.within.entry(place).or_default() += one);
             if let Some(place) = whole_place(trouble) {
@@ -55,7 +55,7 @@ impl AlarmCounts {
         counts
     }
 
-    pub fn at(&self, place: &Place) -> Alarmed {
+    pub fn at(&self, place: &Place) -> OpenAlarms {
         let mut count = self.within.get(place).copied().unwrap_or_default();
         place.lineage().skip(1).filter_map(|above| self.whole.get(&above)).for_each(|more| count += *more);
         count

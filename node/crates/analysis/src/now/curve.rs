@@ -19,7 +19,7 @@ use super::units::{cubic_metres, kilowatts, thousandths};
 const DAY: u64 = 86_400_000;
 /// The size of a sample of meters that are read every [`STEP`] or less often.
 const SAMPLED_MAX: usize = 600;
-/// Of one kind of meters, at least so many are sampled.
+/// The smallest sample of one kind of meters.
 const SAMPLED_MIN: usize = 20;
 /// The database goes through so many rows of a meter in the time that it takes to send one.
 const SKIPPED_PER_SENT: u64 = 4;

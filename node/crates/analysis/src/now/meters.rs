@@ -18,7 +18,7 @@ const DAY: u64 = 86_400_000;
 pub(super) struct Path<'r>([&'r str; PLACES.len()]);
 
 impl<'r> Path<'r> {
-    /// With these labels in place of its own.
+    /// Returns the path with these labels in place of its own.
     fn with(mut self, labels: impl Iterator<Item = (&'r str, &'r str)>) -> Self {
         for (name, value) in labels {
             if let Some((_, level)) = PLACES.iter().zip(&mut self.0).find(|(level, _)| **level == name) {
@@ -70,7 +70,7 @@ impl<'r> Paths<'r> {
     }
 }
 
-/// Those of `meters` that are read, in the order of their places.
+/// Returns the ids of the `meters` that are read, in the order of their places.
 pub fn in_place_order<'r>(registry: &'r Registry, meters: impl Iterator<Item = &'r Meter>) -> Vec<MeterId> {
     let mut paths = Paths::new(registry);
     let mut meters =

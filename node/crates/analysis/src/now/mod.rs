@@ -2,13 +2,13 @@
 //!
 //! ```text
 //!   meters    the selected meters of the registry, in the order of their places
-//!   survey    reads their last readings, some thousands at a time; ascent: adds them up from the homes to the plant
+//!   survey    reads their last readings, some thousands at a time; aggregation: adds them up from the homes to the plant
 //!   reply     the message; tiles: which place is the worst; alarms: which open alarms concern a place
 //!   curve     the last two days of the meters that count, or of a sample of them
 //! ```
 
+mod aggregation;
 mod alarms;
-mod ascent;
 mod curve;
 mod meters;
 mod reply;

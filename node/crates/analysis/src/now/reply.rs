@@ -7,7 +7,7 @@ use heat::now::{Tally, Value};
 use protocol::api::admin as api;
 use raft_store::state::alarms::{Alarm, Trouble};
 
-use super::alarms::{AlarmCounts, Alarmed, whole_place};
+use super::alarms::{AlarmCounts, OpenAlarms, whole_place};
 use super::survey::Survey;
 use super::tiles::{Condition, PLACES_MAX, rank};
 use super::units::{cubic_metres, kilowatts, thousandths};
@@ -21,7 +21,7 @@ fn present(value: Value, number: Option<f64>) -> Option<api::PresentValue> {
 }
 
 /// Without its place.
-fn message(tally: &Tally, alarms: Alarmed) -> api::PlaceNow {
+fn message(tally: &Tally, alarms: OpenAlarms) -> api::PlaceNow {
     let values = tally.values;
     let mean = |value: Value| present(value, value.mean().map(thousandths));
     api::PlaceNow {
@@ -57,7 +57,7 @@ impl Survey {
         };
         let mut worst = Vec::from_iter(open.iter().filter(|(_, alarm)| is_concerned(&alarm.trouble)));
         let counts = AlarmCounts::of(worst.iter().map(|(_, alarm)| &alarm.trouble));
-        let of_place = |place: &Place, tally: &Tally, alarms: Alarmed| {
+        let of_place = |place: &Place, tally: &Tally, alarms: OpenAlarms| {
             let (label, name) = place.levels().last().unwrap_or_default();
             let selector = narrowed(asked, place).to_string();
             api::PlaceNow { label: label.to_owned(), name: name.to_owned(), selector, ..message(tally, alarms) }
@@ -72,7 +72,7 @@ impl Survey {
             total: Some(of_place(&self.place.clone().unwrap_or_default(), &self.total, counts.all)),
             places: tiles.into_iter().map(|(place, tally)| of_place(place, tally, counts.at(place))).collect(),
             places_total: listed.total,
-            unplaced: self.unplaced.map(|tally| message(&tally, Alarmed::default())),
+            unplaced: self.unplaced.map(|tally| message(&tally, OpenAlarms::default())),
             alarms: worst.into_iter().take(ALARMS_MAX).map(|(number, alarm)| describe(*number, alarm)).collect(),
         }
     }

@@ -13,7 +13,7 @@ use raft_store::state::State;
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::{Meter, Registry};
 
-use super::ascent::{Ascent, Branch, Summit};
+use super::aggregation::{Aggregator, PlantTotal, Subtotal};
 use super::curve::{Sample, Source, curve};
 use super::meters::{Paces, Path, Paths, branching_depth};
 use super::tiles::Tiles;
@@ -69,7 +69,7 @@ impl Survey {
         let mut tiles = Tiles::new(state, depth);
         let branching = branching_depth(registry, meters, depth);
         let mut lower_tiles = (branching > depth).then(|| Tiles::new(state, branching));
-        let mut ascent = Ascent::new(|path: &Path<'_>, parent: &Path<'_>, tally: &Tally| {
+        let mut aggregator = Aggregator::new(|path: &Path<'_>, parent: &Path<'_>, tally: &Tally| {
             lower_tiles.iter_mut().chain([&mut tiles]).for_each(|tiles| tiles.offer(path, parent, tally));
         });
         let mut paces = Paces::new(state, now);
@@ -82,10 +82,11 @@ impl Survey {
             for it in batch {
                 let path = paths.of(it.meter);
                 let source = it.last.and_then(|last| Source::of(it.meter.id, &path, it.pace, &last, now));
-                ascent.add(path, Branch { tally: it.tally(registry, &path, now), sources: Vec::from_iter(source) });
+                aggregator
+                    .add(path, Subtotal { tally: it.tally(registry, &path, now), sources: Vec::from_iter(source) });
             }
         }
-        let Summit { total, unplaced } = ascent.finish();
+        let PlantTotal { total, unplaced } = aggregator.finish();
         Ok(Self {
             at: now,
             meters: meters.len(),

@@ -7,7 +7,7 @@ use billing::Place;
 use heat::now::Tally;
 use raft_store::state::State;
 
-use super::alarms::{Alarmed, place_of};
+use super::alarms::{OpenAlarms, place_of};
 use super::meters::Path;
 
 /// The most places in one reply.
@@ -34,7 +34,7 @@ pub(super) enum Condition {
 }
 
 impl Condition {
-    pub fn of(tally: &Tally, alarms: Alarmed) -> Self {
+    pub fn of(tally: &Tally, alarms: OpenAlarms) -> Self {
         if alarms.critical > 0 {
             Self::Critical
         } else if tally.stale > 0 && tally.stale >= tally.values.power.meters {
@@ -60,7 +60,7 @@ impl Condition {
 }
 
 /// Sorts the worst place first.
-pub(super) fn rank(tally: &Tally, alarms: Alarmed) -> impl Ord + use<> {
+pub(super) fn rank(tally: &Tally, alarms: OpenAlarms) -> impl Ord + use<> {
     let counts =
         [alarms.critical, tally.cold_homes(), alarms.open, tally.stale_mains, tally.stale, tally.closed_valves];
     (Condition::of(tally, alarms), Reverse(counts))
@@ -81,7 +81,8 @@ impl Tiles {
         self.kept.push((path.place(), *tally));
         if self.kept.len() == 2 * PLACES_MAX {
             let alarmed = &self.alarmed;
-            self.kept.sort_by_cached_key(|(place, tally)| (!alarmed.contains(place), rank(tally, Alarmed::default())));
+            self.kept
+                .sort_by_cached_key(|(place, tally)| (!alarmed.contains(place), rank(tally, OpenAlarms::default())));
             self.kept.truncate(PLACES_MAX);
         }
     }

@@ -7,7 +7,7 @@ use super::meters::Path;
 
 /// The state of some meters, and which of them a curve is made of.
 #[derive(Debug, Default)]
-pub(super) struct Branch {
+pub(super) struct Subtotal {
     pub tally: Tally,
     pub sources: Vec<Source>,
 }
@@ -15,12 +15,12 @@ pub(super) struct Branch {
 #[derive(Debug, Default)]
 struct OpenPlace<'r> {
     path: Path<'r>,
-    own: Branch,
-    below: Branch,
+    own: Subtotal,
+    below: Subtotal,
 }
 
 /// Calls `take` with each place that is complete, the place that it is directly within, and its state.
-pub(super) struct Ascent<'r, F> {
+pub(super) struct Aggregator<'r, F> {
     plant: OpenPlace<'r>,
     /// From the top.
     open: Vec<OpenPlace<'r>>,
@@ -28,19 +28,19 @@ pub(super) struct Ascent<'r, F> {
 }
 
 /// The state of the whole plant, and of its meters without any place.
-pub(super) struct Summit {
-    pub total: Branch,
+pub(super) struct PlantTotal {
+    pub total: Subtotal,
     pub unplaced: Tally,
 }
 
-/// In no order. The longer list is not copied: it may have most meters of the plant.
+/// Joins two lists, in no order. The longer list is not copied: it may have most meters of the plant.
 fn joined(one: Vec<Source>, other: Vec<Source>) -> Vec<Source> {
     let (mut longer, shorter) = if one.len() < other.len() { (other, one) } else { (one, other) };
     longer.extend(shorter);
     longer
 }
 
-impl Branch {
+impl Subtotal {
     fn add(&mut self, other: Self) {
         self.tally += other.tally;
         self.sources = joined(std::mem::take(&mut self.sources), other.sources);
@@ -48,23 +48,23 @@ impl Branch {
 }
 
 impl OpenPlace<'_> {
-    fn close(self) -> Branch {
+    fn close(self) -> Subtotal {
         let Self { own, below, .. } = self;
         let sources = match Counted::of(&own.tally, &below.tally) {
             Counted::Below if !below.sources.is_empty() => below.sources,
             Counted::Own | Counted::Below => own.sources,
             Counted::Both => joined(own.sources, below.sources),
         };
-        Branch { tally: Tally::of_place(own.tally, below.tally), sources }
+        Subtotal { tally: Tally::of_place(own.tally, below.tally), sources }
     }
 }
 
-impl<'r, F: FnMut(&Path<'r>, &Path<'r>, &Tally)> Ascent<'r, F> {
+impl<'r, F: FnMut(&Path<'r>, &Path<'r>, &Tally)> Aggregator<'r, F> {
     pub fn new(take: F) -> Self {
         Self { plant: OpenPlace::default(), open: Vec::new(), take }
     }
 
-    pub fn add(&mut self, path: Path<'r>, meter: Branch) {
+    pub fn add(&mut self, path: Path<'r>, meter: Subtotal) {
         let shared = self.lowest().path.shared_with(&path).depth();
         self.close_below(shared);
         let places = (shared + 1..=path.depth()).map(|depth| (depth, path.top(depth)));
@@ -73,13 +73,13 @@ impl<'r, F: FnMut(&Path<'r>, &Path<'r>, &Tally)> Ascent<'r, F> {
         self.lowest().own.add(meter);
     }
 
-    pub fn finish(mut self) -> Summit {
+    pub fn finish(mut self) -> PlantTotal {
         self.close_below(0);
         // A meter without any place is not the main meter of the plant.
         let OpenPlace { own, below: mut total, .. } = self.plant;
         let unplaced = own.tally;
         total.add(own);
-        Summit { total, unplaced }
+        PlantTotal { total, unplaced }
     }
 
     fn lowest(&mut self) -> &mut OpenPlace<'r> {
@@ -89,10 +89,10 @@ impl<'r, F: FnMut(&Path<'r>, &Path<'r>, &Tally)> Ascent<'r, F> {
     fn close_below(&mut self, depth: usize) {
         while let Some(place) = self.open.pop_if(|place| place.path.depth() > depth) {
             let path = place.path;
-            let branch = place.close();
+            let subtotal = place.close();
             let parent = self.open.last_mut().unwrap_or(&mut self.plant);
-            (self.take)(&path, &parent.path, &branch.tally);
-            parent.below.add(branch);
+            (self.take)(&path, &parent.path, &subtotal.tally);
+            parent.below.add(subtotal);
         }
     }
 }
