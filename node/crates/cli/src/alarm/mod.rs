@@ -13,8 +13,9 @@ use client::{json, output};
 use protocol::api::admin as api;
 
 pub const AFTER_HELP: &str = "\
-A problem that lasts longer than alarms.open_after (2 minutes) is an alarm, until it has cleared for a minute. So is a value that
-breaks a rule. Ended alarms are kept for 7 days. Notifications go by webhook, e-mail and MQTT, as configured in [alarms].
+A problem that lasts longer than alarms.open_after (2 minutes) is an alarm, until it has cleared for a minute. An alarm rule
+raises alarms on values, with a limit and a duration of its own. Ended alarms are kept for 7 days. Notifications go by webhook,
+e-mail and MQTT, as configured in the [alarms] sections.
 
 Examples:
   hearth alarm list                                          # what is wrong now
