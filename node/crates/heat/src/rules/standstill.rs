@@ -7,6 +7,7 @@
 //!   pipes              warm now and then          always as cold
 //!   room               stays warm                 cools down
 //!   building's loss    rises by the home's heat   stays
+//!   valve                                         closed, where water used to flow at the readings
 //! ```
 
 use std::ops::RangeInclusive;
@@ -30,6 +31,8 @@ const COLD: f64 = 3.5;
 /// A home that took less than this share of its usual heat was being turned off, and one with less than this of its neighbours' may be
 /// kept warm by them.
 const HEATED: f64 = 0.5;
+/// A loss that has risen by more than this multiple of a home's heat has another cause.
+const LOSS_MAX: f64 = 3.0;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Sign {
@@ -55,14 +58,27 @@ pub(super) fn heated_days(
         return None;
     }
     let heat = mean(days.iter().filter_map(|day| expected(*day)))?;
-    let signs =
-        [of_pipes(meter, &days), of_room(meter, cross_checks, &days, heat), of_loss(meter, cross_checks, &days, heat)];
+    let signs = [
+        of_valve(meter, &days),
+        of_pipes(meter, &days),
+        of_room(meter, cross_checks, &days, heat),
+        of_loss(meter, cross_checks, &days, heat),
+    ];
     (signs.contains(&Some(Sign::Stuck)) && !signs.contains(&Some(Sign::Off))).then_some(span)
+}
+
+/// A closed valve explains the standstill, unless the meter was mostly read in a pause before too: then a thermostat may close it.
+fn of_valve(meter: &Window<'_>, days: &[usize]) -> Option<Sign> {
+    let closed = mean(days.iter().filter_map(|day| Some(f64::from(meter.day(*day)?.is_mostly_closed()))))?;
+    let counting = (0..*days.first()?).filter_map(|day| meter.day(day)).filter(|day| day.counted_energy > Some(0));
+    let paused = mean(counting.map(|day| f64::from(day.base_flow == Some(0))))?;
+    (closed > 0.5 && paused <= 0.5).then_some(Sign::Off)
 }
 
 fn of_loss(meter: &Window<'_>, cross_checks: CrossChecks<'_>, days: &[usize], heat: f64) -> Option<Sign> {
     let shift = cross_checks.loss?.shift(meter, days)?;
-    if shift.refutes(heat) { Some(Sign::Off) } else { shift.confirms(heat).then_some(Sign::Stuck) }
+    let is_its_heat = shift.confirms(heat) && shift.size <= LOSS_MAX * heat;
+    if shift.refutes(heat) { Some(Sign::Off) } else { is_its_heat.then_some(Sign::Stuck) }
 }
 
 fn of_room(meter: &Window<'_>, cross_checks: CrossChecks<'_>, days: &[usize], heat: f64) -> Option<Sign> {

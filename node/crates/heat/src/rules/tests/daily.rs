@@ -52,6 +52,37 @@ fn the_main_meter_tells_a_stuck_meter_that_is_read_in_a_pause_from_a_home_that_i
     assert_eq!(stopped(false, |_| 20.0).story_of(HOME), []);
 }
 
+/// The home takes nothing from [`BEGIN`] on, while the main meter counts so many times its heat for something else.
+fn shut_off_beside_loss(is_closed: bool, times: f64) -> Building {
+    Building::new(24, |meter, number, hour| match meter {
+        HOME if number >= BEGIN * 24 && is_closed => Hour { is_closed, ..scaled(hour, 0.0) },
+        HOME if number >= BEGIN * 24 => Hour { supply: physics::ROOM, return_: physics::ROOM, ..scaled(hour, 0.0) },
+        MAIN if number >= BEGIN * 24 => scaled(hour, 1.0 + (times - 1.0) * healthy(HOME, number).energy / hour.energy),
+        _ => hour,
+    })
+}
+
+#[test]
+fn a_home_behind_a_closed_valve_is_not_stuck_though_the_loss_rises_or_its_room_stays_warm() {
+    assert_eq!(first_day(&shut_off_beside_loss(true, 1.0), Kind::StuckMeter), None);
+    assert_eq!(first_day(&shut_off_beside_loss(true, 0.0).without_main().with_room(21.0), Kind::StuckMeter), None);
+}
+
+#[test]
+fn a_loss_that_rises_by_far_more_than_a_homes_heat_says_nothing_of_its_meter() {
+    assert_eq!(first_day(&shut_off_beside_loss(false, 6.0), Kind::StuckMeter), None);
+}
+
+#[test]
+fn a_valve_that_was_always_closed_at_the_readings_hides_no_stuck_meter() {
+    let building = Building::new(24, |meter, number, hour| match meter {
+        HOME if number % 24 == 0 => Hour { is_closed: true, ..scaled(hour, 0.0) },
+        HOME if number >= BEGIN * 24 => scaled(hour, 0.0),
+        _ => hour,
+    });
+    assert_eq!(first_day(&building, Kind::StuckMeter), Some(BEGIN + 2));
+}
+
 #[test]
 fn a_room_that_stays_warm_shows_a_stuck_meter() {
     let first = |celsius| first_day(&stopped(true, |_| 20.0).without_main().with_room(celsius), Kind::StuckMeter);
