@@ -64,9 +64,10 @@ async fn homes_are_spread_around_their_target_and_a_dismissed_finding_stays_clos
     assert_eq!(figures(&heat(&town.heat(), "station=S").await).rooms, None);
 
     let found = findings(&town, "", "").await;
-    assert_eq!(meters(&found), "a4 stuck-meter, r5 cold-home");
+    assert_eq!(meters(&found), "r5 cold-home, a4 stuck-meter");
+    assert_eq!(meters(&findings(&town, "", "place").await), "a4 stuck-meter, r5 cold-home");
     assert_eq!(meters(&findings(&town, "", "-place").await), "r5 cold-home, a4 stuck-meter");
-    let [stuck, cold] = [0, 1].map(|rank| found.findings[rank].id);
+    let [cold, stuck] = [0, 1].map(|rank| found.findings[rank].id);
     town.run(&format!("finding visit {cold} confirmed --note vented"));
     town.run(&format!("finding visit {stuck} dismissed --note away"));
     town.analyse().await;
@@ -79,7 +80,7 @@ async fn homes_are_spread_around_their_target_and_a_dismissed_finding_stays_clos
     assert_eq!((counts, all.findings[1].visits[0].note.as_str()), ([(1, 0), (0, 1)], "away"));
     town.run(&format!("finding visit {stuck} confirmed"));
     let reopened = findings(&town, "", "").await;
-    assert_eq!((reopened.findings[0].id, reopened.visits["stuck-meter"].dismissed), (stuck, 0));
+    assert_eq!((reopened.findings[1].id, reopened.visits["stuck-meter"].dismissed), (stuck, 0));
     assert!(town.run("finding export - --language de").contains("Durchflusssensor"));
 
     town.run("meter set r5 labels=target_room_temp=16.5");

@@ -1,4 +1,4 @@
-//! The alarms of findings. Thousands of findings may open on one day, so only the costliest get an alarm by themselves, and one
+//! The alarms of findings. Thousands of findings may open on one day, so only the first by rank get an alarm by themselves, and one
 //! more alarm counts the rest. An alarm lasts until its finding closes.
 
 use std::collections::BTreeMap;
@@ -13,8 +13,8 @@ use raft_store::state::{State, UnixMillis};
 
 use super::wording;
 
-/// So many of the costliest findings that nobody has acknowledged get an alarm.
-const COSTLIEST: usize = 20;
+/// So many of the first findings by rank that nobody has acknowledged get an alarm.
+const FIRST_BY_RANK: usize = 20;
 /// Open alarms of findings, at most. The other alarms keep the rest of the room.
 pub const OPEN_MAX: usize = 300;
 /// The parameter with the finding's id.
@@ -56,10 +56,10 @@ pub fn opening(alarms: &Alarms, trouble: Trouble, now: UnixMillis) -> AlarmChang
 pub async fn changes(store: &mut HeatStore, state: &State, now: UnixMillis) -> Result<Vec<AlarmChange>, DatabaseError> {
     let with_alarm: Vec<u64> = state.alarms.open().filter_map(|(_, alarm)| finding_id(&alarm.trouble)).collect();
     let open = FindingFilter { meters: Vec::new(), is_open: Some(true) };
-    let page = Page { offset: 0, limit: (COSTLIEST + with_alarm.len()) as u32 };
+    let page = Page { offset: 0, limit: (FIRST_BY_RANK + with_alarm.len()) as u32 };
     let mut findings = store.ranked_findings(&open, None, None, page).await?;
-    let cheaper = Vec::from_iter(with_alarm.into_iter().filter(|id| findings.iter().all(|it| it.id != *id)));
-    findings.extend(store.findings(&cheaper).await?.into_iter().filter(|it| it.closed_at.is_none()));
+    let lower = Vec::from_iter(with_alarm.into_iter().filter(|id| findings.iter().all(|it| it.id != *id)));
+    findings.extend(store.findings(&lower).await?.into_iter().filter(|it| it.closed_at.is_none()));
     let unit = store.heat_unit().await?;
     let zone = PlantZone::new(&state.plant.calendar.zone);
     let troubles = wording::messages(store, &findings, unit).await?.iter().map(|it| trouble(it, &zone)).collect();
@@ -67,7 +67,7 @@ pub async fn changes(store: &mut HeatStore, state: &State, now: UnixMillis) -> R
     Ok(decide(&state.alarms, troubles, total, now))
 }
 
-/// `ranked` are the costliest of `total` open findings, and all open ones with an alarm.
+/// `ranked` are the first of `total` open findings, and all open ones with an alarm.
 fn decide(alarms: &Alarms, ranked: Vec<Trouble>, total: u64, now: UnixMillis) -> Vec<AlarmChange> {
     let key = |trouble: &Trouble| (trouble.code.clone(), finding_id(trouble));
     let open = alarms.open().filter(|(_, alarm)| alarm.trouble.is_of_findings());
@@ -78,7 +78,7 @@ fn decide(alarms: &Alarms, ranked: Vec<Trouble>, total: u64, now: UnixMillis) ->
     for trouble in ranked {
         let alarm = open.get(&key(&trouble)).map(|(_, alarm)| alarm);
         unacknowledged += usize::from(alarm.is_none_or(|alarm| alarm.acknowledged.is_none()));
-        let opens = alarm.is_none() && unacknowledged <= COSTLIEST && room > 0;
+        let opens = alarm.is_none() && unacknowledged <= FIRST_BY_RANK && room > 0;
         room -= usize::from(opens);
         wanted.extend((opens || alarm.is_some()).then_some(trouble));
     }
@@ -109,7 +109,7 @@ fn the_rest(findings: u64, now: UnixMillis) -> Trouble {
         severity: Severity::Warning,
         parameters: parameters.into_iter().collect(),
         what: format!("further open findings, which have no alarm of their own: {findings}"),
-        remedy: "`hearth finding list` shows all findings, the costliest first".to_owned(),
+        remedy: "`hearth finding list` shows all findings by rank".to_owned(),
         since: now,
         lines: Vec::new(),
         place: BTreeMap::new(),
@@ -125,7 +125,7 @@ mod tests {
 
     const NOW: UnixMillis = UnixMillis(9);
 
-    /// Applies what is decided for the findings with these ids, the costliest first, and returns the number of changes.
+    /// Applies what is decided for the findings with these ids, by rank, and returns the number of changes.
     fn follow(state: &mut State, ids: impl Iterator<Item = u64>) -> usize {
         let finding = |id: u64| api::Finding {
             id,
@@ -146,9 +146,9 @@ mod tests {
     }
 
     #[test]
-    fn of_thousands_of_findings_the_costliest_get_an_alarm_and_one_more_counts_the_rest() {
+    fn of_thousands_of_findings_the_first_get_an_alarm_and_one_more_counts_the_rest() {
         let mut state = testing::cluster_of_three();
-        assert_eq!([follow(&mut state, 1..=5_000), follow(&mut state, 1..=5_000)], [COSTLIEST + 1, 0]);
+        assert_eq!([follow(&mut state, 1..=5_000), follow(&mut state, 1..=5_000)], [FIRST_BY_RANK + 1, 0]);
         assert_eq!(Vec::from_iter(by_finding(&state.alarms).into_keys()), Vec::from_iter(1..=20));
         assert!(state.alarms.open().any(|(_, alarm)| alarm.trouble.what.ends_with(": 4980")));
         assert_eq!(follow(&mut state, [9_000].into_iter().chain(1..=5_000)), 1, "a costlier one opens, and none ends");
@@ -164,7 +164,7 @@ mod tests {
         let mut state = testing::cluster_of_three();
         for round in 1..=16 {
             follow(&mut state, 1..=400);
-            assert_eq!(by_finding(&state.alarms).len(), OPEN_MAX.min(round * COSTLIEST));
+            assert_eq!(by_finding(&state.alarms).len(), OPEN_MAX.min(round * FIRST_BY_RANK));
             acknowledge_all(&mut state);
         }
     }

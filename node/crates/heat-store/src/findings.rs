@@ -160,7 +160,7 @@ impl HeatStore {
             .await
     }
 
-    /// Without an `order` by rank: open ones by their cost, behaviour after all others; then closed ones by the time of closing.
+    /// Without an `order` by rank: open ones by their priority and their cost; then closed ones by the time of closing.
     pub async fn ranked_findings(
         &mut self,
         filter: &FindingFilter,
@@ -170,10 +170,10 @@ impl HeatStore {
     ) -> Result<Vec<StoredFinding>, DatabaseError> {
         let (from, values) = filter.sql();
         let kinds = kind.map_or_else(known_kinds, |kind| format!("'{}'", kind.name()));
-        let behaviour =
-            Vec::from_iter(Kind::ALL.into_iter().filter(|kind| kind.is_behaviour()).map(Kind::name)).join("','");
+        let priorities =
+            Kind::ALL.map(|kind| format!("WHEN '{}' THEN {}", kind.name(), kind.priority() as u8)).join(" ");
         let closed_last = if filter.is_open == Some(true) { "" } else { "f.closed_at IS NOT NULL, f.closed_at DESC," };
-        let rank = format!("{closed_last} f.kind IN ('{behaviour}'), f.cost_joule DESC, f.finding_id");
+        let rank = format!("{closed_last} CASE f.kind {priorities} END, f.cost_joule DESC, f.finding_id");
         let order = order.map_or_else(|| rank.clone(), |order| order.sql(&rank));
         let sql = format!(
             "SELECT f.finding_id {from} AND f.kind IN ({kinds}) ORDER BY {order} LIMIT {}, {}",

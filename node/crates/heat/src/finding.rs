@@ -199,10 +199,24 @@ impl Kind {
         matches!(self, Self::ColdBuilding | Self::OverheatedBuilding | Self::UnevenBuilding)
     }
 
-    /// Whether it may be no more than what people do. It ranks below all faults of equipment.
-    pub const fn is_behaviour(self) -> bool {
-        matches!(self, Self::UnusualUse)
+    pub const fn priority(self) -> Priority {
+        match self {
+            Self::ColdHome | Self::ColdBuilding => Priority::Cold,
+            Self::UnusualUse => Priority::Behaviour,
+            _ => Priority::Money,
+        }
     }
+}
+
+/// Findings rank in this order, and within it by their cost.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Priority {
+    /// People are cold.
+    Cold,
+    /// Heat is wasted or wrongly billed.
+    Money,
+    /// It may be no more than what people do.
+    Behaviour,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -211,7 +225,7 @@ pub struct Finding {
     pub indication: Option<Indication>,
     /// The first day that showed it.
     pub since: Date,
-    /// The heat that is wasted or wrongly billed, J a day. Findings are ranked by it.
+    /// The heat that is wasted or wrongly billed, J a day. Findings of one [`Priority`] are ranked by it.
     pub cost: i64,
     /// The two sides that [`Kind`] names, on the last day that showed it.
     pub value: i64,

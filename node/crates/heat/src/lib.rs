@@ -25,7 +25,7 @@ mod sums;
 mod throughput;
 mod used;
 
-pub use finding::{Finding, Indication, Kind, Measure, Point};
+pub use finding::{Finding, Indication, Kind, Measure, Point, Priority};
 pub use input::{Meter, Period, WINDOW_DAYS};
 pub use rooms::{RoomDay, RoomSums};
 pub use rules::findings;

@@ -26,9 +26,9 @@ export const w = words({
     `Hier stehen nur die ersten ${number(n)}. Wählen Sie einen Ort oder eine Art, oder laden Sie die Arbeitsliste herunter.`,
   ],
   ranking: [
-    "Faults of equipment rank above unusual use, and each by the heat that is at stake per day. Findings say what the readings show, and predict no faults.",
-    "设备故障排在用热异常之前，各自按每天影响的热量排序。诊断只反映读数中已出现的情况，不预测故障。",
-    "Gerätefehler stehen vor auffälligem Verbrauch, jeweils nach der täglich betroffenen Wärme geordnet. Befunde sagen, was die Ablesungen zeigen, und sagen keine Störungen voraus.",
+    "Cold homes come first. Faults of equipment rank above unusual use, and each by the heat that is at stake per day. Findings say what the readings show, and predict no faults.",
+    "室温过低排在最前，设备故障排在用热异常之前，各自按每天影响的热量排序。诊断只反映读数中已出现的情况，不预测故障。",
+    "Kalte Wohnungen stehen zuerst. Gerätefehler stehen vor auffälligem Verbrauch, jeweils nach der täglich betroffenen Wärme geordnet. Befunde sagen, was die Ablesungen zeigen, und sagen keine Störungen voraus.",
   ],
   byRank: ["Order by rank again", "恢复按优先级排序", "Wieder nach Rang ordnen"],
   noneTitle: ["Nothing to fix", "没有需要处理的问题", "Nichts zu beheben"],

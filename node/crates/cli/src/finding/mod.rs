@@ -31,7 +31,7 @@ Examples:
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// List findings: faults of equipment, then unusual use, each the costliest first
+    /// List findings: cold homes, faults of equipment, then unusual use, each the costliest first
     List {
         #[command(flatten)]
         filter: Filter,
