@@ -51,6 +51,32 @@ fn a_readout_is_decoded_from_the_text_of_a_log() {
 }
 
 #[tokio::test]
+async fn a_polled_head_gets_the_advice_of_a_read_and_a_wake_up_the_daily_default() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let mut node = Node::new(dir.path(), "n1", "[polling]\nspread_percent = 0\n");
+    node.init();
+    node.start();
+    node.ready().await;
+    let address = node.address();
+    let hearth = |words: &str| run(&words.split(' ').chain(["--at", &address]).collect::<Vec<_>>());
+
+    // It hears no KMP.
+    let ultraheat = head("rfc2217", "en61107", "");
+    let advice = document(&ultraheat.read("dialect=kmp repeats=0 -o json"), 1)["meters"][0]["advice"].clone();
+    text(&hearth(&format!("line add a {} repeats=0", ultraheat.endpoint)), 0);
+    text(&hearth("meter add asleep a any dialect=kmp interval_s=5"), 0);
+    let silent = async || node.status(false).await?.problems.into_iter().find(|it| it.code == "line-silent");
+    let problem = eventually("the line is silent", silent).await;
+    assert_eq!((&advice["code"], problem.parameters["advice"].as_str()), (&json!("head-silent"), "head-silent"));
+    assert!(problem.remedy.starts_with(advice["text"].as_str().expect("text")), "{}", problem.remedy);
+
+    let other = head("tcp", "kmp", "");
+    text(&hearth(&format!("line add b {}", other.endpoint)), 0);
+    says(&hearth("meter add eye b 254 profile=mbus-optical"), 0, "is read daily");
+    assert!(text(&hearth("meter show eye"), 0).contains("daily 00:00"));
+}
+
+#[tokio::test]
 async fn polled_lines_read_both_models_daily_into_the_database() {
     let dir = tempfile::tempdir().expect("a scratch directory");
     let Some(server) = Server::start(&dir.path().join("database")) else { return };

@@ -5,7 +5,7 @@ use crate::meter::{CivilTime, ExtraQuantity, Reading};
 /// A reading, and what it leaves out.
 #[derive(Debug, Clone)]
 pub struct Decoded {
-    /// The reading; flagged `unread-register` if something is left out.
+    /// The reading; flagged `unread-register` if something is left out, or as ambiguous if that has the header of a stored value.
     pub reading: Reading,
     /// Each register that is left out: the keys by which a profile names it, and its value.
     pub unread: Vec<String>,

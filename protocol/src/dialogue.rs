@@ -8,7 +8,7 @@
 
 use std::time::Duration;
 
-use crate::meter::{Address, Reading, ValveState};
+use crate::meter::{Address, Quality, Reading, ValveState};
 use crate::telnet::Parity;
 
 /// How a meter is reached.
@@ -167,9 +167,25 @@ pub enum LineFault {
     NoMainRegister,
     /// The channel itself failed (closed, unplugged, gateway gone). Only the driver says so, never a dialogue.
     LineDown,
+    /// The reply lacks that register, and the meter reports an error. Only the driver says so, never a dialogue.
+    MeterError,
 }
 
 impl LineFault {
+    /// Why `reading` is none that fills a slot; `None` if it is.
+    pub const fn of_reading(reading: &Reading) -> Option<Self> {
+        match (reading.lacks_main_register, reading.quality.has(Quality::METER_ERROR)) {
+            (false, _) => None,
+            (true, false) => Some(Self::NoMainRegister),
+            (true, true) => Some(Self::MeterError),
+        }
+    }
+
+    /// Whether the meter has sent a sound reply without its main register.
+    pub const fn lacks_main_register(self) -> bool {
+        matches!(self, Self::NoMainRegister | Self::MeterError)
+    }
+
     /// The fault that says more about one answer: a sound frame says more than a broken one, a broken one more than
     /// noise.
     pub(crate) const fn or_more_telling(self, other: Self) -> Self {
@@ -184,7 +200,7 @@ impl LineFault {
             Self::Garbled | Self::Collision => 3,
             Self::BadChecksum => 4,
             Self::WrongMeter | Self::WrongTransaction => 5,
-            Self::Undecodable | Self::NoMainRegister | Self::LineDown => 6,
+            Self::Undecodable | Self::NoMainRegister | Self::MeterError | Self::LineDown => 6,
         }
     }
 
@@ -202,6 +218,7 @@ impl LineFault {
             Self::NoData => "no-data",
             Self::NoMainRegister => "no-main-register",
             Self::LineDown => "line-down",
+            Self::MeterError => "meter-error",
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use std::ops::RangeInclusive;
 
+use crate::ambiguity;
 use crate::amount::{Amount, Fixed};
 use crate::decoded::Decoded;
 use crate::gather::Gathering;
@@ -53,6 +54,7 @@ pub(crate) struct Found {
     gathering: Gathering,
     measurements: Vec<Measurement>,
     extras: Vec<Extra>,
+    ambiguous: Vec<Target>,
 }
 
 impl Found {
@@ -80,6 +82,11 @@ impl Found {
         self.gathering.put(quantity, Some(amount));
     }
 
+    /// Notes that the message has `target` several times, with values that differ.
+    pub(crate) fn note_ambiguous(&mut self, target: Target) {
+        self.ambiguous.push(target);
+    }
+
     /// Adds a doubt.
     pub(crate) fn doubt(&mut self, doubt: Quality) {
         self.gathering.doubt(doubt);
@@ -93,7 +100,7 @@ impl Found {
         measurements.sort_by_key(|one| one.quantity);
         let lacks_main_register = main_register::is_missing(main_register::ENERGIES, reads, &measurements)
             || measurements.is_empty() && self.extras.is_empty();
-        let reading = Reading {
+        let mut reading = Reading {
             identity: self.id,
             profile: profile.to_owned(),
             measurements,
@@ -108,6 +115,7 @@ impl Found {
             raw: Vec::new(),
             lacks_main_register,
         };
+        self.ambiguous.into_iter().for_each(|target| ambiguity::flag(&mut reading, target));
         Decoded { reading, unread: Vec::new() }.into()
     }
 }

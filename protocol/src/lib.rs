@@ -2,6 +2,7 @@
 
 #![warn(missing_docs)]
 
+mod ambiguity;
 pub mod amount;
 #[cfg(feature = "api")]
 pub mod api;

@@ -58,7 +58,7 @@ impl MissReason {
     pub const LINE_DOWN: Self = Self::Line(LineFault::LineDown);
 
     /// Those that a line's owner gives, each of which its node counts.
-    pub const OF_POLLING: [Self; 19] = {
+    pub const OF_POLLING: [Self; 20] = {
         use LineFault::*;
         [
             Self::Line(Silent),
@@ -71,6 +71,7 @@ impl MissReason {
             Self::Line(WrongTransaction),
             Self::Line(NoData),
             Self::Line(NoMainRegister),
+            Self::Line(MeterError),
             Self::Line(LineDown),
             Self::Refused,
             Self::LineBusy,

@@ -1,9 +1,11 @@
 //! What the two dialects of optical heads, [`crate::kmp`] and [`crate::en61107`], have in common. A head sees one meter, whose
 //! battery pays for every answer.
 
+use crate::ambiguity::{self, Moments};
 use crate::amount::Amount;
 use crate::decoded::Decoded;
 use crate::dialogue::Timing;
+use crate::found::Target;
 use crate::gather::{Gathering, dimension};
 use crate::main_register;
 use crate::meter::{CivilTime, Dialect, Quality, Quantity, Reading};
@@ -43,11 +45,32 @@ pub(crate) fn has_more_than_echo(heard: &[u8], request: &[u8]) -> bool {
     !without_zeros(request).ends_with(&heard)
 }
 
+/// One register of an answer.
+#[derive(Debug, Clone, Copy)]
+struct Sent {
+    quantity: Quantity,
+    amount: Option<Amount>,
+    reply: usize,
+}
+
+impl Sent {
+    /// Whether it has another value than the `first` register of its quantity.
+    fn contradicts(&self, first: &Self) -> bool {
+        let moments = if self.reply == first.reply { Moments::Same } else { Moments::Successive };
+        ambiguity::contradict(Target::Meter(self.quantity), [first.amount, self.amount], moments)
+    }
+}
+
 /// The registers of an answer, on their way into a reading.
 #[derive(Debug, Default)]
 pub(crate) struct Registers {
     gathering: Gathering,
     unread: Vec<String>,
+    /// The first register of each quantity.
+    firsts: Vec<Sent>,
+    ambiguous: Vec<Quantity>,
+    /// The number of the reply whose registers are being stored.
+    pub(crate) reply: usize,
     pub(crate) identity: String,
     pub(crate) meter_time: Option<CivilTime>,
 }
@@ -55,7 +78,13 @@ pub(crate) struct Registers {
 impl Registers {
     /// Stores an amount. One that is missing, or in a unit of something else, is invalid.
     pub(crate) fn put(&mut self, quantity: Quantity, amount: Option<Amount>) {
-        self.gathering.put(quantity, amount.filter(|amount| amount.unit().dimension() == dimension(quantity)));
+        let amount = amount.filter(|amount| amount.unit().dimension() == dimension(quantity));
+        let sent = Sent { quantity, amount, reply: self.reply };
+        match self.firsts.iter().find(|first| first.quantity == quantity) {
+            Some(first) => self.ambiguous.extend(sent.contradicts(first).then_some(quantity)),
+            None => self.firsts.push(sent),
+        }
+        self.gathering.put(quantity, amount);
     }
 
     pub(crate) fn doubt(&mut self, doubt: Quality) {
@@ -72,7 +101,7 @@ impl Registers {
     pub(crate) fn finish(self, dialect: Dialect, main: &[Quantity], raw: &[u8]) -> Decoded {
         let shape = self.gathering.shape(dialect.name());
         let (measurements, quality) = self.gathering.finish();
-        let reading = Reading {
+        let mut reading = Reading {
             identity: self.identity,
             profile: dialect.name().to_owned(),
             lacks_main_register: main_register::is_missing(main, |_| true, &measurements),
@@ -87,6 +116,7 @@ impl Registers {
             history: Vec::new(),
             raw: raw.to_vec(),
         };
+        self.ambiguous.into_iter().for_each(|quantity| ambiguity::flag(&mut reading, Target::Meter(quantity)));
         Decoded { reading, unread: self.unread }
     }
 }

@@ -44,7 +44,7 @@ impl From<Refusal> for Unread {
             Refusal::NoKey => Self::missed(MissReason::NoKey, detail),
             Refusal::WrongKey => Self::missed(MissReason::WrongKey, detail),
             Refusal::FormatUnknown(_) | Refusal::FormatMisfit(_) => Self::missed(MissReason::FormatUnknown, detail),
-            Refusal::AlreadyDecrypted => Self::missed(MissReason::ClearText, detail),
+            Refusal::AlreadyDecrypted => Self { reason: Some(MissReason::ClearText), code: refusal.code(), detail },
             Refusal::BadMac => Self { reason: None, code: refusal.code(), detail },
             _ => Self::undecodable(detail),
         }
@@ -55,6 +55,7 @@ impl From<lorawan::Refusal> for Unread {
     fn from(refusal: lorawan::Refusal) -> Self {
         match refusal {
             lorawan::Refusal::Oms(of_key @ (Refusal::NoKey | Refusal::WrongKey | Refusal::BadMac)) => of_key.into(),
+            only @ lorawan::Refusal::OnlyFields => Self { reason: None, code: only.code(), detail: only.to_string() },
             other => Self::undecodable(other.to_string()),
         }
     }
@@ -121,6 +122,8 @@ impl Plain<'_> {
                 let profile = name.and_then(|name| catalogue.lorawan(name)).ok_or_else(|| unknown(Dialect::Lorawan))?;
                 let values = if profile.maps_fields() {
                     profile.decode_fields(fields.as_deref().unwrap_or("{}"))
+                } else if payload.is_empty() && fields.is_some() {
+                    Err(lorawan::Refusal::OnlyFields)
                 } else {
                     let context = lorawan::Context { keys, models: catalogue.mbus(None) };
                     profile.decode_in(&context, *port, payload).map(|uplink| uplink.values)

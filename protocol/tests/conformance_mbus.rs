@@ -6,7 +6,7 @@ use protocol::decoded::Decoded;
 use protocol::exchange::{Answer, Exchange};
 use protocol::mbus::frame::{Frame, Scanner};
 use protocol::mbus::payload::Payload;
-use protocol::meter::{Address, Dialect, Quantity, Reading};
+use protocol::meter::{Address, Dialect, Quality, Quantity, Reading};
 use protocol::profile::Catalogue;
 use protocol::stored;
 use serde_json::Value;
@@ -137,6 +137,7 @@ fn real_telegrams_are_flagged_only_for_registers_of_models_without_a_profile() {
     for telegram in &telegrams("mbus.json") {
         let decoded = stored::account(Dialect::Mbus, &bytes(text(telegram, "hex")), None, &Catalogue::builtin());
         let Decoded { reading, unread } = decoded.expect("a reading");
+        assert!(!reading.quality.has_any(Quality::AMBIGUITIES), "{}: {unread:?}", text(telegram, "name"));
         assert!(unread.is_empty() || reading.profile == "mbus-generic", "{}: {unread:?}", reading.profile);
         flagged.extend(unread.iter().map(|register| format!("{}: {register}", text(telegram, "name"))));
     }

@@ -20,7 +20,10 @@ const HEAT: &str = "0406 67120000";
 fn account(dialect: Dialect, raw: &[u8], lines: &str) -> Decoded {
     let text = format!("name = 'p'\ndialect = '{dialect}'\nsource = 's'\n{lines}");
     let decoded = stored::account(dialect, raw, Some("p"), &Catalogue::with([("p", text.as_str())]).unwrap()).unwrap();
-    assert_eq!(decoded.reading.quality.has(Quality::UNREAD_REGISTER), !decoded.unread.is_empty());
+    assert_eq!(
+        decoded.reading.quality.has_any(Quality::UNREAD_REGISTER.with(Quality::AMBIGUITIES)),
+        !decoded.unread.is_empty()
+    );
     decoded
 }
 
@@ -33,7 +36,6 @@ fn a_register_without_a_column_is_named_by_the_keys_that_skip_it() {
     for (record, keys, value) in [
         ("841006 2F030000", r#"record = "energy", tariff = 1"#, "815000 Wh"),
         ("84804013 05000000", r#"record = "volume", subunit = 2"#, "0.005 m3"),
-        ("0406 2F030000", r#"record = "energy""#, "815000 Wh"),
         ("0486FF02 2F030000", r#"record = "energy", extension = "FF02""#, "815000 Wh"),
         ("04933C 05000000", r#"record = "volume", extension = "3C""#, "0.005 m3"),
         ("3413 05000000", r#"record = "volume", function = "error""#, "0.005 m3"),
@@ -54,7 +56,7 @@ fn nothing_is_lost_with_a_zero_a_past_value_a_repetition_or_what_is_said_about_a
         "8C1006 EEEEEEEE",
         "4406 2F030000",
         "1406 2F030000",
-        "0406 68120000",
+        "0406 67120000",
         "0403 4CE44700",
         "049028 08000000",
         "04867E 2F030000",

@@ -174,7 +174,7 @@ fn valve_column(valve: ValveIs) -> Option<u8> {
 }
 
 /// Marks by which a node says that it heard nothing it could use.
-pub const LINE_FAULTS: [&str; 11] = [
+pub const LINE_FAULTS: [&str; 12] = [
     "no-answer",
     "bad-checksum",
     "garbled",
@@ -186,6 +186,7 @@ pub const LINE_FAULTS: [&str; 11] = [
     "wrong-transaction",
     "no-data",
     "no-main-register",
+    "meter-error",
 ];
 
 /// A request that is repeated within one dialogue is repeated within this time, ms.

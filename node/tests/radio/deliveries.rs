@@ -179,6 +179,45 @@ async fn strangers_are_listed_without_values_and_are_registered_from_the_list() 
 }
 
 #[tokio::test]
+async fn each_message_that_is_not_stored_has_its_true_reason_and_no_advice_registers_a_device_twice() {
+    let Some(network) = Network::start(1, "").await else { return };
+    let admin = &network.admin;
+    admin.run("line add attic push://");
+    admin.run("meter add upstairs attic 90000016 dialect=wmbus");
+    admin.run("meter add uplink town 02AA000000000117 dialect=lorawan profile=lorawan-elvaco-cmi41xx");
+    for serial in [35_900_015, 90_000_018, 90_000_019] {
+        network.register(heat_meter(serial), "");
+    }
+    network.add_key("35900015", &KEY);
+    let telegram = |digits: &str| json!({ "wmbus": digits });
+    let decoded = json!({"f_port": 2, "f_cnt": 9, "decoded_payload": {"energy": 18_342}});
+    let decrypted = telegram("1E44C5141800009001047A010010052F2F0406050000002F2F2F2F2F2F2F2F");
+    let of_attic = telegram("1444C5141600009001047A01000000040605000000");
+    for (message, receipt) in [
+        (&telegram("09472D2C150090353504"), "0|1|0|0|0"),
+        (&of_attic, "0|0|1|0|0"),
+        (
+            &json!({"end_device_ids": {"dev_eui": "02AA000000000117"}, "uplink_message": decoded}),
+            "0|0|0|0|1 decoded-only",
+        ),
+        (&decrypted, "0|0|0|1|0 already-decrypted"),
+        (&json!({ "messages": [of_attic] }), "0|0|0|0|1 nested-list"),
+        (&telegram("1444C5141900009001047A01100000340605000000"), "0|0|0|1|0 meter-error"),
+    ] {
+        assert_eq!(network.post(0, &[message.to_string()]).await, receipt, "{message}");
+    }
+    let (status, receipt) = network.request(0, &format!("/push?token={}", network.token), "", "").await;
+    assert_eq!((status, pick(&receipt, "refused errors/0/code")), (400, "1|empty".to_owned()));
+    admin.says("line show town", &["meter upstairs of source attic", "source=attic", "decrypted=yes", "is empty"]);
+
+    admin.is_refused("radio register 90000016", "as upstairs of source attic");
+    let twice = admin.json("meter add twice town 90000016 dialect=wmbus");
+    assert_eq!(pick(&twice, "warnings/0/code"), "device-on-other-source");
+    admin.run("line set town endpoint=push://?decrypted=yes --yes");
+    assert_eq!(network.post(0, &[decrypted.to_string()]).await, "1|0|0|0|0");
+}
+
+#[tokio::test]
 async fn the_ledger_tells_a_silent_meter_from_a_silent_gateway_which_is_one_problem() {
     let Some(network) = Network::start_with(1, "?silent_after=5s", CLOSES_SOON).await else { return };
     let meters = [1, 2, 3, 4].map(heat_meter);
@@ -237,6 +276,33 @@ async fn a_bill_takes_pushed_readings_and_leaves_out_what_measures_no_heat() {
         ["288|28.80|"]
     );
     admin.run(&format!("billing issue {run} --yes"));
+}
+
+#[tokio::test]
+async fn the_bill_of_a_meter_with_two_energies_is_held_until_a_profile_says_which_is_heat() {
+    let Some(network) = Network::start(1, "").await else { return };
+    let admin = &network.admin;
+    let meter = RadioMeter { medium: 0x0D, ..heat_meter(1) };
+    network.register(meter, "");
+    let today = network.hour / (24 * HOUR) * 24 * HOUR;
+    let of_day = |day: u32| {
+        let telegram = meter.clear(&[Record::kwh(5_000 + 40 * day), Record::kwh(58)]);
+        heard(&telegram, today - u64::from(9 - day) * 24 * HOUR + 30_000, "a")
+    };
+    assert_eq!(network.post(0, &Vec::from_iter((0..=8).map(of_day))).await, "9|0|0|0|0");
+    network.assert_stored("SELECT DISTINCT doubts FROM reading_flagged", &["ambiguous-energy"]).await;
+    network.assert_stored("SELECT COUNT(*) FROM reading_latest", &["1"]).await;
+    let [from, to] = [8, 2].map(|days| time(today - days * 24 * HOUR)[..10].to_owned());
+    let bill = format!("report bill --from {from} --to {to}");
+    admin.says(&bill, &["held", "give the meter a profile that says which is meant"]);
+
+    admin.run("meter set 1 profile=mbus-bmeters-hydrocal-m3 --yes");
+    admin.run("reading redecode 1 --yes");
+    let is_billed = async || {
+        let rows = admin.list(&bill, "rows", "counter used status");
+        rows.contains(&format!("energy|{}|measured", 240 * 3_600_000)).then_some(())
+    };
+    eventually("its heat is billed", is_billed).await;
 }
 
 #[tokio::test]

@@ -29,5 +29,5 @@ fn open(bytes: &[u8], framing: Framing) {
     assert!(message.protection != Protection::Authenticated || message.counter.is_some());
     let values = message.values(&Catalogue::builtin().mbus(None).expect("the built-in profiles"));
     assert_eq!(values.is_some(), message.records().is_some(), "records that cannot be read");
-    assert!(message.format().is_some() || values.is_some(), "neither values nor a format");
+    assert_eq!(message.format().is_some() || values.is_some(), message.has_data(), "data are values or a format");
 }

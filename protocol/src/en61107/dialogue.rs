@@ -9,7 +9,7 @@
 
 use std::time::Duration;
 
-use super::message::{self, FIRST_BAUD, Message, Mode, REQUEST};
+use super::message::{self, FIRST_BAUD, Message, Mode, REQUEST, Readout};
 use super::reading;
 use crate::dialogue::{Answer, LineFault, PortMode, Step, Timing};
 use crate::optical::{self, Speed};
@@ -117,8 +117,8 @@ impl Dialogue {
             self.take_identification();
         }
         // Data without a BCC are whole only when no ETX follows.
-        let is_checked = |(message, _)| matches!(message, Message::Readout(readout) if readout.is_checked);
-        let has_data = matches!(self.stage, Stage::AwaitData) && message::parse(self.data()).is_ok_and(is_checked);
+        let is_checked = |readout: Readout| readout.is_checked;
+        let has_data = matches!(self.stage, Stage::AwaitData) && self.readout().is_ok_and(is_checked);
         if has_data || self.heard.len() >= message::LONGEST {
             self.end_attempt();
         }
@@ -130,6 +130,8 @@ impl Dialogue {
         match identification.mode() {
             Mode::A => self.await_data(None),
             Mode::B(baud) => self.await_data(Some(baud)),
+            // An older MULTICAL does not wait to be told.
+            Mode::C(_) if message::has_data(&self.heard) => self.await_data(None),
             Mode::C(_) if self.speed == Speed::Fixed => self.stage = Stage::SelectOption(FIRST_BAUD),
             Mode::C(baud) => self.stage = Stage::SelectOption(baud),
         }
@@ -144,8 +146,13 @@ impl Dialogue {
         }
     }
 
-    fn data(&self) -> &[u8] {
-        message::from_data(self.heard.strip_prefix(self.last_request.as_slice()).unwrap_or(&self.heard))
+    /// The data that were heard, behind the identification that says how they are checked.
+    fn readout(&self) -> Result<Readout, FrontFault> {
+        let data = message::from_data(self.heard.strip_prefix(self.last_request.as_slice()).unwrap_or(&self.heard));
+        match message::parse(&[&self.identification, data].concat())? {
+            (Message::Readout(readout), _) => Ok(readout),
+            _ => Err(FrontFault::NoFrame),
+        }
     }
 
     fn end_attempt(&mut self) {
@@ -168,10 +175,9 @@ impl Dialogue {
         if !matches!(self.stage, Stage::AwaitData) {
             return Answer::Lost(if has_heard { LineFault::Garbled } else { LineFault::Silent });
         }
-        match message::parse(self.data()) {
-            Ok((Message::Readout(readout), _)) => {
-                let raw = [self.identification.as_slice(), &readout.bytes].concat();
-                let decoded = reading::of_stored(&raw);
+        match self.readout() {
+            Ok(readout) => {
+                let decoded = reading::of_stored(&readout.bytes);
                 decoded.map_or(Answer::Lost(LineFault::Undecodable), |decoded| Answer::Reading(decoded.reading))
             }
             Err(FrontFault::BadChecksum { .. }) => Answer::Lost(LineFault::BadChecksum),

@@ -7,7 +7,8 @@
 //!   data              STX data sets ! CR LF ETX BCC        BCC: the exclusive or of all bytes behind STX
 //! ```
 //!
-//! The standard allows data without STX, ETX and BCC. Logs have that form too.
+//! Kamstrup's BCC is the sum of those bytes, in seven bits. The standard allows data without STX, ETX and BCC. Logs have that
+//! form too.
 
 use std::ops::Range;
 
@@ -60,6 +61,11 @@ pub(crate) enum Mode {
 pub(crate) const FIRST_BAUD: u32 = 300;
 
 impl Identification {
+    /// Whether the BCC of its meter is a sum.
+    fn has_sum(&self) -> bool {
+        self.0.get(..3).is_some_and(|maker| maker.eq_ignore_ascii_case("KAM"))
+    }
+
     pub(crate) fn mode(&self) -> Mode {
         match self.0.as_bytes().get(3).copied() {
             Some(letter @ b'A'..=b'F') => Mode::B(FIRST_BAUD << (letter - b'A' + 1)),
@@ -101,6 +107,11 @@ pub fn parse(bytes: &[u8]) -> Result<(Message, usize), FrontFault> {
 /// Whether `bytes` begin with the mark of a message. Data without one look like the rest of other data.
 pub fn has_mark(bytes: &[u8]) -> bool {
     bytes.first().is_some_and(|byte| matches!(byte & SEVEN_BITS, b'/' | STX | ACK))
+}
+
+/// Whether `bytes` have the beginning of data with a BCC.
+pub(crate) fn has_data(bytes: &[u8]) -> bool {
+    from_data(bytes).first().is_some_and(|byte| byte & SEVEN_BITS == STX)
 }
 
 /// The first sound message in `bytes` that begins with its mark, and where it stands.
@@ -224,7 +235,7 @@ impl Text<'_> {
 
     fn readout(&mut self, identification: Option<Identification>) -> Result<Message, FrontFault> {
         let is_checked = self.skip(STX);
-        let end = if is_checked { Some(self.checked_end()?) } else { None };
+        let end = if is_checked { Some(self.checked_end(identification.as_ref())?) } else { None };
         let data_sets = self.data_sets()?;
         self.skip_space();
         match end {
@@ -238,18 +249,19 @@ impl Text<'_> {
         Ok(Message::Readout(Readout { identification, data_sets, is_checked, bytes }))
     }
 
-    /// Where the data that begin here end, if their BCC is right.
-    fn checked_end(&self) -> Result<usize, FrontFault> {
+    /// Where the data that begin here end, if their BCC is right. Without an `identification`, as in a part of a log, it may be of
+    /// either kind.
+    fn checked_end(&self, identification: Option<&Identification>) -> Result<usize, FrontFault> {
         // Noise has many an STX, and few have a data set behind them.
         Text { bytes: self.bytes, at: self.at }.code()?;
-        let mut computed = 0;
-        let mut block = self.bytes.iter().map(|byte| byte & SEVEN_BITS).enumerate().skip(self.at);
-        block.by_ref().inspect(|(_, byte)| computed ^= byte).find(|(_, byte)| *byte == ETX);
-        match block.next() {
-            None => Err(self.truncated()),
-            Some((offset, found)) if found == computed => Ok(offset + 1),
-            Some((offset, found)) => Err(FrontFault::BadChecksum { offset, found, computed }),
-        }
+        let block = self.bytes.iter().skip(self.at).map(|byte| byte & SEVEN_BITS);
+        let length = block.clone().position(|byte| byte == ETX).ok_or_else(|| self.truncated())? + 1;
+        let found = block.clone().nth(length).ok_or_else(|| self.truncated())?;
+        let exclusive_or = block.clone().take(length).fold(0, |check, byte| check ^ byte);
+        let sum = block.take(length).fold(0, u8::wrapping_add) & SEVEN_BITS;
+        let computed = if identification.map_or(found == sum, Identification::has_sum) { sum } else { exclusive_or };
+        let offset = self.at + length;
+        if found == computed { Ok(offset + 1) } else { Err(FrontFault::BadChecksum { offset, found, computed }) }
     }
 
     /// A code, and the bracket behind it.

@@ -25,7 +25,9 @@ pub(super) fn parse(message: &str) -> Result<Heard, Refusal> {
         }
         Some(digits) => Heard::cjt188(Source::Generic, "cjt188", &hex::bytes("cjt188", digits)?, at, by),
         None => {
-            let bytes = hex::bytes("wmbus", json::required(&event, "wmbus")?)?;
+            let missing =
+                || Refusal::missing("wmbus", "given in the outermost object, unless the option payload= says where");
+            let bytes = hex::bytes("wmbus", json::text(&event, "wmbus")?.ok_or_else(missing)?)?;
             let framing = framing(&event)?.unwrap_or_else(|| Framing::detect(&bytes));
             Heard::wmbus(Source::Generic, bytes, framing, at, by)
         }

@@ -87,6 +87,12 @@ pub enum Refusal {
         /// Its value.
         path: String,
     },
+    /// It has no text but white space.
+    #[error("the message is empty: check what the sender passes on")]
+    Empty,
+    /// It is an object with a list of messages in it; the name of that member in quotes.
+    #[error("the messages stand in the list {0} within an object: a list must be the whole text, so send it alone")]
+    NestedList(String),
     /// The telegram in it is not sound.
     #[error(transparent)]
     Telegram(#[from] wmbus::Refusal),
@@ -105,6 +111,10 @@ impl Refusal {
         Self::UnknownEvent(quoted(name, SHOWN))
     }
 
+    pub(super) fn nested_list(name: &str) -> Self {
+        Self::NestedList(quoted(name, SHOWN))
+    }
+
     pub(super) fn server_error(text: &str) -> Self {
         Self::ServerError(quoted(text, SHOWN_OF_ERROR))
     }
@@ -115,13 +125,15 @@ impl Refusal {
 
     /// Whether the text is no message of any form that is read. Any other refusal is about one message of a known sender.
     pub const fn is_unknown_form(&self) -> bool {
-        matches!(self, Self::UnknownForm | Self::Protobuf)
+        matches!(self, Self::UnknownForm | Self::Protobuf | Self::Empty)
     }
 
     /// A stable word for programs.
     pub const fn code(&self) -> &'static str {
         match self {
             Self::TooLong(_) | Self::UnknownForm | Self::Json(_) | Self::Part { .. } => "bad-message",
+            Self::Empty => "empty",
+            Self::NestedList(_) => "nested-list",
             Self::FailedCheck(_) | Self::Damaged => "bad-checksum",
             Self::Setup(_) => "receiver-setup",
             Self::NoPayload => "no-payload",

@@ -1,5 +1,7 @@
 //! The kinds of message, and how each is known.
 
+use serde_json::Value;
+
 use super::{
     Heard, Paths, Refusal, chirpstack, ctwing, cul, elvaco, esphome, fhem, generic, hex, json, located, onenet,
     rtl_433, rtl_wmbus, telegram_log, things_stack, wmbusmeters,
@@ -170,6 +172,14 @@ impl Source {
 
     /// Reads one message of this source. That of a binary stick is its telegram in hex digits.
     pub fn parse(self, message: &str) -> Result<Heard, Refusal> {
+        self.read(message).map_err(|refusal| {
+            let is_of_form = matches!(refusal, Refusal::Part { .. } | Refusal::UnknownEvent(_) | Refusal::TooLong(_));
+            let event = is_of_form.then(|| json::parse(message).ok()).flatten();
+            event.as_ref().and_then(list_of_messages).map_or(refusal, Refusal::nested_list)
+        })
+    }
+
+    fn read(self, message: &str) -> Result<Heard, Refusal> {
         if message.len() > MOST_MESSAGE {
             return Err(Refusal::TooLong(message.len()));
         }
@@ -196,6 +206,15 @@ impl Source {
             Self::Im871a | Self::Iu891a | Self::Amber => hex::parse(self, message, Some(Framing::Stripped)),
         }
     }
+}
+
+/// The name of a member of `object`, at any depth, that is a list of messages.
+fn list_of_messages(object: &Value) -> Option<&str> {
+    let is_message = |element: &Value| element.is_object() && Source::of(&element.to_string()).is_some();
+    object.as_object()?.iter().find_map(|(name, member)| match member {
+        Value::Array(elements) => elements.iter().any(is_message).then_some(name.as_str()),
+        _ => list_of_messages(member),
+    })
 }
 
 /// The events of both network servers begin with the tag of field 1, and have that of a field 2, which no text has.

@@ -41,7 +41,10 @@ pub(crate) fn of_stored(raw: &[u8]) -> Result<Decoded, String> {
     let whole = |id| find(id).and_then(Register::whole);
 
     let mut registers = Registers::default();
-    replied.iter().for_each(|register| store(register, &mut registers));
+    for (number, reply) in replies.iter().enumerate() {
+        registers.reply = number;
+        reply.iter().for_each(|register| store(register, &mut registers));
+    }
     store_errors(whole(id::INFO_BITS), whole(id::INFO_CODE), &mut registers);
     let serial_number =
         whole(id::SERIAL_NUMBER).or_else(|| frames.iter().find_map(Frame::serial_number).map(i64::from));

@@ -113,6 +113,13 @@ impl Field {
         found.add(self.quantity, self.value(bytes));
     }
 
+    /// Notes that it is ambiguous, if it has different values in `one` and `other`.
+    pub(super) fn compare(&self, one: &[u8], other: &[u8], found: &mut Found) {
+        if self.value(one) != self.value(other) {
+            found.note_ambiguous(self.quantity);
+        }
+    }
+
     pub(super) fn is_of(&self, quantity: Quantity) -> bool {
         self.quantity == Target::Meter(quantity)
     }

@@ -42,12 +42,17 @@ pub(super) fn fault(items: &[Item]) -> Option<String> {
 /// Reads all items of `body`, which has `start` bytes before it.
 pub(super) fn read(items: &[Item], body: &[u8], start: usize, found: &mut Found) -> Result<(), Refusal> {
     let mut rest = body;
+    let mut earlier: Vec<(&Item, &[u8])> = Vec::new();
     while let Some(first) = rest.first() {
         let at = start + body.len() - rest.len();
         let known = items.iter().find_map(|item| Some((item, rest.strip_prefix(item.tag.as_slice())?)));
         let (item, tail) = known.ok_or(Refusal::Item(at, *first))?;
         let (value, tail) = tail.split_at_checked(item.length.into()).ok_or(Refusal::Truncated(at))?;
         item.fields.iter().for_each(|field| field.read(value, found));
+        match earlier.iter().find(|(other, _)| other.tag == item.tag) {
+            Some((_, first)) => item.fields.iter().for_each(|field| field.compare(first, value, found)),
+            None => earlier.push((item, value)),
+        }
         found.doubt(condition::quality(&item.status, None, value));
         rest = tail;
     }

@@ -50,6 +50,12 @@ pub enum Refusal {
     /// The profile maps decoded fields, and the uplink has no object of them.
     #[error("the uplink has no decoded fields of at most 4096 bytes: give the device a codec at the network server")]
     NoFields,
+    /// The profile reads the payload, and the uplink has only the fields that its network server has decoded.
+    #[error(
+        "only decoded fields came, and no payload: have the network server pass the payload on, or give the device a profile \
+         that maps these fields"
+    )]
+    OnlyFields,
 }
 
 impl Refusal {
@@ -62,6 +68,7 @@ impl Refusal {
             Self::Kind(..) | Self::Item(..) | Self::NoAddress => "unsupported",
             Self::Oms(refusal) => refusal.code(),
             Self::NoReading => "no-reading",
+            Self::OnlyFields => "decoded-only",
             Self::Records(_) | Self::Json(_) | Self::Corrupt(_) | Self::NoFields => "undecodable",
         }
     }

@@ -5,6 +5,7 @@ use std::num::NonZeroU8;
 use serde::{Deserialize, Deserializer};
 
 use super::header::{self, Header};
+use super::occurrence::{Occurrence, occurrences};
 use super::payload::Payload;
 use super::record::{Function, Place, Record};
 use super::value::Value;
@@ -46,8 +47,10 @@ pub struct Column {
     /// What the meter's maker may write in their place.
     #[serde(skip)]
     makers_extension: Option<Extension>,
-    /// Which of several such records in a telegram it is, from 1; absent: the first that is valid.
+    /// Which of several such records in a telegram it is, from 1; absent: they have to agree.
     pub occurrence: Option<NonZeroU8>,
+    /// Which telegram of an answer has it, from 1; absent: any.
+    pub telegram: Option<NonZeroU8>,
     /// Whether the maker uses records with an error code in their VIFE for something else.
     #[serde(default)]
     pub skip_errors: bool,
@@ -136,6 +139,7 @@ impl Column {
             extension: Extension::NONE,
             makers_extension: None,
             occurrence,
+            telegram: None,
             skip_errors,
             scale,
             offset: 0,
@@ -151,11 +155,13 @@ impl Column {
 
     /// Its records in `telegrams`, in their order.
     pub(super) fn records<'r, 'a>(&'r self, telegrams: &'r [Payload<'a>]) -> impl Iterator<Item = &'r Record<'a>> {
-        let is_meant = |nth: usize| self.occurrence.is_none_or(|wanted| usize::from(wanted.get()) == nth);
-        telegrams.iter().flat_map(move |telegram| {
-            let held = telegram.records.iter().filter(|record| self.holds(record, self.storage));
-            (1..).zip(held).filter_map(move |(nth, record)| is_meant(nth).then_some(record))
-        })
+        let held = occurrences(telegrams, |record| self.holds(record, self.storage));
+        held.filter(|it| self.means(it)).map(|it| it.record)
+    }
+
+    /// Whether it means this one of the records that it holds.
+    pub(super) fn means(&self, occurrence: &Occurrence<'_, '_>) -> bool {
+        occurrence.is_at(self.telegram, self.occurrence)
     }
 
     /// Whether `record` has its value under the storage number `storage`.

@@ -123,7 +123,9 @@ pub(super) fn flag(
 ) -> Option<i64> {
     let of_model = || KNOWN.iter().filter(|known| header.is_some_and(|header| known.fits(header)));
     let standard_bits = of_model().find(|known| known.vife.is_none()).map(|known| known.bits).unwrap_or_default();
-    let standard = reading.value(Quantity::ErrorFlags).or_else(|| word(records, is_error_flags));
+    // A second word may have an error that the stored one lacks.
+    let stored = reading.value(Quantity::ErrorFlags);
+    let standard = stored.filter(|stored| *stored != 0).or_else(|| word(records, is_error_flags));
     let standard = standard.map(|word| (word, standard_bits));
     let of_maker = of_model().filter_map(|known| {
         let vife = known.vife?;
@@ -140,15 +142,15 @@ pub(super) fn flag(
     first
 }
 
-/// The first number among the device's own current records that `are_meant`. Some makers send it as a value "during error state".
+/// The bits of all numbers among the device's own current records that `are_meant`. Some makers send it as a value "during error state".
 fn word(records: &[&Record<'_>], are_meant: impl Fn(&Record<'_>) -> bool) -> Option<i64> {
     let is_current = |place: Place| place == Place::CURRENT || place == DURING_ERROR;
-    records.iter().filter(|record| is_current(record.place) && are_meant(record)).find_map(|record| {
-        match record.value {
-            Value::Number(amount) => amount.fixed().map(|fixed| fixed.value),
-            _ => None,
-        }
-    })
+    let meant = records.iter().filter(|record| is_current(record.place) && are_meant(record));
+    let words = meant.filter_map(|record| match record.value {
+        Value::Number(amount) => amount.fixed().map(|fixed| fixed.value),
+        _ => None,
+    });
+    words.reduce(|one, other| one | other)
 }
 
 const DURING_ERROR: Place = Place { function: Function::DuringError, ..Place::CURRENT };

@@ -10,11 +10,12 @@
 //! differ.
 //!
 //! Only counters count that the profile reads as current values, too. A storage number without a valid date, or with two that
-//! differ, is left out.
+//! differ, is left out. So is a counter that it has twice with two values.
 
 use std::collections::BTreeSet;
 
 use super::column::Column;
+use super::occurrence;
 use super::record::{Function, Place, Record};
 use super::time::{Parts, TimePoint};
 use super::value::Value;
@@ -49,7 +50,12 @@ pub(crate) const fn at(storage: u64) -> Place {
 
 fn of_storage(records: &[&Record<'_>], storage: u64, columns: &[Column], set_day: Option<SetDay>) -> Option<Frozen> {
     let at = moment(records, at(storage), set_day)?;
-    let (measurements, quality) = counters(records, storage, columns);
+    let (mut measurements, quality) = counters(records, storage, columns);
+    for column in columns {
+        if occurrence::differ(records.iter().copied().filter(|record| column.holds(record, storage))) {
+            measurements.retain(|one| one.quantity != column.quantity);
+        }
+    }
     (!measurements.is_empty()).then_some(Frozen { at, measurements, quality })
 }
 
@@ -57,8 +63,10 @@ fn of_storage(records: &[&Record<'_>], storage: u64, columns: &[Column], set_day
 pub(super) fn counters(records: &[&Record<'_>], storage: u64, columns: &[Column]) -> (Vec<Measurement>, Quality) {
     let mut gathering = Gathering::default();
     // Records that only their order tells apart may stand in another order under a storage number.
-    let is_current =
-        |column: &&Column| (column.storage, column.function, column.occurrence) == (0, Function::Instantaneous, None);
+    let is_current = |column: &&Column| {
+        (column.storage, column.function) == (0, Function::Instantaneous)
+            && column.occurrence.or(column.telegram).is_none()
+    };
     for column in columns.iter().filter(is_current).filter(|column| Frozen::COUNTERS.contains(&column.quantity)) {
         records
             .iter()

@@ -7,6 +7,7 @@
 //! 7 means increments and a spacing in days, 2 their bytes; FE is the spacing of a month. Other profiles are not read.
 
 use super::history::at;
+use super::occurrence;
 use super::record::Record;
 use super::value::Value;
 use super::vif::{Extension, Meaning};
@@ -20,7 +21,11 @@ const MONTHLY: u8 = 0xFE;
 /// The last moment of the profile under `storage`, whose base value was true at `base_time`, and the record of its register then.
 pub(super) fn end<'a>(records: &[&Record<'a>], storage: u64, base_time: CivilTime) -> Option<(CivilTime, Record<'a>)> {
     let profile = records.iter().find(|record| record.place == at(storage) && record.extension == FORWARD)?;
-    let base = records.iter().find(|record| record.is(profile.meaning, at(storage)))?;
+    let mut bases = records.iter().copied().filter(|record| record.is(profile.meaning, at(storage)));
+    if occurrence::differ(bases.clone()) {
+        return None;
+    }
+    let base = bases.next()?;
     let (Meaning::Energy | Meaning::Volume, Value::Number(start), Value::Text(data)) =
         (base.meaning, base.value, profile.value)
     else {
@@ -30,7 +35,7 @@ pub(super) fn end<'a>(records: &[&Record<'a>], storage: u64, base_time: CivilTim
     let increments = increments.chunks_exact(usize::from(control & 0x0F));
     let known: Vec<i64> = increments.map_while(increment).collect();
     let total = start.plus(Amount::decimal(known.iter().sum(), start.exponent(), start.unit()))?;
-    Some((months_later(base_time, known.len())?, Record { value: Value::Number(total), ..**base }))
+    Some((months_later(base_time, known.len())?, Record { value: Value::Number(total), ..*base }))
 }
 
 /// All bits set mean that the month is not known.

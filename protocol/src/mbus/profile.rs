@@ -76,6 +76,14 @@ impl Profile {
         (self.columns.is_none() && !self.standard).then(|| text.to_owned())
     }
 
+    /// Whether it says anything that only holds for a certain model.
+    pub(crate) fn is_of_model(&self) -> bool {
+        let Self { recognise, columns, skips, errors, due, application_reset, set_day, history, valve, .. } = self;
+        let of_records = columns.is_some() || !skips.is_empty() || errors.is_some() || *due != DueValues::default();
+        let of_dialogues = application_reset.is_some() || history.is_some() || valve.is_some();
+        recognise.is_some() || set_day.is_some() || of_records || of_dialogues
+    }
+
     /// The columns for a meter that sent `header` and `records`: its own, and the standard's for other quantities.
     pub(crate) fn columns_for(&self, header: Option<Header>, records: &[&Record<'_>]) -> Vec<Column> {
         let own = self.columns.as_deref().unwrap_or_default();

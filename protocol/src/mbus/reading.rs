@@ -11,16 +11,18 @@ use super::column::{Column, Medium};
 use super::payload::Payload;
 use super::profile::{Profile, Valve};
 use super::record::{Place, Record};
+use super::skip::{self, Skip};
 use super::value::Value;
 use super::vif::Meaning;
-use super::{due, error_word, history, room, unread};
+use super::{due, equal_records, error_word, history, room, unread};
 use crate::decoded::Decoded;
 use crate::gather::Gathering;
 use crate::main_register;
-use crate::meter::{CivilTime, ExtraQuantity, Measurement, Quality, Quantity, Reading, ValveState};
+use crate::meter::{CivilTime, ExtraQuantity, Frozen, Measurement, Quality, Quantity, Reading, ValveState};
 
 /// The current values in the telegrams of one answer. The identity is empty where they have none, and so are the raw bytes.
 pub(super) fn assemble(telegrams: &[Payload<'_>], profile: &Profile) -> Decoded {
+    let telegrams = &*skip::applied(telegrams, &profile.skips);
     let mut records: Vec<&Record<'_>> =
         Vec::with_capacity(telegrams.iter().map(|telegram| telegram.records.len()).sum());
     records.extend(telegrams.iter().flat_map(|telegram| &telegram.records));
@@ -60,11 +62,23 @@ pub(super) fn assemble(telegrams: &[Payload<'_>], profile: &Profile) -> Decoded 
         reading.extras.extend(values);
     }
     reading.extras.extend(super::temperature_sums::find(header, &records));
-    let unread = unread::registers(telegrams, &columns, &profile.skips, reading.extra(ExtraQuantity::AllocatorUnits));
+    if reading.lacks_main_register && has_counter_during_error(&records, &columns) {
+        reading.quality = reading.quality.with(Quality::METER_ERROR);
+    }
+    let ambiguous = equal_records::flag(&mut reading, telegrams, &columns, &profile.skips);
+    let units = reading.extra(ExtraQuantity::AllocatorUnits);
+    let mut unread = unread::registers(telegrams, &columns, &profile.skips, units, &ambiguous);
     if !unread.is_empty() {
         reading.quality = reading.quality.with(Quality::UNREAD_REGISTER);
     }
+    unread.extend(ambiguous.iter().map(|it| Skip::of_one(it, telegrams.len()).with_value(it.record)));
     Decoded { reading, unread }
+}
+
+/// Whether a counter comes as the value "during error state", which is one way to report an error.
+fn has_counter_during_error(records: &[&Record<'_>], columns: &[Column]) -> bool {
+    let mut counters = columns.iter().filter(|column| Frozen::COUNTERS.contains(&column.quantity));
+    counters.any(|column| records.iter().any(|record| column.holds_during_error(record)))
 }
 
 /// The values of the columns, and the doubts of the headers. A value that comes only as that "during error state" is invalid.

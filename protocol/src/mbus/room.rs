@@ -33,6 +33,17 @@ pub(super) fn add(reading: &mut Reading, medium: Medium, records: &[&Record<'_>]
     }
 }
 
+/// Says whether a record has a certain quantity.
+type Holds = fn(&Record<'_>) -> bool;
+
+/// The records of each quantity that [`add`] may add.
+pub(super) const RECORDS: [(ExtraQuantity, Holds); 4] = [
+    (ExtraQuantity::AllocatorUnits, is_units),
+    (ExtraQuantity::RoomTemp, |record| record.is(Meaning::ExternalTemp, Place::CURRENT)),
+    (ExtraQuantity::RadiatorTemp, |record| record.is(Meaning::FlowTemp, Place::CURRENT)),
+    (ExtraQuantity::Humidity, is_humidity),
+];
+
 /// An allocator's units at `place`, in thousandths.
 pub(super) fn units(records: &[&Record<'_>], place: Place) -> Option<i64> {
     records.iter().filter(|record| record.is(Meaning::AllocatorUnits, place)).find_map(|record| thousandths(record))

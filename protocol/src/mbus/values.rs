@@ -20,12 +20,14 @@ use super::payload::Payload;
 use super::profile::Profile;
 use super::reading::assemble;
 use super::record::Record;
+use super::skip;
 use super::vif::Meaning;
 use crate::decoded::Values;
 use crate::meter::{CivilTime, ExtraQuantity, Frozen, Measurement, Quality, Quantity, Reading, SetDay};
 
 /// What `telegrams` mean, however they came.
 pub(crate) fn of(telegrams: &[Payload<'_>], profile: &Profile) -> Values {
+    let telegrams = &*skip::applied(telegrams, &profile.skips);
     let current = assemble(telegrams, profile);
     if !current.reading.lacks_main_register {
         return current.into();

@@ -33,9 +33,15 @@ impl Quality {
     pub const BACKFILLED: Self = Self(1 << 12);
     /// The answer has a register that the profile neither stores nor skips. The values that are stored are in no doubt.
     pub const UNREAD_REGISTER: Self = Self(1 << 13);
+    /// Equal records of heat, cooling or allocator units differ, and no profile knows their order. The first is stored, and not billed.
+    pub const AMBIGUOUS_ENERGY: Self = Self(1 << 14);
+    /// The same of the volume.
+    pub const AMBIGUOUS_VOLUME: Self = Self(1 << 15);
+    /// The same of any other value; that value is absent.
+    pub const AMBIGUOUS_VALUE: Self = Self(1 << 16);
 
     /// Every mark with its word, in the order of its bits: the word is durable.
-    pub const NAMED: [(Self, &'static str); 14] = [
+    pub const NAMED: [(Self, &'static str); 17] = [
         (Self::ROUNDED, "rounded"),
         (Self::INVALID_VALUE, "invalid-value"),
         (Self::METER_ERROR, "meter-error"),
@@ -50,12 +56,18 @@ impl Quality {
         (Self::METER_CHANGED, "meter-changed"),
         (Self::BACKFILLED, "backfilled"),
         (Self::UNREAD_REGISTER, "unread-register"),
+        (Self::AMBIGUOUS_ENERGY, "ambiguous-energy"),
+        (Self::AMBIGUOUS_VOLUME, "ambiguous-volume"),
+        (Self::AMBIGUOUS_VALUE, "ambiguous-value"),
     ];
 
     /// What says how a value came, and puts it in no doubt.
     pub const HARMLESS: Self = Self::ROUNDED.with(Self::BACKFILLED);
     /// The marks that compare a reading with the one before.
     pub const CHANGES: Self = Self::INDEX_BACK.with(Self::JUMP).with(Self::UNIT_CHANGED).with(Self::METER_CHANGED);
+
+    /// The marks of equal records that differ.
+    pub const AMBIGUITIES: Self = Self::AMBIGUOUS_ENERGY.with(Self::AMBIGUOUS_VOLUME).with(Self::AMBIGUOUS_VALUE);
 
     /// The mark of this word.
     pub fn named(word: &str) -> Option<Self> {
@@ -81,6 +93,11 @@ impl Quality {
     /// Whether every doubt of `other` is among these.
     pub const fn has(self, other: Self) -> bool {
         self.0 & other.0 == other.0
+    }
+
+    /// Whether any doubt of `other` is among these.
+    pub const fn has_any(self, other: Self) -> bool {
+        self.0 & other.0 != 0
     }
 }
 

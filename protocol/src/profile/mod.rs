@@ -28,6 +28,9 @@ use crate::probe::Sighting;
 use crate::wake_up::WakeUp;
 use crate::{cjt188, coded, mbus, modbus};
 
+/// The profile of an M-Bus meter behind an optical head.
+pub const MBUS_OPTICAL: &str = "mbus-optical";
+
 /// The most profiles of a user.
 pub const MOST_FILES: usize = 1024;
 
@@ -195,10 +198,15 @@ impl Catalogue {
         }
     }
 
-    /// What an M-Bus meter is read by; `None` for a name nobody knows.
+    /// What an M-Bus meter is read by; `None` for a name nobody knows. A profile that only says how a meter is woken, or that it
+    /// sends clear text, leaves a known model to its own profile.
     pub fn mbus(&self, name: Option<&str>) -> Option<Choice<mbus::profile::Profile>> {
         let Some(name) = name else { return Some(Choice::Fitting(self.0.mbus.clone())) };
-        match &self.named(name)?.model {
+        let Entry { about, model, .. } = self.named(name)?;
+        match model {
+            Model::Mbus(profile) if (about.wake_up.is_some() || profile.sends_clear_text) && !profile.is_of_model() => {
+                Some(Choice::Fitting(Shelf { generic: Arc::clone(profile), ..self.0.mbus.clone() }))
+            }
             Model::Mbus(profile) => Some(Choice::Named(Arc::clone(profile))),
             Model::Cjt188(_) | Model::Modbus(_) => None,
         }

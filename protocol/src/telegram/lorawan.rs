@@ -3,7 +3,7 @@
 use super::fault::Fault;
 use super::json::Json;
 use super::{Told, mbus, wmbus, words};
-use crate::lorawan::{Context, Profile, Uplink};
+use crate::lorawan::{Context, Profile, Refusal, Uplink};
 use crate::mbus::frame::ci;
 use crate::mbus::payload::Payload;
 use crate::wmbus::Values;
@@ -17,9 +17,10 @@ pub fn told(
     payload: &[u8],
     decoded: Option<&str>,
 ) -> Result<(Told, Values), Fault> {
-    let uplink = match decoded.filter(|_| profile.maps_fields()) {
-        Some(json) => profile.decode_fields(json).map(Uplink::from),
-        None => profile.decode_in(context, port, payload),
+    let uplink = match decoded {
+        Some(json) if profile.maps_fields() => profile.decode_fields(json).map(Uplink::from),
+        Some(_) if payload.is_empty() => Err(Refusal::OnlyFields),
+        _ => profile.decode_in(context, port, payload),
     };
     let Uplink { values, meter, records } = uplink.map_err(|refusal| {
         Fault::new(refusal.code(), format!("profile {}: {refusal}", profile.name()), refusal.offset())

@@ -19,7 +19,7 @@ pub fn json(values: &Values) -> Json {
     let value = |(name, value, unit)| {
         Json::Object(vec![("quantity", Json::text(name)), ("value", Json::number(value)), ("unit", Json::text(unit))])
     };
-    let missed = reading.lacks_main_register.then(|| LineFault::NoMainRegister.name());
+    let missed = LineFault::of_reading(reading).map(LineFault::name);
     Json::Object(vec![
         ("values", Json::list(reading.values().map(value))),
         ("valve", Json::maybe(reading.valve.map(ValveState::name), Json::text)),

@@ -49,7 +49,9 @@ pub fn told(
         fields.push(("records", mbus::records(ci::NO_HEADER, data, &payload)));
         rows.extend(mbus::rows(&payload));
     } else {
-        rows.extend(signature.map(|signature| format!("  tells format {signature}")));
+        rows.push(
+            signature.map_or_else(|| "  has no data".to_owned(), |signature| format!("  tells format {signature}")),
+        );
     }
     rows.extend(due.map(|DueDate { storage, date }| match date {
         Some(date) => format!("due:     storage {storage}, {date}"),

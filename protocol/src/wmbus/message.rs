@@ -49,6 +49,8 @@ enum Content {
     /// The records that a maker's layout or cipher stands for.
     OfMaker(Vec<u8>),
     Format(Format),
+    /// The frame ends behind its headers.
+    Nothing,
 }
 
 impl Message {
@@ -68,6 +70,15 @@ impl Message {
         Ok(Self::new(sender, Content::OfMaker(readable(records)?)))
     }
 
+    pub(super) const fn without_data(sender: Sender) -> Self {
+        Self::new(sender, Content::Nothing)
+    }
+
+    /// Whether anything follows its headers: records or a format.
+    pub const fn has_data(&self) -> bool {
+        !matches!(self.content, Content::Nothing)
+    }
+
     const fn new(sender: Sender, content: Content) -> Self {
         let (protection, status) = (Protection::Clear, Status(0));
         Self { sender, protection, key: None, counter: None, access: None, status, content }
@@ -81,15 +92,15 @@ impl Message {
         Self { protection, key, ..self }
     }
 
-    /// The bytes of its records, which no repeater changes; `None` for a format frame.
+    /// The bytes of its records, which no repeater changes; `None` for a format frame, or one without data.
     pub fn records(&self) -> Option<&[u8]> {
         match &self.content {
             Content::Full(records) | Content::Rebuilt(records) | Content::OfMaker(records) => Some(records),
-            Content::Format(_) => None,
+            Content::Format(_) | Content::Nothing => None,
         }
     }
 
-    /// Its records as a wired reply with a long header would have them; `None` for a format frame.
+    /// Its records as a wired reply with a long header would have them; `None` for a format frame, or one without data.
     pub fn payload(&self) -> Option<Payload<'_>> {
         let Sender { id, manufacturer, version, medium } = self.sender;
         let (access, status) = (self.access.unwrap_or_default(), self.status);
@@ -97,7 +108,7 @@ impl Message {
         Some(Payload { header, status, ..Payload::parse(ci::NO_HEADER, self.records()?).ok()? })
     }
 
-    /// Its values by the profile that fits; `None` for a format frame.
+    /// Its values by the profile that fits; `None` for a format frame, or one without data.
     pub fn values(&self, profiles: &Choice<Profile>) -> Option<Values> {
         let telegrams = [self.payload()?];
         let mut values = values::of(&telegrams, profiles.for_telegrams(&telegrams));
@@ -112,7 +123,7 @@ impl Message {
     pub fn format(&self) -> Option<Format> {
         match &self.content {
             Content::Full(records) => Format::of(ci::NO_HEADER, records),
-            Content::Rebuilt(_) | Content::OfMaker(_) => None,
+            Content::Rebuilt(_) | Content::OfMaker(_) | Content::Nothing => None,
             Content::Format(format) => Some(format.clone()),
         }
     }

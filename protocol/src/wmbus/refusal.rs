@@ -28,7 +28,10 @@ pub enum Refusal {
     #[error("the key fits, but the MAC does not: the telegram was damaged or forged")]
     BadMac,
     /// Its header names a cipher but its data are plain, and the receiver is not trusted to decrypt.
-    #[error("the telegram is marked as encrypted but is not: switch off the receiver's decryption, or trust it")]
+    #[error(
+        "the telegram is marked as encrypted but is not: if the receiver decrypts, add the option decrypted=yes to its line's \
+         endpoint, or switch its decryption off"
+    )]
     AlreadyDecrypted,
     /// A security mode, or a variant of one, that is not decrypted here.
     #[error("security mode {0} is not supported in this form: set the meter to mode 5, or to mode 7 with a MAC")]

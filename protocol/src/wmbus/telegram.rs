@@ -11,7 +11,7 @@ use super::message::Message;
 use super::refusal::Refusal;
 use super::security::{Protection, Security};
 use super::sender::{Sender, WireAddress};
-use super::transport::Transport;
+use super::transport::{self, Transport};
 use crate::mbus::compact::Formats;
 
 /// What telegrams are opened with.
@@ -116,6 +116,9 @@ impl<'a> Telegram<'a> {
 
     fn open_layers(&self, key: Option<&AesKey>, formats: &Formats) -> Result<Message, Refusal> {
         let data = Ell::read(self.frame.get(link::HEADER..).unwrap_or_default())?.open(&self.address, key)?;
+        if transport::has_no_data(&data) {
+            return Ok(Message::without_data(self.sender));
+        }
         let transport = Transport::read(self.address, &data)?;
         let body = transport.open(key)?;
         let sender = makers::sender(&transport, &body);
@@ -138,6 +141,9 @@ fn clear_headers(address: WireAddress, data: &[u8]) -> Result<(Sender, Security)
         return Ok((Sender::of(address), ell.security()));
     }
     let data = ell.open(&address, None)?;
+    if transport::has_no_data(&data) {
+        return Ok((Sender::of(address), Security::None));
+    }
     let transport = Transport::read(address, &data)?;
     if transport.security() != Security::None {
         return Ok((makers::sender(&transport, &[]), transport.security()));

@@ -16,7 +16,7 @@ use super::sender::{Sender, WireAddress, in_link_order};
 use crate::bytes::Cursor;
 use crate::mbus::encryption::{DECRYPTED, announced};
 use crate::mbus::frame::ci;
-use crate::mbus::header::Status;
+use crate::mbus::header::{self, Status};
 
 /// A transport header and what it leads.
 #[derive(Debug, Clone, Copy)]
@@ -101,6 +101,16 @@ impl<'a> Transport<'a> {
     fn blocks<'b>(&self, body: &'b mut [u8]) -> Result<&'b mut [u8], Refusal> {
         let length = if self.encrypted == 0 { body.len() } else { self.encrypted };
         body.get_mut(..length.max(BLOCK)).ok_or(Refusal::Truncated)
+    }
+}
+
+/// Whether `data` are nothing, or only a transport header that announces nothing. A meter sends so to say that it listens.
+pub(super) const fn has_no_data(data: &[u8]) -> bool {
+    match data {
+        [] => true,
+        [0x8A, rest @ ..] => rest.len() == header::SHORT_LENGTH,
+        [0x80 | 0x8B, rest @ ..] => rest.len() == header::LENGTH,
+        _ => false,
     }
 }
 

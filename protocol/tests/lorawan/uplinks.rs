@@ -70,3 +70,10 @@ fn json_is_read_exactly_with_or_without_its_format_byte() {
         assert_eq!(energy(&format!(r#"{{"E":{number},"U":"J","ID":1}}"#)), Err(Refusal::Json("energy E")), "{number}");
     }
 }
+
+#[test]
+fn an_item_that_comes_twice_with_two_values_gives_none() {
+    assert_eq!(read("elsys", 5, "0100D7 022D 0100E7"), Ok(vec![("humidity", 45_000)]));
+    assert_eq!(super::flags("elsys", 5, "0100D7 022D 0100E7"), ["ambiguous-value"]);
+    assert_eq!(super::flags("elsys", 5, "0100D7 022D 0100D7"), [""; 0]);
+}

@@ -78,6 +78,27 @@ fn a_meter_of_mode_a_is_read_through_an_echo_and_with_parity_in_the_eighth_bit()
 }
 
 #[test]
+fn an_older_multical_is_checked_by_its_sum_and_no_other_meter_is() {
+    let data = b"\x020.0(00090000014)6.8(0123.456*GJ)6.26(0987.654*m3)6.31(0012345*h)!\r\n\x03\x09";
+    let read_behind = |identification: &[u8], data: &[u8]| {
+        read_any(Speed::OfDialect, |_, request| match request {
+            REQUEST => vec![(300, [identification, data].concat())],
+            _ => Vec::new(),
+        })
+    };
+    for identification in [b"/KAM0MCC\r\n".as_slice(), b"/KAM MC\r\n"] {
+        let reading = reading(read_behind(identification, data));
+        assert_eq!(reading.value(Quantity::Energy), Some(123_456_000_000));
+        assert_eq!(decoded(Dialect::En61107, &reading.raw).reading, reading);
+    }
+    assert_eq!(read_behind(b"/ABC MC\r\n", data), Answer::Lost(LineFault::BadChecksum));
+    for (place, bit) in (0..data.len()).flat_map(|place| (0..7).map(move |bit| (place, bit))) {
+        let damaged = Vec::from_iter((0..).zip(data).map(|(at, byte)| byte ^ u8::from(at == place) << bit));
+        assert!(matches!(read_behind(b"/KAM MC\r\n", &damaged), Answer::Lost(_)), "byte {place}, bit {bit}");
+    }
+}
+
+#[test]
 fn what_goes_wrong_has_its_reason_and_costs_two_readouts_at_most() {
     let (answer, requests) =
         read(Address::En61107(0), Speed::OfDialect, |_, _| vec![(300, [&[0; 9], REQUEST].concat())]);
@@ -126,6 +147,8 @@ fn an_error_an_impossible_clock_and_an_unknown_register_are_flagged() {
         ("6.8.1(0001.000*MWh)", Quality::UNREAD_REGISTER),
         ("8.26.1(00000017*m3)", Quality::UNREAD_REGISTER),
         ("9.10(7)", Quality::UNREAD_REGISTER),
+        ("6.8(2*GJ)", Quality::AMBIGUOUS_ENERGY),
+        ("6.8(1000*MJ)", Quality(0)),
     ] {
         assert_eq!(of_data(&format!("6.8(1*GJ){data_set}")).quality, flag, "{data_set}");
     }

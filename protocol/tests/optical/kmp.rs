@@ -158,6 +158,14 @@ fn a_register_that_is_neither_stored_nor_a_maximum_is_flagged() {
 }
 
 #[test]
+fn a_register_that_comes_twice_with_two_values_is_ambiguous_unless_it_has_counted_on_between_two_replies() {
+    let quality = |raw: &[u8]| decoded(Dialect::Kmp, raw).reading.quality;
+    assert_eq!(quality(&reply(&[(60, 2, 0, 5), (60, 2, 0, 6)])), Quality::AMBIGUOUS_ENERGY);
+    let after_five = |kwh| quality(&[reply(&[(60, 2, 0, 5)]), reply(&[(60, 2, 0, kwh)])].concat());
+    assert_eq!([after_five(6), after_five(900)], [Quality(0), Quality::AMBIGUOUS_ENERGY]);
+}
+
+#[test]
 fn a_stuffed_value_is_explained_with_all_its_bytes() {
     let parts = super::explained(&reply(&[(60, 8, 0x43, 0x000D_401B)]));
     let expected = [

@@ -18,9 +18,9 @@ use super::{ALLOCATOR, HEAT, KWH, WATER, header, reply, values, values_by};
 use crate::common::{bytes, converse, target};
 
 /// DIFs and VIFs of four bytes of value: current, stored, of a tariff or subunit, and during an error.
-const NUMBERS: [&str; 21] = [
-    "0406", "0413", "046E", "0459", "0465", "04FB1A", "04FD17", "042B", "04FF22", "04863C", "4406", "4413", "446E",
-    "840106", "84016E", "841006", "84406E", "3406", "3459", "34FD17", "8C0113",
+const NUMBERS: [&str; 22] = [
+    "0406", "0406", "0413", "046E", "0459", "0465", "04FB1A", "04FD17", "042B", "04FF22", "04863C", "4406", "4413",
+    "446E", "840106", "84016E", "841006", "84406E", "3406", "3459", "34FD17", "8C0113",
 ];
 const DATES: [&str; 4] = ["426C 3F3C", "82016C 423B", "046D 0006433B", "326C 413B"];
 

@@ -88,7 +88,14 @@ fn fragments_and_other_modes_are_refused() {
     assert_eq!(open(&changed(MODE_5, 14, 0x07), &[KEY]), Err(Refusal::Mode(2)));
     let without_mac = heat_meter(&format!("7A 2A00 1007 10 {}", "04".repeat(16)));
     assert_eq!(open(&without_mac, &[KEY]), Err(Refusal::Mode(7)));
-    assert_eq!(read(&heat_meter("8A 2A00 0000")), Err(Refusal::Kind(0x8A)));
+    assert_eq!(read(&heat_meter("8A 2A00 0000 01")), Err(Refusal::Kind(0x8A)));
+}
+
+#[test]
+fn a_frame_that_ends_behind_its_headers_is_whole_and_has_no_data() {
+    for headers in ["", "8C 202A", "8A 2A00 0000"] {
+        assert_eq!(open(&heat_meter(headers), &[KEY]).map(|message| message.has_data()), Ok(false), "{headers}");
+    }
 }
 
 #[test]

@@ -45,6 +45,8 @@ impl FeatureLevel {
     pub const ADOPTED_CHANGES: Self = Self::SPOOL_LOSSES;
     /// State version 12: alarm rules, and reminders of alarms.
     pub const ALARM_RULES: Self = Self::SPOOL_LOSSES;
+    /// The flags of equal records that differ have their names in SQL.
+    pub const AMBIGUOUS_VALUES: Self = Self::SPOOL_LOSSES;
     /// The highest level that this release reads.
     pub const NEWEST: Self = Self::SPOOL_LOSSES;
 

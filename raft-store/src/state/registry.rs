@@ -507,6 +507,13 @@ impl Registry {
     }
 }
 
+impl Meter {
+    /// Whether it is read through an optical head.
+    pub fn is_behind_head(&self) -> bool {
+        self.address.dialect().is_optical() || self.profile.as_deref() == Some(protocol::profile::MBUS_OPTICAL)
+    }
+}
+
 impl MeterSpec {
     pub(super) fn into_meter(self, id: MeterId, line: LineId) -> Meter {
         let Self { name, line: _, address, profile, schedule, enabled, labels, identity } = self;

@@ -59,6 +59,16 @@ impl Registry {
         })
     }
 
+    /// The meter that has sent as `sender`, on any of `sources` but `own`.
+    pub fn meter_of_other_source(&self, sources: &[LineId], own: LineId, sender: Address) -> Option<&Meter> {
+        sources.iter().filter(|source| **source != own).find_map(|source| self.meter_heard(*source, sender))
+    }
+
+    /// The ids of all sources.
+    pub fn source_ids(&self) -> Vec<LineId> {
+        self.sources().map(|source| source.id).collect()
+    }
+
     /// Why a telegram of `sent` is no reading of `meter`: it is from another kind of device with the same serial number. `None` if it
     /// is a reading.
     pub fn other_kind(&self, meter: &Meter, sent: Device, known: KnownDevice) -> Option<String> {

@@ -1,5 +1,5 @@
 // What silent meters have in common: its name, and what to do first.
-import { CAUSES } from "./generated/catalogue";
+import { ADVICES, CAUSES } from "./generated/catalogue";
 import { remedy, say } from "./say";
 import type { Coded } from "./table";
 
@@ -7,4 +7,8 @@ import type { Coded } from "./table";
 export const causeTitle = (cause: Coded, otherwise: string): string =>
   say(CAUSES, cause)?.replace(/ +/g, " ").trim() ?? otherwise;
 
-export const causeStep = (cause: Coded, otherwise: string): string => remedy(CAUSES, cause) ?? otherwise;
+/** The cluster's advice for one line or meter goes before the general remedy. Its English is in `otherwise`. */
+export function causeStep(cause: Coded, otherwise: string): string {
+  const { advice } = cause.parameters;
+  return (advice ? say(ADVICES, { ...cause, code: advice }) : remedy(CAUSES, cause)) ?? otherwise;
+}

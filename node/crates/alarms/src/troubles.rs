@@ -175,6 +175,8 @@ fn common(all: impl Iterator<Item = BTreeMap<String, String>>) -> Option<BTreeMa
 
 /// What a mark says of a meter, and what to do.
 const fn mark_text(mark: Quality) -> (&'static str, &'static str) {
+    const BY_ORDER: &str =
+        "`hearth decode` names them: say in a profile which is meant, then run `hearth reading redecode`";
     match mark {
         Quality::METER_ERROR => ("the meter reports an error", "look up its error flags in the maker's manual"),
         Quality::LOW_BATTERY => ("the battery is low", "exchange it, or the meter, before it falls silent"),
@@ -188,6 +190,11 @@ const fn mark_text(mark: Quality) -> (&'static str, &'static str) {
             "a register is neither stored nor skipped by the profile",
             "`hearth decode` names it: add a column or a skip to the profile",
         ),
+        Quality::AMBIGUOUS_ENERGY => ("the telegram has two energies under one header, so the bill is held", BY_ORDER),
+        Quality::AMBIGUOUS_VOLUME => {
+            ("the telegram has two volumes under one header, so a bill by volume is held", BY_ORDER)
+        }
+        Quality::AMBIGUOUS_VALUE => ("the telegram has two values under one header, so neither is stored", BY_ORDER),
         Quality::IMPLAUSIBLE => ("no such meter can measure these values", "check the meter's profile and its sensors"),
         Quality::INDEX_BACK => ("a counter stands lower than before", "check whether the meter was exchanged or reset"),
         Quality::JUMP => {

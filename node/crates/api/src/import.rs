@@ -90,8 +90,10 @@ impl Admin {
         match reply {
             Reply::Imported { .. } => {
                 let loads = self.line_loads();
-                let warnings = overload_warnings(&loads, plan.lines(), self.config.admin.overloaded_shown);
-                Ok(ImportReply { warnings, ..plan.counts })
+                let overloads = overload_warnings(&loads, plan.lines(), self.config.admin.overloaded_shown);
+                let mut reply = plan.counts;
+                reply.warnings.extend(overloads);
+                Ok(reply)
             }
             Reply::Rows(faults) => Ok(ImportReply { errors: plan.errors(faults), ..ImportReply::default() }),
             other => Err(unexpected_reply(&other)),

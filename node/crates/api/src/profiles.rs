@@ -107,7 +107,7 @@ pub(super) fn tried_message(Decoded { mut reading, unread }: Decoded, raw: Vec<u
         valve: reading.valve.map_or("", ValveState::name).to_owned(),
         quality: reading.quality.0,
         doubts: reading.quality.words(),
-        missed: if reading.lacks_main_register { LineFault::NoMainRegister.name() } else { "" }.to_owned(),
+        missed: LineFault::of_reading(&reading).map_or("", LineFault::name).to_owned(),
         identity: reading.identity,
         raw,
         ..Default::default()

@@ -13,7 +13,8 @@ use sql::connection::{DatabaseError, as_ms, cell};
 
 use crate::store::BillingStore;
 
-const DOUBTS: Quality = Quality::OUT_OF_RANGE.with(Quality::IMPLAUSIBLE).with(Quality::METER_ERROR);
+const DOUBTS: Quality =
+    Quality::OUT_OF_RANGE.with(Quality::IMPLAUSIBLE).with(Quality::METER_ERROR).with(Quality::AMBIGUOUS_VOLUME);
 
 /// By meter and basis, and then by time.
 pub type WaterSamples = BTreeMap<(u64, TemperatureBasis), BTreeMap<u64, WaterSample>>;

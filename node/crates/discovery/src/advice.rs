@@ -7,6 +7,7 @@ use protocol::coded;
 use protocol::codes::Message;
 use protocol::exchange::LineFault;
 use protocol::meter::{Address, Dialect};
+use protocol::profile::MBUS_OPTICAL;
 use protocol::scan::{Progress, Sighting};
 use raft_store::state::registry::{Endpoint, LineSpec};
 
@@ -19,7 +20,7 @@ const GARBLED_PROBES: u32 = 90;
 const GARBLED_ADDRESSES: u32 = 3;
 
 /// The faults that end a read, for [`of_failed_read`].
-const READ_FAULTS: [LineFault; 10] = [
+const READ_FAULTS: [LineFault; 11] = [
     LineFault::Silent,
     LineFault::BadChecksum,
     LineFault::Garbled,
@@ -30,6 +31,7 @@ const READ_FAULTS: [LineFault; 10] = [
     LineFault::WrongTransaction,
     LineFault::NoData,
     LineFault::NoMainRegister,
+    LineFault::MeterError,
 ];
 
 /// For a channel that failed with an `error` of this `kind`. `ports` gives the serial ports that the machine has.
@@ -56,14 +58,19 @@ pub fn of_channel(endpoint: &Endpoint, kind: ErrorKind, error: &str, ports: impl
     }
 }
 
-/// For a read of the meter at `address` that ended with `fault`.
-pub fn of_read(line: &LineSpec, address: &Address, fault: LineFault) -> Message {
+/// For a read of the meter at `address`, by the named `profile`, that ended with `fault`.
+pub fn of_read(line: &LineSpec, address: &Address, profile: Option<&str>, fault: LineFault) -> Message {
     let endpoint = &line.endpoint;
+    let dialect = address.dialect();
+    let is_woken = profile == Some(MBUS_OPTICAL);
     match fault {
-        _ if address.dialect().is_optical() && fault != LineFault::LineDown => {
-            of_optical_head(endpoint, address, fault)
+        LineFault::MeterError => coded!(advice::MeterReportsError { address }),
+        _ if dialect.is_optical() && fault != LineFault::LineDown => of_optical_head(endpoint, address, fault),
+        LineFault::Silent if is_woken => coded!(advice::HeadSilent { dialect }),
+        LineFault::Garbled | LineFault::BadChecksum | LineFault::Collision if is_woken => {
+            coded!(advice::HeadGarbled { dialect })
         }
-        LineFault::Silent => coded!(advice::MeterSilent { dialect: address.dialect(), address }),
+        LineFault::Silent => coded!(advice::MeterSilent { dialect, address }),
         // The answers of two meters overlay each other into one with a wrong checksum.
         LineFault::Garbled | LineFault::BadChecksum if matches!(address, Address::MbusPrimary(_)) => {
             coded!(advice::AnswerBroken { address })
@@ -97,9 +104,9 @@ pub fn of_refusal(address: &Address, reason: &str) -> Message {
 }
 
 /// For a command to read that has failed with `detail`, which begins with the name of the fault if the meter was asked.
-pub fn of_failed_read(line: &LineSpec, address: &Address, detail: &str) -> Option<Message> {
+pub fn of_failed_read(line: &LineSpec, address: &Address, profile: Option<&str>, detail: &str) -> Option<Message> {
     let name = detail.split([' ', ':']).next()?;
-    READ_FAULTS.into_iter().find(|fault| fault.name() == name).map(|fault| of_read(line, address, fault))
+    READ_FAULTS.into_iter().find(|fault| fault.name() == name).map(|fault| of_read(line, address, profile, fault))
 }
 
 /// Whether hearth sets the speed and parity of the line. Otherwise they are settings of its gateway.
@@ -107,14 +114,16 @@ const fn sets_port(endpoint: &Endpoint) -> bool {
     matches!(endpoint, Endpoint::Serial { .. } | Endpoint::Rfc2217 { .. })
 }
 
-fn silent(LineSpec { endpoint, baud, parity, .. }: &LineSpec) -> Message {
+/// For a line on which no meter answers.
+pub fn silent(LineSpec { endpoint, baud, parity, .. }: &LineSpec) -> Message {
     match sets_port(endpoint) {
         true => coded!(advice::SilentPort { baud, parity: parity.name() }),
         false => coded!(advice::SilentGateway { endpoint }),
     }
 }
 
-fn garbled(LineSpec { endpoint, baud, parity, .. }: &LineSpec) -> Message {
+/// For a line on which bytes arrive, and no valid frame.
+pub fn garbled(LineSpec { endpoint, baud, parity, .. }: &LineSpec) -> Message {
     match sets_port(endpoint) {
         true => coded!(advice::GarbledPort { baud, parity: parity.name() }),
         false => coded!(advice::GarbledGateway { endpoint }),
@@ -148,7 +157,7 @@ impl ScanAdvice {
                 (Some(LineFault::Collision), Address::Cjt188(_)) => coded!(advice::Cjt188Several),
                 // It has acknowledged the probe.
                 (Some(LineFault::Silent | LineFault::Undecodable), _) => coded!(advice::NoData { address }),
-                (Some(fault), _) => of_read(line, address, *fault),
+                (Some(fault), _) => of_read(line, address, None, *fault),
             };
             self.unreadable = self.unreadable.saturating_add(1);
             if self.of_addresses.iter().all(|known| known.code != advice.code) {
@@ -244,9 +253,11 @@ mod tests {
 
     #[test]
     fn a_failed_command_has_advice_only_if_its_meter_was_asked() {
-        let advice = |detail| of_failed_read(&line(PORT), &Address::MbusPrimary(5), detail).map(|advice| advice.code);
+        let advice =
+            |detail| of_failed_read(&line(PORT), &Address::MbusPrimary(5), None, detail).map(|advice| advice.code);
         assert_eq!(advice("no-answer after 3 attempts").as_deref(), Some("meter-silent"));
         assert_eq!(advice("no-main-register: profile p finds no value").as_deref(), Some("profile-wrong"));
+        assert_eq!(advice("meter-error: profile p finds no value").as_deref(), Some("meter-reports-error"));
         assert_eq!(advice("its deadline came before the line could be used"), None);
     }
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use archive::Reading;
 use heat::Sample;
 use mysql_async::Row;
+use protocol::meter::Quality;
 use sql::connection::{DatabaseError, as_ms, cell};
 
 use crate::store::HeatStore;
@@ -32,6 +33,7 @@ fn sample(row: &Row) -> Option<Keyed> {
         return_: cell(row, "return_milli_celsius")?,
         is_closed: cell::<Option<u8>>(row, "valve")? == Some(CLOSED),
     };
+    let sample = unambiguous(sample, Quality(cell(row, "quality")?));
     Some(((cell(row, "meter_id")?, cell(row, "slot_ms")?), sample))
 }
 
@@ -39,10 +41,18 @@ fn archived_sample(reading: &Reading) -> Keyed {
     let (meter, slot, _) = reading.key();
     let at = late::archived(reading);
     let [energy, _, volume, _, flow, supply, return_, ..] = quantities(reading);
-    (
-        (meter, slot),
-        Sample { at, energy, volume, flow, supply, return_, is_closed: reading.unsigned("valve") == u64::from(CLOSED) },
-    )
+    let is_closed = reading.unsigned("valve") == u64::from(CLOSED);
+    let sample = Sample { at, energy, volume, flow, supply, return_, is_closed };
+    ((meter, slot), unambiguous(sample, Quality(reading.unsigned("quality") as u32)))
+}
+
+/// Leaves out a register that may be another one: cooling in place of heat would look like a stuck meter.
+fn unambiguous(sample: Sample, quality: Quality) -> Sample {
+    Sample {
+        energy: sample.energy.filter(|_| !quality.has(Quality::AMBIGUOUS_ENERGY)),
+        volume: sample.volume.filter(|_| !quality.has(Quality::AMBIGUOUS_VOLUME)),
+        ..sample
+    }
 }
 
 /// A valve that opens or closes is never left out.

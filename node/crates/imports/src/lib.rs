@@ -6,6 +6,7 @@ mod lines;
 mod merge;
 mod meters;
 mod plan;
+mod second_source;
 
 pub use faults::row_warning;
 pub use lines::{checked_line, line_message};

@@ -6,13 +6,15 @@ use protocol::coded;
 use protocol::codes::Message;
 use protocol::meter::{Address, Dialect};
 use protocol::profile::Catalogue;
+use raft_store::state::plant::schedule::Schedule;
 use raft_store::state::registry::{Meter, MeterSchedule, MeterSpec, MeterUpdate};
 use raft_store::state::{Entry, State, UnixMillis};
 
 use super::faults::{FieldFault, RowFaults};
 use super::fields;
 use super::merge::{GivenColumns, merge_meter};
-use super::plan::{Listed, fold_name};
+use super::plan::{Change, Listed, fold_name};
+use super::second_source::registered_twice;
 
 const DAY_S: u32 = 24 * 60 * 60;
 const INTERVAL_MAX_S: u32 = 31 * DAY_S;
@@ -48,6 +50,22 @@ impl Listed for api::MeterSpec {
         meter_row(self, catalogue)
     }
 
+    /// Only a profile knows that its meter sleeps, and profiles are no part of the state. So the daily default of a head becomes the
+    /// meter's own schedule.
+    fn add_default(spec: &mut MeterSpec, state: &State, catalogue: &Catalogue) -> Option<Message> {
+        let profile = spec.profile.as_deref()?;
+        catalogue.wake_up(&spec.address, Some(profile))?;
+        if spec.schedule != MeterSchedule::Inherited || inherits_on_purpose(spec, state) {
+            return None;
+        }
+        spec.schedule = MeterSchedule::Rules(Schedule::daily());
+        Some(coded!(row::ReadDaily { meter: spec.name, profile }))
+    }
+
+    fn doubts(changes: &[Change<MeterSpec>], state: &State) -> impl Iterator<Item = (u32, Message)> {
+        registered_twice(changes, &state.registry)
+    }
+
     fn cells(&self) -> Vec<String> {
         meter_cells(self)
     }
@@ -60,6 +78,13 @@ impl Listed for api::MeterSpec {
         let meters = changes.into_iter().map(|(before, after)| MeterUpdate { before, after }).collect();
         Entry::UpdateMeters { at, meters }
     }
+}
+
+/// Whether its line has a schedule, or a policy names the meter, its line or its dialect.
+fn inherits_on_purpose(spec: &MeterSpec, state: &State) -> bool {
+    let mut explicit = state.plant.policies.values().filter(|policy| policy.selector.is_explicit());
+    state.registry.line_named(&spec.line).is_some_and(|line| line.spec.schedule.is_some())
+        || explicit.any(|policy| state.registry.would_select(&policy.selector, spec))
 }
 
 fn meter_row(row: api::MeterSpec, catalogue: &Catalogue) -> Result<MeterSpec, Vec<FieldFault>> {

@@ -8,15 +8,19 @@
 use std::collections::HashMap;
 
 use prost::Message as _;
-use protocol::api::admin::{FieldChange, ImportOptions, ImportReply, RowChange, RowError};
+use protocol::api::admin::{FieldChange, ImportOptions, ImportReply, RowChange, RowError, RowWarning};
 use protocol::coded;
+use protocol::codes::Message;
 use protocol::profile::Catalogue;
 use raft_store::state::registry::RowFault;
 use raft_store::state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
 
-use super::faults::{FieldFault, row_error};
+use super::faults::{FieldFault, row_error, row_warning};
 use super::fields;
 use super::merge::GivenColumns;
+
+/// Warnings of one import, at most.
+const WARNINGS_MAX: usize = 20;
 
 /// What import files list: a line or a meter, as a message of the console.
 pub trait Listed: Clone + Default + Send + Sync + 'static {
@@ -33,6 +37,14 @@ pub trait Listed: Clone + Default + Send + Sync + 'static {
     fn show(spec: &Self::Spec) -> Self;
     fn merge(self, known: Self, given: &GivenColumns) -> Self;
     fn parse(self, catalogue: &Catalogue) -> Result<Self::Spec, Vec<FieldFault>>;
+    /// Fills in a default that the state cannot know, and says so.
+    fn add_default(_spec: &mut Self::Spec, _state: &State, _catalogue: &Catalogue) -> Option<Message> {
+        None
+    }
+    /// What may be a mistake in `changes`, each with its row.
+    fn doubts(_changes: &[Change<Self::Spec>], _state: &State) -> impl Iterator<Item = (u32, Message)> {
+        std::iter::empty()
+    }
     /// In the order of `COLUMNS`.
     fn cells(&self) -> Vec<String>;
     /// The line that it is, or is on.
@@ -41,15 +53,17 @@ pub trait Listed: Clone + Default + Send + Sync + 'static {
 }
 
 /// A row that changes something.
-struct Change<S> {
-    row: u32,
-    before: Option<S>,
-    after: S,
+#[derive(Debug)]
+pub struct Change<S> {
+    pub(crate) row: u32,
+    pub(crate) before: Option<S>,
+    pub(crate) after: S,
 }
 
 pub struct Plan<R: Listed> {
     changes: Vec<Change<R::Spec>>,
     unchanged: u32,
+    warnings: Vec<RowWarning>,
 }
 
 impl<R: Listed> Plan<R> {
@@ -61,22 +75,30 @@ impl<R: Listed> Plan<R> {
         catalogue: &Catalogue,
     ) -> Result<Self, Vec<RowError>> {
         let given = (!options.columns.is_empty()).then(|| GivenColumns(options.columns.clone()));
-        let (mut plan, mut errors) = (Self { changes: Vec::new(), unchanged: 0 }, repeated_names(rows));
+        let mut plan = Self { changes: Vec::new(), unchanged: 0, warnings: Vec::new() };
+        let mut errors = repeated_names(rows);
+        let mut notes = Vec::new();
         for (number, row) in (1..).zip(rows) {
             let before = R::find(state, row.name());
             let after = merged(row, before.as_ref(), given.as_ref()).and_then(|row| row.parse(catalogue));
-            let after = after.and_then(|after| match options.check_zeros {
+            let mut after = after.and_then(|after| match options.check_zeros {
                 true => lost_zeros::<R>(state, before.as_ref(), &after).map_or(Ok(after), |fault| Err(vec![fault])),
                 false => Ok(after),
             });
+            let note = after.as_mut().ok().and_then(|after| R::add_default(after, state, catalogue));
             match after {
                 Ok(after) if before.as_ref() == Some(&after) => plan.unchanged += 1,
-                Ok(after) => plan.changes.push(Change { row: number, before, after }),
+                Ok(after) => {
+                    notes.extend(note.map(|note| (number, note)));
+                    plan.changes.push(Change { row: number, before, after });
+                }
                 Err(faults) => {
                     errors.extend(faults.into_iter().map(|fault| row_error(number, fault.column, fault.message)));
                 }
             }
         }
+        let warnings = R::doubts(&plan.changes, state).chain(notes).take(WARNINGS_MAX);
+        plan.warnings = warnings.map(|(row, message)| row_warning(row, message)).collect();
         if errors.is_empty() { Ok(plan) } else { Err(errors) }
     }
 
@@ -94,13 +116,22 @@ impl<R: Listed> Plan<R> {
         let created = self.changes.iter().filter(|change| change.before.is_none()).count();
         let updated = self.changes.len() - created;
         let [created, updated] = [created, updated].map(|count| u32::try_from(count).unwrap_or(u32::MAX));
-        ImportReply { created, updated, unchanged: self.unchanged, ..ImportReply::default() }
+        ImportReply {
+            created,
+            updated,
+            unchanged: self.unchanged,
+            warnings: self.warnings.clone(),
+            ..ImportReply::default()
+        }
     }
 
     /// The counts with every change and the name of this plan.
     pub fn described(&self) -> ImportReply {
         let mut reply = ImportReply { changes: self.changes.iter().map(row_change::<R>).collect(), ..self.counts() };
+        // The parameters of a warning have no fixed order.
+        let warnings = std::mem::take(&mut reply.warnings);
         reply.plan = format!("{:08x}", crc32c::crc32c(&reply.encode_to_vec()));
+        reply.warnings = warnings;
         reply
     }
 

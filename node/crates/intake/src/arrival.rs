@@ -53,7 +53,8 @@ pub(crate) fn incoming<'a>(messages: &'a Messages, paths: Option<&'a Paths>) -> 
         }
         Messages::Texts(texts) => {
             let of_text = |(part, text): (usize, &'a String)| {
-                heard::parse_each(text, paths).map(move |(text, heard)| Incoming {
+                let empty = text.trim().is_empty().then_some(("", Err(Refusal::Empty)));
+                heard::parse_each(text, paths).chain(empty).map(move |(text, heard)| Incoming {
                     part,
                     text,
                     heard: Cow::Owned(heard),

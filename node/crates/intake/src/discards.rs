@@ -20,8 +20,11 @@ pub(crate) struct Discard {
 
 impl Discard {
     pub(crate) const SLOT_READ: Self = Self::fixed(Outcome::Skipped, "slot-read", "its slot has a reading already");
-    pub(crate) const NO_READING: Self =
-        Self::fixed(Outcome::Skipped, "no-reading", "it is a format frame, an alarm, a setting or a sign of life");
+    pub(crate) const NO_READING: Self = Self::fixed(
+        Outcome::Skipped,
+        "no-reading",
+        "it is whole, and has no reading: a frame without data, a format frame, an alarm, a setting or a sign of life",
+    );
     const NO_PAYLOAD: Self = Self::fixed(Outcome::Skipped, "no-payload", "it is an event that carries no reading");
     pub(crate) const UNREGISTERED: Self = Self::fixed(
         Outcome::Unregistered,
@@ -48,6 +51,14 @@ impl Discard {
 
     const fn fixed(outcome: Outcome, code: &'static str, why: &'static str) -> Self {
         Self { outcome, code, why: Cow::Borrowed(why) }
+    }
+
+    /// Of a message from the `meter` of another `source`.
+    pub(crate) fn of_other_source(meter: &str, source: &str) -> Self {
+        let why = format!(
+            "its sender is meter {meter} of source {source}: to store its messages, add the option source={source} to the endpoint of this line"
+        );
+        Self { outcome: Outcome::Unregistered, code: "other-source", why: Cow::Owned(why) }
     }
 
     pub(crate) const fn refused(code: &'static str, why: String) -> Self {

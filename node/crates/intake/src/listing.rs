@@ -16,6 +16,7 @@ use protocol::meter::{Address, LineId, MeterId, NodeId};
 use protocol::telegram::words;
 use raft_store::state::State;
 use raft_store::state::radio::ANY_MANUFACTURER;
+use raft_store::state::registry::Meter;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 use tonic::{Request, Response, Status};
@@ -170,21 +171,28 @@ fn senders_of(
 ) -> Vec<ListedSender> {
     let wanted = state.registry.meter(MeterId(request.meter)).map(|meter| meter.address);
     let search = request.search.trim().to_ascii_uppercase();
+    let sources = state.registry.source_ids();
+    let registered = |address| {
+        let own = state.registry.meter_heard(line, address);
+        own.or_else(|| state.registry.meter_of_other_source(&sources, line, address))
+    };
     let is_listed = |(address, _): &(&Address, &Sender)| {
-        let meter = || state.registry.meter_heard(line, **address).map(|meter| meter.id.0);
+        let meter = || registered(**address).map(|meter| meter.id.0);
         // Without the registry first: this may look at every sender.
         (request.meter == 0 || wanted.is_some_and(|wanted| may_be(wanted, **address)) && meter() == Some(request.meter))
             && (search.is_empty() || address.to_string().contains(&search))
             && !(request.only_unregistered && meter().is_some())
     };
     let from = after.map_or(Bound::Unbounded, Bound::Excluded);
-    let (strangers, registered) = (table.strangers(from), table.registered(from));
+    let strangers = table.strangers(from);
     // A removed meter is among the strangers again once it is heard.
-    let registered = registered.take(if request.only_unregistered { 0 } else { usize::MAX });
+    let known = table.registered(from).take(if request.only_unregistered { 0 } else { usize::MAX });
     let found: BTreeMap<_, _> =
-        strangers.filter(is_listed).take(limit).chain(registered.filter(is_listed).take(limit)).collect();
-    let listed =
-        |(address, sender)| ListedSender { line: line.0, sender: Some(message(table, state, (line, address), sender)) };
+        strangers.filter(is_listed).take(limit).chain(known.filter(is_listed).take(limit)).collect();
+    let listed = |(address, sender)| {
+        let sender = message(table, state, (line, address), sender, registered(address));
+        ListedSender { line: line.0, sender: Some(sender) }
+    };
     found.into_iter().take(limit).map(|(address, sender)| (*address, sender)).map(listed).collect()
 }
 
@@ -196,7 +204,14 @@ fn may_be(registered: Address, sender: Address) -> bool {
     }
 }
 
-fn message(table: &HeardTable, state: &State, (line, address): Position, sender: &Sender) -> HeardSender {
+/// `meter` may be of another source.
+fn message(
+    table: &HeardTable,
+    state: &State,
+    (line, address): Position,
+    sender: &Sender,
+    meter: Option<&Meter>,
+) -> HeardSender {
     let (serial_number, manufacturer, medium) = match address {
         Address::MbusSecondary { id, manufacturer, medium, .. } => (
             format!("{id:08X}"),
@@ -211,8 +226,10 @@ fn message(table: &HeardTable, state: &State, (line, address): Position, sender:
         snr_db: signal.snr_db.map(i32::from),
         last_heard: signal.last_heard,
     };
-    let meter = state.registry.meter_heard(line, address).map(|meter| meter.name.clone());
-    let line = state.registry.lines.get(&line).map(|line| line.spec.name.clone()).unwrap_or_default();
+    let line_name = |line| state.registry.lines.get(&line).map(|line| line.spec.name.clone()).unwrap_or_default();
+    let other_source = meter.filter(|meter| meter.line != line).map(|meter| line_name(meter.line)).unwrap_or_default();
+    let meter = meter.map(|meter| meter.name.clone());
+    let line = line_name(line);
     let imported_as = address.import_dialect().to_owned();
     let (dialect, address) = (address.dialect().name().to_owned(), address.to_string());
     // An import would take a name that exists for a change of that meter.
@@ -229,6 +246,7 @@ fn message(table: &HeardTable, state: &State, (line, address): Position, sender:
         medium,
         suggestion: meter.is_none().then_some(suggestion),
         meter: meter.unwrap_or_default(),
+        other_source,
         outcome: sender.outcome.to_owned(),
         last_heard: sender.last_heard,
         gateways: sender.signals.iter().map(signal).collect(),

@@ -3,6 +3,7 @@
 use protocol::MissReason;
 use protocol::api::peer::spool_record::{Content as Record, Kind};
 use protocol::api::peer::{SpoolRecord, SpooledMiss, SpooledReading};
+use protocol::coded;
 use protocol::dialogue::LineFault;
 use protocol::heard::Content;
 use protocol::meter::{Address, Dialect, Epoch, LineId, NodeId};
@@ -69,12 +70,15 @@ impl Reader<'_> {
         if matches!(address, Address::Cjt188(_)) && reading.identity != address.to_string() {
             return Err(other_meter(&reading.identity));
         }
-        if reading.lacks_main_register {
-            let detail = format!(
-                "profile {} finds no main register: if all its messages lack one, check the profile",
-                reading.profile
-            );
-            return Err(Unread::missed(MissReason::Line(LineFault::NoMainRegister), detail));
+        if let Some(fault) = LineFault::of_reading(reading) {
+            let profile = &reading.profile;
+            let detail = match fault {
+                LineFault::MeterError => coded!(advice::MeterReportsError { address }).text,
+                _ => {
+                    format!("profile {profile} finds no main register: if all its messages lack one, check the profile")
+                }
+            };
+            return Err(Unread::missed(MissReason::Line(fault), detail));
         }
         if reading.identity.is_empty() {
             reading.identity = address.to_string();
@@ -87,9 +91,11 @@ impl Reader<'_> {
     /// Anyone in range can send clear text in a meter's name, so a meter with a key is believed only when it uses one.
     pub(crate) fn refuse_clear_text(&self, message: &Message) -> Result<(), Unread> {
         let sends_both = |profiles: protocol::choice::Choice<protocol::mbus::profile::Profile>| {
-            profiles.pick(|profile| profile.knows_address(&message.sender.address())).sends_clear_text
+            let of_model = profiles.pick(|profile| profile.knows_address(&message.sender.address()));
+            of_model.sends_clear_text || profiles.pick(|_| false).sends_clear_text
         };
         if message.protection.is_keyed()
+            || !message.has_data()
             || message.protection == Protection::ByReceiver
             || self.catalogue.mbus(self.meter.profile.as_deref()).is_some_and(sends_both)
         {

@@ -65,7 +65,7 @@ impl Receipt {
         }
     }
 
-    /// Whether the delivery had text, but no message of a known form.
+    /// Whether the delivery was empty, or had no message of a known form.
     pub(crate) const fn has_no_message(&self) -> bool {
         let all = self.stored + self.skipped + self.unregistered + self.undecoded + self.refused;
         all > 0 && self.of_unknown_form == all

@@ -76,9 +76,11 @@ impl TelegramStore {
         }
         let order = format!("ORDER BY slot, kind LIMIT {PAGE_ROWS}");
         let mut rows = self.readings(&format!("{condition} {order}"), values.clone()).await?;
-        let (common, reason) = (common_columns("at"), LineFault::NoMainRegister.name());
-        let sql =
-            format!("SELECT {common}, reason, detail FROM missed WHERE {condition} AND reason = '{reason}' {order}");
+        let common = common_columns("at");
+        let reasons = [LineFault::NoMainRegister, LineFault::MeterError].map(LineFault::name).join("', '");
+        let sql = format!(
+            "SELECT {common}, reason, detail FROM missed WHERE {condition} AND reason IN ('{reasons}') {order}"
+        );
         rows.extend(self.records(&sql, values, missed_record).await?);
         rows.sort_by_key(|row| (row.record.slot, row.record.kind));
         rows.truncate(PAGE_ROWS);

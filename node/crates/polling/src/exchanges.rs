@@ -70,5 +70,6 @@ pub(super) fn after_second_read(first: Reading, second: Option<Answered>) -> Ans
         Some((Answer::Reading(second), _)) => second,
         _ => first,
     };
-    (Answer::Lost(LineFault::NoMainRegister), HeardInstead::without_main_register(last))
+    let fault = LineFault::of_reading(&last).unwrap_or(LineFault::NoMainRegister);
+    (Answer::Lost(fault), HeardInstead::without_main_register(last))
 }

@@ -46,7 +46,7 @@ impl ScheduledMeter {
         let table = timetables.of(state, meter);
         let due_since = state.plant.duties.current.get(&meter.id).map_or(UnixMillis(0), |duty| duty.since);
         // A meter that is read only daily would not be seen to answer before midnight. Its value is dated by when it was read.
-        let open = table.at(due_since.0).filter(|_| meter.address.dialect().is_optical());
+        let open = table.at(due_since.0).filter(|_| meter.is_behind_head());
         let since = open.map_or_else(|| first_slot(due_since, &table), |slot| UnixMillis(slot.begin));
         Self { meter: Arc::clone(meter), since, due_since, table }
     }

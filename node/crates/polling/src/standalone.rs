@@ -136,7 +136,8 @@ impl StandaloneLine {
             }
             answered => answered,
         };
-        let lost = |fault: LineFault| (fault.name(), advice::of_read(&self.spec, &address, fault));
+        let lost =
+            |fault: LineFault| (fault.name(), advice::of_read(&self.spec, &address, target.profile.as_deref(), fault));
         let (reason, advice) = match answer {
             Answer::Reading(reading) => return Ok(Ok(reading)),
             Answer::Refused(refusal) => ("refused", advice::of_refusal(&address, &refusal.text)),

@@ -65,6 +65,7 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (31, "fewer counts", include_str!("../../../../migrations/0031_fewer_counts.sql")),
     (32, "feed", include_str!("../../../../migrations/0032_feed.sql")),
     (33, "price lists", include_str!("../../../../migrations/0033_price_lists.sql")),
+    (34, "ambiguous values", include_str!("../../../../migrations/0034_ambiguous_values.sql")),
 ];
 
 /// The feature level that each migration waits for: the lowest at which every node can work with its result.
@@ -106,6 +107,7 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     // A node below this level would write readings that the feed lacks.
     FeatureLevel::FEED,
     FeatureLevel::PRICE_LISTS,
+    FeatureLevel::AMBIGUOUS_VALUES,
 ];
 
 /// Of migration 1 of release 0.1.0, which numbered its migrations differently.

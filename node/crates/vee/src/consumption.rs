@@ -58,6 +58,8 @@ pub enum Remark {
     WentBack { at: u64 },
     /// The readings after this time do not fit the earlier ones, and no later one says whether that lasts.
     Unconfirmed { since: u64 },
+    /// It rests on ambiguous readings, the first of this time.
+    Ambiguous { first: u64 },
     /// There is no good reading before the period's end.
     NeverRead,
     /// A boundary is the reading of this time, which was entered by hand.
@@ -81,6 +83,7 @@ impl Remark {
             | Self::Silent { is_long: true, .. }
             | Self::Silent { method: None, .. }
             | Self::Unconfirmed { .. }
+            | Self::Ambiguous { .. }
             | Self::ManualUnfit { .. }
             | Self::NeverRead => Status::Held,
             Self::Manual { .. } | Self::ExchangeRecorded { .. } => Status::Manual,
@@ -135,9 +138,10 @@ impl Part {
         for remark in &self.remarks {
             match *remark {
                 Remark::Event { at, .. } | Remark::WentBack { at } => times.extend(around(at.saturating_sub(1), true)),
-                Remark::Outliers { first: at, .. } | Remark::Voided { first: at } | Remark::ManualUnfit { at } => {
-                    times.push(at);
-                }
+                Remark::Outliers { first: at, .. }
+                | Remark::Voided { first: at }
+                | Remark::Ambiguous { first: at }
+                | Remark::ManualUnfit { at } => times.push(at),
                 _ => {}
             }
         }
@@ -283,6 +287,7 @@ impl Walk<'_> {
             if let Some(at) = unit_change(self.history, begin, end) {
                 part.note(Remark::Event { event: Event::UnitChange, at });
             }
+            part.remarks.extend(first_ambiguous(self.history, begin, end).map(|first| Remark::Ambiguous { first }));
             for reading in [part.begin, part.end].into_iter().filter_map(|end| self.history.reading_at(end?.at)) {
                 match reading.source {
                     Source::Installed => part.note(Remark::ExchangeRecorded { at: reading.at }),
@@ -307,4 +312,12 @@ fn unit_change(history: &History, begin: u64, end: u64) -> Option<u64> {
     let changed = history.unit_changes.iter().copied().filter(|at| *at <= end).max()?;
     let since = history.points.iter().take(history.after(begin)).skip(history.after(changed));
     since.map(|point| point.event).all(|event| event != Some(Event::Exchange)).then_some(changed)
+}
+
+/// The first one from the good reading at or before `begin` to that at or after `end`.
+fn first_ambiguous(history: &History, begin: u64, end: u64) -> Option<u64> {
+    let before = history.after(begin).checked_sub(1).and_then(|place| history.points.get(place));
+    let from = before.map_or(begin, |point| point.reading.at);
+    let to = history.readings_from(end).next().map_or(end, |reading| reading.at);
+    history.ambiguous.iter().copied().find(|at| (from..=to).contains(at))
 }

@@ -13,6 +13,8 @@ pub struct Reading {
     pub has_error: bool,
     /// The meter sent another unit than before.
     pub unit_changed: bool,
+    /// The meter sent this register twice with two values, and this is one of them.
+    pub is_ambiguous: bool,
     pub source: Source,
 }
 
@@ -93,6 +95,8 @@ pub struct History {
     pub(crate) unit_changes: Vec<u64>,
     /// After the readings of these times, a device sent values that did not fit, until it was exchanged.
     pub(crate) unconfirmed: Vec<u64>,
+    /// When the ambiguous readings were taken, in order.
+    pub(crate) ambiguous: Vec<u64>,
     /// Why the newest readings are no points.
     pub(crate) tail: Option<Tail>,
 }
@@ -113,6 +117,7 @@ impl History {
         let is_regular = |point: &Point| point.is_known && matches!(point.event, None | Some(Event::DueDate));
         self.outliers.is_empty()
             && self.unconfirmed.is_empty()
+            && self.ambiguous.is_empty()
             && self.tail.is_none()
             && self.points.iter().all(is_regular)
     }

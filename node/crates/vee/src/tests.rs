@@ -54,6 +54,17 @@ fn changed(kwh: impl Fn(f64) -> f64) -> Vec<Reading> {
 }
 
 #[test]
+fn a_month_that_rests_on_an_ambiguous_reading_is_held() {
+    let status = |ambiguous: f64, unread: f64| {
+        let readings = daily(|days| (days != unread).then(|| steady(days))).into_iter();
+        billed(readings.map(|it| Reading { is_ambiguous: it.at == day(ambiguous), ..it }).collect()).1
+    };
+    assert_eq!([0.0, 12.0, 30.0].map(|days| status(days, 5.0)), [Status::Held; 3]);
+    assert_eq!([-1.0, 31.0].map(|days| status(days, 5.0)), [Status::Measured; 2]);
+    assert_eq!([status(-1.0, 0.0), status(31.0, 30.0)], [Status::Held; 2], "a boundary is estimated from it");
+}
+
+#[test]
 fn false_zeros_and_spikes_are_ignored_also_in_a_row_and_at_the_boundaries() {
     assert_eq!(month(except(&[], 0.0))[0].remarks, []);
     for wrong in [0.0, 7.0, 8e6] {

@@ -24,7 +24,8 @@ impl History {
     pub fn validate(mut readings: Vec<Reading>, limits: Limits) -> Self {
         readings.sort_by_key(|reading| reading.at);
         readings.dedup_by_key(|reading| reading.at);
-        let mut history = Self::default();
+        let ambiguous = readings.iter().filter(|reading| reading.is_ambiguous).map(|reading| reading.at);
+        let mut history = Self { ambiguous: ambiguous.collect(), ..Self::default() };
         for device in devices(&readings) {
             let mut validator = Validator { plausible: Plausibility::of(device, limits), scale: 1.0, history };
             validator.add_device(device);

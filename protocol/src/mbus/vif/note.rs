@@ -53,6 +53,11 @@ impl Note {
         matches!(self.0, 0x12..=0x14 | 0x1E..=0x39 | 0x40..=0x6F | 0x7E)
     }
 
+    /// Whether it says that the record sums positive contributions only (VIFE 3B).
+    pub const fn is_forward(self) -> bool {
+        self.0 == 0x3B
+    }
+
     /// Whether it says that the record has no valid value.
     pub const fn is_error(self) -> bool {
         is_error(self.0)

@@ -16,7 +16,7 @@ const KIND_OF: Readonly<Record<string, Kind>> = {
 };
 
 /** Reasons of which the cluster keeps what was heard. */
-const HEARD = ["wrong-meter", "undecodable", "no-main-register", "bad-checksum", "garbled", "collision"];
+const HEARD = ["wrong-meter", "undecodable", "no-main-register", "meter-error", "bad-checksum", "garbled", "collision"];
 export const isHeard = (reason: string): boolean => HEARD.includes(codeOf(reason));
 
 /** Reasons that only radio meters have: nobody can ask them again. */

@@ -16,6 +16,9 @@ const OUTCOMES = new Map<string, readonly [Kind, Translated<string>]>([
   ["format-unknown", ["late", ["waits for a full telegram", "等待完整报文", "wartet auf ein volles Telegramm"]]],
   ["undecodable", ["miss", ["cannot be decoded", "无法解码", "nicht dekodierbar"]]],
   ["no-main-register", ["late", ["no main value", "缺少主要数值", "kein Hauptwert"]]],
+  ["meter-error", ["miss", ["reports an error", "报告故障", "meldet einen Fehler"]]],
+  ["already-decrypted", ["miss", ["needs decrypted=yes", "需要 decrypted=yes", "braucht decrypted=yes"]]],
+  ["decoded-only", ["miss", ["only decoded fields", "只有解码字段", "nur dekodierte Felder"]]],
   ["wrong-meter", ["miss", ["another serial number", "表号不符", "andere Seriennummer"]]],
   ["disabled", ["open", ["disabled", "已停用", "deaktiviert"]]],
 ]);

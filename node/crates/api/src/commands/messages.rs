@@ -46,7 +46,8 @@ fn read_advice(state: &State, command: &Command) -> Option<Message> {
     let meter = state.registry.meter(command.request.meter)?;
     match outcome {
         Outcome::Failed(detail) => {
-            advice::of_failed_read(&state.registry.lines.get(&meter.line)?.spec, &meter.address, detail)
+            let line = &state.registry.lines.get(&meter.line)?.spec;
+            advice::of_failed_read(line, &meter.address, meter.profile.as_deref(), detail)
         }
         Outcome::Refused { text, .. } => Some(advice::of_refusal(&meter.address, text)),
         _ => None,

@@ -8,6 +8,7 @@ use intake::reach::{GatewayKey, GatewayReach, Reach};
 use protocol::api::admin as api;
 use protocol::api::peer::SendersRequest;
 use protocol::coded;
+use protocol::codes::discard;
 use protocol::meter::LineId;
 use raft_store::state::State;
 use raft_store::state::radio::RadioChange;
@@ -49,16 +50,23 @@ impl Admin {
         let lines = lines.into_iter().map(|line| line.0).collect();
         let asked = SendersRequest { lines, meter, only_unregistered, search, limit: SORTED_MAX, after: String::new() };
         if sort.is_empty() {
-            return Ok(ask_senders(&self.cluster, SendersRequest { limit, after: page_token, ..asked }).await);
+            return Ok(self.visible_senders(&state, SendersRequest { limit, after: page_token, ..asked }).await);
         }
         let (order, before) = (sorting::order(&sort, COLUMNS)?, sorting::rows_before(&page_token)?);
-        let all = ask_senders(&self.cluster, asked).await;
+        let all = self.visible_senders(&state, asked).await;
         if !all.next_page_token.is_empty() {
             return Err(coded!(error::TooManyToSort { most: SORTED_MAX }).invalid_argument());
         }
         let (page, next_page_token) = sorting::page(&(), &all.senders, order, (before, limit as usize));
         let senders = page.into_iter().cloned().collect();
         Ok(api::ListHeardReply { senders, next_page_token, silent_nodes: all.silent_nodes })
+    }
+
+    /// Without the senders that are meters of other sources, outside the caller's area.
+    async fn visible_senders(&self, visible: &State, request: SendersRequest) -> api::ListHeardReply {
+        let mut reply = ask_senders(&self.cluster, request).await;
+        reply.senders.retain(|it| it.other_source.is_empty() || visible.registry.meter_named(&it.meter).is_some());
+        reply
     }
 
     pub(super) async fn radio_gateways(
@@ -95,7 +103,14 @@ impl Admin {
     pub(crate) async fn line_messages(&self, visible: &State, line: &Line) -> Option<api::LineMessages> {
         let source = *self.whole_sources(visible, &line.spec.name).ok()?.first()?;
         let mut known = Reach::default();
-        let (messages, ()) = tokio::join!(ask_messages(&self.cluster, line.id), ask_reach(&self.cluster, &mut known));
+        let (mut messages, ()) =
+            tokio::join!(ask_messages(&self.cluster, line.id), ask_reach(&self.cluster, &mut known));
+        // The meter that such a reason names may be outside the caller's area.
+        for discarded in
+            messages.discarded.iter_mut().filter(|it| self.area().is_some() && it.code == discard::OtherSource::CODE)
+        {
+            "its sender is a meter of another source: ask an administrator".clone_into(&mut discarded.why);
+        }
         let now = cluster_now().0;
         let clocks = known
             .of_source(source)

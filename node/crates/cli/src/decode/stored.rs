@@ -8,6 +8,7 @@ use protocol::api::admin::Value;
 use protocol::decoded::Values;
 use protocol::detect::Frame;
 use protocol::en61107::message::Message;
+use protocol::exchange::LineFault;
 use protocol::kmp::frame::Frame as KmpFrame;
 use protocol::mbus::frame::Frame as MbusFrame;
 use protocol::meter::{Dialect, Quality, Reading};
@@ -99,6 +100,9 @@ pub(super) fn show(mut values: Values, (fields, text): &mut Told) {
     for register in &values.decoded.unread {
         text.push_str(&format!("\nunread:  {register}"));
     }
+    if reading.quality.has_any(Quality::AMBIGUITIES) {
+        text.push_str("\nhint:    equal records differ: say in a profile which is meant, by the key occurrence");
+    }
 }
 
 fn words(reading: &Reading) -> String {
@@ -109,9 +113,9 @@ fn words(reading: &Reading) -> String {
     let doubts = Some(reading.quality.words().join("+")).filter(|doubts| !doubts.is_empty());
     let parts = reading.values().map(value).chain(valve).chain(doubts.map(|doubts| format!("doubts={doubts}")));
     let values = parts.collect::<Vec<_>>().join(", ");
-    match (reading.lacks_main_register, values.as_str()) {
-        (false, _) => values,
-        (true, "") => "nothing: missed as no-main-register".to_owned(),
-        (true, _) => format!("nothing: missed as no-main-register; the profile finds {values}"),
+    match (LineFault::of_reading(reading).map(LineFault::name), values.as_str()) {
+        (None, _) => values,
+        (Some(reason), "") => format!("nothing: missed as {reason}"),
+        (Some(reason), _) => format!("nothing: missed as {reason}; the profile finds {values}"),
     }
 }

@@ -14,14 +14,18 @@ const FAULTS_SHOWN: usize = 1_000;
 /// Changed rows that a table for people shows, at most, and as many new ones.
 const CHANGES_SHOWN: usize = 50;
 
-/// Shows what an import did. An import with faults has failed.
-pub(super) fn show_import(reply: &ImportReply, out: Out) -> Result<(), Failure> {
+fn show_warnings(reply: &ImportReply) {
     for RowWarning { row, sheet, message, .. } in &reply.warnings {
         match row {
             0 => eprintln!("hearth: warning: {message}"),
             row => eprintln!("hearth: warning: row {}: {message}", place(sheet, *row)),
         }
     }
+}
+
+/// Shows what an import did. An import with faults has failed.
+pub(super) fn show_import(reply: &ImportReply, out: Out) -> Result<(), Failure> {
+    show_warnings(reply);
     out.show(|| json::message(reply), || import_text(reply))?;
     if reply.errors.is_empty() {
         return Ok(());
@@ -55,6 +59,7 @@ pub(super) fn show_plan<T: Listed>(reply: &ImportReply, command: &str, out: Out)
             counted(reply.errors.len() as u64, "fault")
         )));
     }
+    show_warnings(reply);
     out.show(|| plan_json(reply), || plan_text::<T>(reply, command))
 }
 

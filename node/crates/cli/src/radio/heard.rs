@@ -72,6 +72,15 @@ pub(super) async fn register(
     let mut found =
         senders(session, api::ListHeardRequest { line, search: sender.clone(), ..Default::default() }).await?;
     found.retain(|it| [&it.serial_number, &it.address].iter().any(|text| text.eq_ignore_ascii_case(&sender)));
+    let elsewhere = found.iter().find(|it| !it.other_source.is_empty());
+    if let Some(api::HeardSender { line, meter, other_source, .. }) =
+        elsewhere.filter(|_| found.iter().all(|it| it.suggestion.is_none()))
+    {
+        return Err(Failure::Refused(format!(
+            "{sender} is registered already, as {meter} of source {other_source}: to store what {line} hears of it, add the \
+             option source={other_source} to the endpoint of {line}"
+        )));
+    }
     let spec = match found.as_slice() {
         [] => Err(format!("{sender} was not heard: see `hearth radio heard`, or register it with `hearth meter add`")),
         [one] => one.suggestion.clone().ok_or_else(|| format!("{sender} is registered already, as {}", one.meter)),
@@ -90,7 +99,9 @@ fn text(senders: &[api::HeardSender]) -> String {
     };
     let rows = senders.iter().cloned().map(|it| {
         let gateways = it.gateways.iter().map(signal).collect::<Vec<_>>().join(", ");
-        [it.line, it.address, it.manufacturer, it.medium, it.meter, it.outcome, utc_time(it.last_heard), gateways]
+        let meter =
+            if it.other_source.is_empty() { it.meter } else { format!("{} (of {})", it.meter, it.other_source) };
+        [it.line, it.address, it.manufacturer, it.medium, meter, it.outcome, utc_time(it.last_heard), gateways]
     });
     output::table(["LINE", "ADDRESS", "MAKER", "KIND", "METER", "OUTCOME", "LAST HEARD (UTC)", "GATEWAYS"], &[], rows)
 }

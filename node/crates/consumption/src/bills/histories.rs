@@ -389,7 +389,7 @@ impl<'a> Loader<'a> {
         }
         let mut slots = BTreeMap::new();
         for register in registers {
-            let mut reading = reading(register);
+            let mut reading = reading(register, self.counter);
             // An edit may name a late reading by its slot.
             let is_corrected =
                 |edit: &StoredEdit| matches!(edit.change, Change::Correction { at, .. } if at == register.slot);
@@ -417,14 +417,20 @@ fn add(all: &mut BTreeMap<u64, Loaded<'_>>, registers: Vec<Register>) {
     }
 }
 
-fn reading(register: &Register) -> Reading {
+fn reading(register: &Register, counter: Counter) -> Reading {
     let flags = Quality(register.quality);
+    let is_ambiguous = match counter {
+        Counter::Energy | Counter::CoolingEnergy | Counter::AllocatorUnits => flags.has(Quality::AMBIGUOUS_ENERGY),
+        Counter::Volume => flags.has(Quality::AMBIGUOUS_VOLUME),
+        Counter::OpenTime => false,
+    };
     Reading {
         at: register.at,
         value: register.value,
         device: register.identity.clone(),
         has_error: flags.has(Quality::METER_ERROR),
         unit_changed: flags.has(Quality::UNIT_CHANGED),
+        is_ambiguous,
         source: if register.edit == 0 { Source::Polled } else { Source::Imported },
     }
 }

@@ -97,6 +97,7 @@ impl Calculator {
             Remark::Outliers { count, first } => coded!(remark::OutliersIgnored { readings: count, day: day(first) }),
             Remark::WentBack { .. } => coded!(remark::RegisterBack),
             Remark::Unconfirmed { since } => coded!(remark::Unconfirmed { day: day(since) }),
+            Remark::Ambiguous { first } => coded!(remark::Ambiguous { day: day(first) }),
             Remark::NeverRead => coded!(remark::NeverRead),
             Remark::Manual { at } => coded!(remark::ManualReading { day: day(at) }),
             Remark::ManualUnfit { at } => coded!(remark::ManualReadingUnfit { day: day(at) }),

@@ -25,6 +25,8 @@ const UNFIT: Quality = Quality::OUT_OF_RANGE
     .with(Quality::INDEX_BACK)
     .with(Quality::JUMP)
     .with(Quality::UNIT_CHANGED)
+    .with(Quality::AMBIGUOUS_ENERGY)
+    .with(Quality::AMBIGUOUS_VOLUME)
     .with(Quality::BACKFILLED);
 /// A register that stays lower for this long was reset.
 const RESET_AFTER_MS: u64 = 86_400_000;

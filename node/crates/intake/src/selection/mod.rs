@@ -2,6 +2,7 @@
 
 mod meter;
 
+use std::cell::OnceCell;
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 
@@ -58,6 +59,8 @@ struct Selection<'a> {
     state: &'a State,
     table: &'a Mutex<HeardTable>,
     source: LineId,
+    /// All sources, once a stranger was heard.
+    sources: OnceCell<Vec<LineId>>,
     /// Of the line that the messages came on.
     listener: &'a Listener,
     silent_after_ms: u64,
@@ -100,6 +103,7 @@ impl Selector {
             state,
             table,
             source,
+            sources: OnceCell::new(),
             listener,
             silent_after_ms: millis(state.registry.listener(source)?.silent_after()),
             gateway: &delivery.gateway,
@@ -205,7 +209,16 @@ impl<'a> Selection<'a> {
         let outcome = if inner.dialect() == Dialect::Lorawan { "" } else { decrypted.outcome() };
         self.note(&message, inner, None, outcome);
         let origin = Origin { index: message.index, text: "", sender: Some(inner), gateway: message.gateway };
-        self.discard(origin, Discard::UNREGISTERED);
+        let discard = self.of_other_source(inner).or_else(|| self.of_other_source(outer));
+        self.discard(origin, discard.unwrap_or(Discard::UNREGISTERED));
+    }
+
+    /// Names the meter that another source has for `sender`.
+    fn of_other_source(&self, sender: Address) -> Option<Discard> {
+        let registry = &self.state.registry;
+        let sources = self.sources.get_or_init(|| registry.source_ids());
+        let meter = registry.meter_of_other_source(sources, self.source, sender)?;
+        Some(Discard::of_other_source(&meter.name, &registry.lines.get(&meter.line)?.spec.name))
     }
 
     fn note(&self, message: &Dated<'_>, sender: Address, meter: Option<MeterId>, outcome: &'static str) {

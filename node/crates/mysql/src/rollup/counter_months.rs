@@ -12,6 +12,8 @@ use crate::rollup::counter_days::{self, Register};
 
 const MONTHS: Table = Table { name: "counter_month", on_duplicate: OnDuplicate::Replace { key_columns: 3 } };
 const HOUR_MS: u64 = 3_600_000;
+/// Flags for which validation needs the days themselves.
+const DOUBTS: Quality = Quality::METER_ERROR.with(Quality::UNIT_CHANGED).with(Quality::AMBIGUOUS_ENERGY);
 
 /// The first and the last day of a month on which a register was read.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -29,9 +31,7 @@ fn steepest(days: &[Register]) -> Option<i64> {
         let hours = i64::try_from(next.at.checked_sub(one.at)? / HOUR_MS).ok()?;
         is_alike.then(|| (next.value - one.value) / hours.max(1))
     };
-    let is_doubted = |day: &Register| {
-        Quality(day.quality).has(Quality::METER_ERROR) || Quality(day.quality).has(Quality::UNIT_CHANGED)
-    };
+    let is_doubted = |day: &Register| Quality(day.quality).has_any(DOUBTS);
     let steepest = days.iter().zip(days.iter().skip(1)).try_fold(0, |most: i64, pair| Some(most.max(rise(pair)?)));
     steepest.filter(|_| !days.iter().any(is_doubted))
 }

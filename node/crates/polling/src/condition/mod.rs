@@ -313,12 +313,13 @@ impl conditions_server::Conditions for ConditionsService {
     }
 }
 
-/// The silent meters of a line that is down are mostly only counted: the line itself is the cause.
+/// The silent meters of a line that is down are mostly only counted: the line itself is the cause. The reason of a single one decides
+/// the advice.
 fn held_line(report: LineReport, all_meters: bool, room: &mut usize) -> HeldLine {
     let LineReport { line, condition, silent } = report;
     let silent_since = silent.iter().map(|silent| silent.since).min().unwrap_or(0);
     let mut meters = Vec::new();
-    if (all_meters || condition.down.is_none()) && silent.len() <= *room {
+    if (all_meters || condition.down.is_none() || silent.len() == 1) && silent.len() <= *room {
         *room -= silent.len();
         meters = silent.into_iter().map(silent_meter).collect();
     }

@@ -223,8 +223,8 @@ impl LineTask {
             action => self.exchange(&request, Exchange::perform(&request.target, action)).await,
         };
         match result {
-            Ok((Answer::Lost(LineFault::NoMainRegister), heard)) => {
-                let text = format!("{}: {}", LineFault::NoMainRegister.name(), heard.detail);
+            Ok((Answer::Lost(fault), heard)) if fault.lacks_main_register() => {
+                let text = format!("{}: {}", fault.name(), heard.detail);
                 self.commands.end(command, Outcome::Failed(text));
             }
             Ok((Answer::Reading(reading), _)) if is_read => {

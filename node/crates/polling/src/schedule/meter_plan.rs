@@ -97,7 +97,7 @@ impl MeterPlan {
             opens_from,
             due_since: scheduled.due_since.0,
             is_carried_over: false,
-            is_optical: scheduled.meter.address.dialect().is_optical(),
+            is_optical: scheduled.meter.is_behind_head(),
             is_read: false,
             attempts: 0,
             channel_failures: 0,
@@ -180,7 +180,7 @@ impl MeterPlan {
     /// Whether it is the plan for what `scheduled` says.
     pub(super) fn follows(&self, scheduled: &ScheduledMeter) -> bool {
         let is_same_table = Arc::ptr_eq(&self.table, &scheduled.table) || self.table == scheduled.table;
-        let is_same_kind = self.is_optical == scheduled.meter.address.dialect().is_optical();
+        let is_same_kind = self.is_optical == scheduled.meter.is_behind_head();
         self.opens_from >= scheduled.since.0 && is_same_table && is_same_kind
     }
 
@@ -270,9 +270,9 @@ impl MeterPlan {
             ReadOutcome::Lost(fault) => {
                 self.tried((MissReason::Line(fault), String::new()), now, limits);
                 (self.has_failed_to_answer, self.unanswered_at) = (true, now);
-                self.has_answered |= fault == LineFault::NoMainRegister;
+                self.has_answered |= fault.lacks_main_register();
                 // The line works, so another attempt would only cost the meter's battery or its read-outs.
-                if matches!(fault, LineFault::NoData | LineFault::NoMainRegister) {
+                if fault == LineFault::NoData || fault.lacks_main_register() {
                     self.not_before = self.end();
                 }
             }

@@ -8,6 +8,7 @@
 //!
 //! Each silent meter is counted under one cause: their counts add up to the number of silent meters.
 
+mod advice;
 mod listed;
 pub mod since;
 #[cfg(test)]
@@ -218,6 +219,10 @@ fn count_line<'a>(
     let host = state.registry.lines.get(&line).and_then(gateway_host);
     let cause = match host {
         _ if code == "no-lease" => Cause::Node(node.node, "node-without-lease"),
+        // Each head has its own reasons to see nothing.
+        _ if advice::is_without_answers(code) && state.registry.meters_of(line).any(Meter::is_behind_head) => {
+            Cause::Line(line)
+        }
         _ if node.reads_nothing => Cause::Node(node.node, "node-reads-nothing"),
         Some(host) if gateways.contains(host) => Cause::Gateway(host.to_owned()),
         _ => Cause::Line(line),

@@ -92,6 +92,23 @@ fn single_meters_are_grouped_by_reason_and_undecodable_ones_by_profile() {
 }
 
 #[test]
+fn a_silent_line_or_meter_has_the_advice_of_a_read() {
+    let mut state = plant();
+    for meter in [1, 4] {
+        state.registry.change_meter(MeterId(meter), |meter| meter.profile = Some("mbus-optical".to_owned()));
+    }
+    for meter in [2, 3, 5, 6] {
+        state.registry.change_meter(MeterId(meter), |meter| meter.enabled = false);
+    }
+    let mut lines_by_host = LinesByHost::default();
+    lines_by_host.follow(&state.registry.lines);
+    let lines = vec![down(1, "no-answer"), down(2, "answers-garbled"), down(3, "no-answer"), up(5, &["meter-error"])];
+    let causes = causes(&state, &lines_by_host, &[reply(lines)], &[]);
+    let advice = Vec::from_iter(causes.iter().map(|cause| cause.parameters["advice"].as_str()));
+    assert_eq!(advice, ["head-silent", "head-garbled", "silent-gateway", "meter-reports-error"]);
+}
+
+#[test]
 fn a_building_is_blamed_if_all_its_meters_are_silent() {
     let mut state = plant();
     let labels: Labels = [("building".to_owned(), "7".to_owned())].into();

@@ -2,13 +2,13 @@
 
 use protocol::api::admin::Silence;
 use protocol::coded;
-use protocol::codes::{Coded, reason};
-use protocol::exchange::LineFault::{Late, NoData, NoMainRegister, Silent, WrongMeter, WrongTransaction};
+use protocol::codes::{Coded, Message, reason};
+use protocol::exchange::LineFault::{NoMainRegister, WrongMeter};
 use protocol::meter::NodeId;
 use protocol::miss_reason::MissReason::{self, Line, Refused};
 use raft_store::state::State;
 
-use super::{Cause, SilentGroup};
+use super::{Cause, SilentGroup, advice};
 use crate::names::{line_name, meter_name};
 
 struct CauseText {
@@ -16,6 +16,14 @@ struct CauseText {
     subject: String,
     coded: Coded,
     remedy: String,
+}
+
+/// `coded` with the code and the parameters of `advice`, from which a client words that in its language.
+fn with_advice(mut coded: Coded, advice: Option<Message>) -> Coded {
+    if let Some(Message { code, parameters, .. }) = advice {
+        coded.parameters.extend(parameters.into_iter().chain([("advice".to_owned(), code)]));
+    }
+    coded
 }
 
 pub(super) fn message(state: &State, cause: &Cause, group: &SilentGroup<'_>) -> Silence {
@@ -53,9 +61,13 @@ fn cause_text(state: &State, cause: &Cause, group: &SilentGroup<'_>) -> CauseTex
             CauseText { subject: format!("gateway {host}"), coded, remedy: remedy.to_owned() }
         }
         Cause::Line(line) => {
+            let advice = advice::of_line(state, *line, reason, &group.listed);
             let line = line_name(state, *line);
-            let remedy = line_remedy(reason, group.why, &line);
-            let coded = coded!(cause::LineSilent { line, reason, meters, lines, since });
+            let remedy = match &advice {
+                Some(advice) => format!("{advice}; `hearth line trace {line}` shows what is sent and received"),
+                None => line_remedy(reason, group.why, &line),
+            };
+            let coded = with_advice(coded!(cause::LineSilent { line, reason, meters, lines, since }), advice);
             CauseText { subject: format!("line {line}"), coded, remedy }
         }
         Cause::Building([region, station, community, building]) => {
@@ -111,22 +123,22 @@ fn meters_text(state: &State, group: &SilentGroup<'_>, reason: &str) -> CauseTex
     let first = names.first().cloned().unwrap_or_default();
     let more = if group.meters > names.len() as u64 { " .." } else { "" };
     let subject = format!("{} {}{more}", if group.meters == 1 { "meter" } else { "meters" }, names.join(", "));
-    let remedy = match MissReason::reported(reason) {
-        Some(Line(Silent)) => "check its wiring, its battery and its address: others on its line answer",
-        Some(Line(WrongMeter)) => "another meter has this address: see `hearth reading list --flagged`",
-        Some(Refused) => &format!("see what it says: `hearth ledger --from 24h --unread --meter {first}`"),
-        Some(Line(NoMainRegister)) => &format!(
-            "give its telegram from `hearth reading list {first} -o json` to `hearth decode`, and correct its profile; \
-             `hearth reading redecode` then fills the missed slots"
-        ),
-        Some(Line(NoData)) => "it may limit its read-outs to save its battery: see its manual, and read it less often",
-        Some(Line(Late)) => "raise extra_answer_ms of its line; `hearth line trace` shows how late the answers are",
-        Some(Line(WrongTransaction)) => "update the server's firmware, or put it into transparent mode and use tcp://",
-        _ => "check whether two meters have one address, and the wiring: others on its line answer",
+    let advice = group.examples.first().and_then(|meter| advice::of_meter(state, *meter, reason));
+    let step = match MissReason::reported(reason) {
+        Some(Line(WrongMeter)) => Some("`hearth reading list --flagged` shows which meter answers".to_owned()),
+        Some(Line(NoMainRegister)) => Some(format!(
+            "`hearth reading list {first} -o json` has its telegram, and `hearth reading redecode` then fills the missed slots"
+        )),
+        Some(Refused) => Some(format!("see what it says: `hearth ledger --from 24h --unread --meter {first}`")),
+        _ => advice.is_none().then(|| format!("see why: `hearth ledger --from 24h --unread --meter {first}`")),
     };
+    let is_one = group.meters == 1;
+    let advised =
+        advice.as_ref().map(|advice| if is_one { advice.text.clone() } else { format!("for {first}, {advice}") });
+    let remedy = Vec::from_iter(advised.into_iter().chain(step)).join("; ");
     let (meters, lines, since) = group.extent();
     let coded = coded!(cause::MetersSilent { meter: first, reason, meters, lines, since });
-    CauseText { subject, coded, remedy: remedy.to_owned() }
+    CauseText { subject, coded: with_advice(coded, advice.filter(|_| is_one)), remedy }
 }
 
 fn line_remedy(reason: &str, why: &str, line: &str) -> String {
@@ -141,16 +153,6 @@ fn line_remedy(reason: &str, why: &str, line: &str) -> String {
         "no-lease" => "check the node's network to the leader",
         "receiver-silent" => "check the model in the line's endpoint, its port and its baud rate",
         "receiver-setup" | "broker-refuses" if !why.is_empty() => why,
-        "no-answer" => {
-            return format!(
-                "check the bus's power and wiring; `hearth line trace {line}` shows what is sent and received"
-            );
-        }
-        "answers-garbled" => {
-            return format!(
-                "check baud rate and parity: `hearth line show {line}`; a gateway in telnet mode needs rfc2217://"
-            );
-        }
         "line-down" => "wait: its channel is open again, and its meters are read in their next slots",
         _ => return format!("see what the line says: `hearth line show {line}`"),
     }
