@@ -69,6 +69,8 @@ pub enum Unit {
     Day,
     /// A number without unit, or whose unit no column has.
     Plain,
+    /// Bar.
+    Bar,
 }
 
 /// What a unit measures; the fixed unit of each is in [`crate::meter`].
@@ -90,6 +92,8 @@ pub enum Dimension {
     Duration,
     /// No unit.
     Plain,
+    /// Fixed unit Pa.
+    Pressure,
 }
 
 impl Unit {
@@ -107,6 +111,7 @@ impl Unit {
             Self::Celsius | Self::Fahrenheit => Dimension::Temperature,
             Self::Kelvin | Self::FahrenheitDifference => Dimension::Difference,
             Self::Second | Self::Minute | Self::Hour | Self::Day => Dimension::Duration,
+            Self::Bar => Dimension::Pressure,
             Self::Plain => Dimension::Plain,
         }
     }
@@ -150,6 +155,7 @@ impl Unit {
             Self::Minute => ("s", 60),
             Self::Hour => ("s", 3600),
             Self::Day => ("s", 86_400),
+            Self::Bar => ("bar", 1),
             Self::Plain => ("", 1),
         }
     }
@@ -161,6 +167,7 @@ impl Unit {
             Self::Joule | Self::Second | Self::Plain => (1, 1),
             Self::CubicMetre | Self::CubicMetrePerHour => (1_000_000, 1),
             Self::Watt | Self::Celsius | Self::Kelvin => (1000, 1),
+            Self::Bar => (100_000, 1),
             Self::Calorie => (41_868, 10_000),
             Self::JoulePerHour => (1000, 3600),
             Self::CubicMetrePerMinute => (60_000_000, 1),

@@ -14,7 +14,7 @@ pub use crate::difference::Difference;
 use crate::difference::differs;
 use crate::exchange::{Answer, Exchange, MeterDialogue, Step, Target, Timing};
 use crate::golden::Golden;
-use crate::meter::{Action, Address, Dialect, Reading, ValveState};
+use crate::meter::{Action, Address, Dialect, PointValue, Reading, ValveState};
 use crate::profile::{Catalogue, Entry, LorawanEntry, ProfileFault};
 
 /// The most steps of one dialogue.
@@ -140,9 +140,20 @@ fn judge(answer: &Answer, golden: &Golden) -> Vec<Difference> {
 fn judge_reading(reading: &Reading, golden: &Golden) -> Vec<Difference> {
     let number = |value: Option<i64>| value.map_or_else(|| "nothing".to_owned(), |value| value.to_string());
     let mut differences = Vec::new();
-    for quantity in crate::meter::Quantity::ALL {
+    for quantity in crate::meter::Quantity::DECLARED {
         let expected = golden.values.get(&crate::golden::Column(quantity)).copied();
-        differences.extend(differs(quantity.name(), &number(expected), &number(reading.value(quantity))));
+        // A released file cannot have listed a quantity that came later.
+        if expected.is_some() || quantity.declaration().has_column() {
+            differences.extend(differs(quantity.name(), &number(expected), &number(reading.value(quantity))));
+        }
+    }
+    for (name, expected) in &golden.points {
+        let point = reading.points.iter().find(|point| point.name == *name);
+        differences.extend(differs(
+            name,
+            expected,
+            &point.map_or_else(|| "no such point".to_owned(), PointValue::text),
+        ));
     }
     differences.extend(judge_valve(reading.valve, golden));
     if let Some(expected) = &golden.meter_time {

@@ -1,24 +1,12 @@
 //! The values of a pushed message that has no M-Bus records, gathered into a reading.
 
-use std::ops::RangeInclusive;
-
 use crate::ambiguity;
-use crate::amount::{Amount, Fixed};
+use crate::amount::{Amount, Dimension, Fixed};
 use crate::decoded::Decoded;
 use crate::gather::Gathering;
 use crate::main_register;
-use crate::meter::{Measurement, Quality, Quantity, Reading};
+use crate::meter::{Declaration, Measurement, Quality, Quantity, Reading, Role};
 use crate::wmbus::{Extra, ExtraQuantity, Values};
-
-/// The quantities of rooms and radiators that a field can have, and what a sensor can show. Broken ones send more or less.
-pub(crate) const OF_ROOMS: [(ExtraQuantity, RangeInclusive<i64>); 6] = [
-    (ExtraQuantity::RoomTemp, -60_000..=125_000),
-    (ExtraQuantity::RadiatorTemp, -60_000..=150_000),
-    (ExtraQuantity::Humidity, 0..=100_000),
-    (ExtraQuantity::TargetTemp, 0..=100_000),
-    (ExtraQuantity::ValvePercent, 0..=100),
-    (ExtraQuantity::AllocatorUnits, 0..=i64::MAX),
-];
 
 /// The quantity of a field.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -28,21 +16,38 @@ pub(crate) enum Target {
 }
 
 impl Target {
-    pub(crate) const fn name(self) -> &'static str {
+    /// The quantities that a field can have.
+    pub(crate) fn all() -> Vec<Self> {
+        let is_sent = |it: &ExtraQuantity| matches!(it.declaration().role, Role::Register | Role::Present);
+        let of_rooms = ExtraQuantity::DECLARED.into_iter().filter(is_sent).map(Self::Room);
+        Quantity::DECLARED.into_iter().map(Self::Meter).chain(of_rooms).collect()
+    }
+
+    pub(crate) const fn declaration(self) -> &'static Declaration {
         match self {
-            Self::Meter(quantity) => quantity.name(),
-            Self::Room(quantity) => quantity.name(),
+            Self::Meter(quantity) => quantity.declaration(),
+            Self::Room(quantity) => quantity.declaration(),
         }
     }
 
-    /// An amount in the fixed unit of this quantity.
-    pub(crate) fn fixed(self, amount: Amount) -> Option<Fixed> {
-        let is_in_thousandths = matches!(self, Self::Room(ExtraQuantity::Humidity | ExtraQuantity::AllocatorUnits));
-        amount.scaled(if is_in_thousandths { 3 } else { 0 }, amount.unit()).fixed()
+    pub(crate) const fn name(self) -> &'static str {
+        self.declaration().name
     }
 
+    /// An amount in the fixed unit of this quantity. One without a dimension is in the unit that is shown.
+    pub(crate) fn fixed(self, amount: Amount) -> Option<Fixed> {
+        let measure = self.declaration().measure;
+        let places = if measure.dimension == Dimension::Plain { measure.shown.size.ilog10() } else { 0 };
+        amount.scaled(places.cast_signed(), amount.unit()).fixed()
+    }
+
+    const fn is_accessory(self) -> bool {
+        matches!(self, Self::Meter(quantity) if quantity.is_accessory())
+    }
+
+    /// Whether a value is kept. An impossible one of a quantity with a column is, and gets its flag later.
     fn can_show(self, value: i64) -> bool {
-        OF_ROOMS.iter().all(|(quantity, range)| self != Self::Room(*quantity) || range.contains(&value))
+        self.declaration().has_column() || self.declaration().plausible.contains(&value)
     }
 }
 
@@ -61,7 +66,10 @@ impl Found {
     /// Adds a value in its fixed unit; `None` if it is invalid.
     pub(crate) fn add(&mut self, target: Target, fixed: Option<Fixed>) {
         let Some(Fixed { value, rounded }) = fixed.filter(|fixed| target.can_show(fixed.value)) else {
-            return self.gathering.doubt(Quality::INVALID_VALUE);
+            if !target.is_accessory() {
+                self.gathering.doubt(Quality::INVALID_VALUE);
+            }
+            return;
         };
         match target {
             Target::Meter(quantity) if self.measurements.iter().all(|one| one.quantity != quantity) => {
@@ -105,6 +113,7 @@ impl Found {
             profile: profile.to_owned(),
             measurements,
             extras: self.extras,
+            points: Vec::new(),
             due: None,
             meter_time: None,
             valve: None,

@@ -26,9 +26,13 @@ impl Gathering {
         if self.has(quantity) {
             return;
         }
-        let Some(amount) = amount else { return self.doubt(Quality::INVALID_VALUE) };
-        let fixed = amount.times(correction.scale).and_then(|amount| amount.fixed());
+        let fixed = amount.and_then(|amount| amount.times(correction.scale)?.fixed());
         let value = fixed.and_then(|fixed| fixed.value.checked_add(correction.offset));
+        if quantity.is_accessory() {
+            let measured = value.map(|value| Measurement { quantity, value });
+            return self.measurements.extend(measured.filter(Measurement::is_plausible));
+        }
+        let Some(amount) = amount else { return self.doubt(Quality::INVALID_VALUE) };
         let (Some(fixed), Some(value)) = (fixed, value) else { return self.doubt(Quality::OUT_OF_RANGE) };
         if fixed.rounded {
             self.doubt(Quality::ROUNDED);
@@ -61,14 +65,5 @@ impl Gathering {
 
 /// What the unit of an amount must measure to become `quantity`.
 pub(crate) const fn dimension(quantity: Quantity) -> Dimension {
-    match quantity {
-        Quantity::Energy | Quantity::CoolingEnergy => Dimension::Energy,
-        Quantity::Volume => Dimension::Volume,
-        Quantity::Power => Dimension::Power,
-        Quantity::Flow => Dimension::Flow,
-        Quantity::SupplyTemp | Quantity::ReturnTemp => Dimension::Temperature,
-        Quantity::TempDifference => Dimension::Difference,
-        Quantity::OperatingTime | Quantity::OnTime => Dimension::Duration,
-        Quantity::ErrorFlags => Dimension::Plain,
-    }
+    quantity.declaration().measure.dimension
 }

@@ -33,6 +33,9 @@ pub struct Golden {
     /// The values of the reading, in fixed units.
     #[serde(default)]
     pub values: BTreeMap<Column, i64>,
+    /// Some of the named points, each with its decimal or its state; empty: it has no value.
+    #[serde(default)]
+    pub points: BTreeMap<String, String>,
     /// Where the meter says that its valve stands.
     #[serde(default, deserialize_with = "valve")]
     pub valve: Option<ValveState>,

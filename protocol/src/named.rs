@@ -46,7 +46,7 @@ fn fault<C: Column>(columns: &[C]) -> Option<String> {
 }
 
 pub(crate) fn quantity<'de, D: Deserializer<'de>>(from: D) -> Result<Quantity, D::Error> {
-    word(from, "quantity", &Quantity::ALL, Quantity::name)
+    word(from, "quantity", &Quantity::DECLARED, Quantity::name)
 }
 
 pub(crate) fn valve<'de, D: Deserializer<'de>>(from: D) -> Result<ValveState, D::Error> {

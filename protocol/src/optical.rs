@@ -107,6 +107,7 @@ impl Registers {
             lacks_main_register: main_register::is_missing(main, |_| true, &measurements),
             measurements,
             extras: Vec::new(),
+            points: Vec::new(),
             due: None,
             meter_time: self.meter_time,
             valve: None,

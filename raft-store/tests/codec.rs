@@ -878,7 +878,9 @@ fn entries_about_alarm_rules_and_states_with_them_stay_readable_and_are_written_
     let (number, alarm) = state.alarms.alarms.get_min().cloned().unwrap();
     let rule = AlarmRule {
         selector: Some("station=S1".parse().unwrap()),
-        quantity: "supply_temp".into(),
+        quantity: "pump".into(),
+        point_unit: "Hz".into(),
+        point_state: "stopped".into(),
         is_upper_limit: false,
         limit: -5_000,
         clears_at: 55_000,

@@ -81,6 +81,7 @@ pub(super) fn assemble(data: &Data, profile: &Profile, frame: &Frame) -> Decoded
         profile,
         measurements,
         extras: Vec::new(),
+        points: Vec::new(),
         due: None,
         meter_time: clock,
         valve,

@@ -10,7 +10,7 @@ use serde::{Deserialize, Deserializer};
 
 use super::condition::Condition;
 use crate::amount::Fixed;
-use crate::found::{Found, OF_ROOMS, Target};
+use crate::found::{Found, Target};
 use crate::meter::Quantity;
 use crate::named::{MOST_COLUMNS, word};
 
@@ -36,8 +36,7 @@ pub(super) struct Field {
 }
 
 pub(super) fn target<'de, D: Deserializer<'de>>(from: D) -> Result<Target, D::Error> {
-    let of_rooms = OF_ROOMS.map(|(quantity, _)| Target::Room(quantity));
-    word(from, "quantity", &[Quantity::ALL.map(Target::Meter).as_slice(), &of_rooms].concat(), Target::name)
+    word(from, "quantity", &Target::all(), Target::name)
 }
 
 /// An integer without or with sign, its bits, and its byte order.

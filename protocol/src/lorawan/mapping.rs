@@ -7,17 +7,15 @@ use super::condition::with_error_word;
 use super::field::target;
 use crate::amount::{Dimension, Fixed, Unit};
 use crate::found::{Found, Target};
-use crate::gather::dimension;
 use crate::json_text;
 use crate::mbus::error_word::ErrorBits;
 use crate::modbus::register::Named;
 use crate::named::MOST_COLUMNS;
 use crate::scale::Scale;
-use crate::wmbus::{ExtraQuantity, Values};
+use crate::wmbus::Values;
 
 /// The longest path, bytes.
 const MOST_PATH: usize = 128;
-const PERCENT: &str = "%";
 
 /// Where one value stands in the decoded object, and what it is.
 #[derive(Debug, Clone, Deserialize)]
@@ -37,15 +35,11 @@ pub struct Mapping {
 impl Mapping {
     /// Its unit, if that measures its quantity.
     fn unit(&self) -> Option<Named> {
-        let wanted = match self.quantity {
-            Target::Room(ExtraQuantity::Humidity | ExtraQuantity::ValvePercent) => {
-                return (self.unit == PERCENT).then_some(Named(0, Unit::Plain));
-            }
-            Target::Room(ExtraQuantity::AllocatorUnits) => Dimension::Plain,
-            Target::Room(_) => Dimension::Temperature,
-            Target::Meter(quantity) => dimension(quantity),
-        };
-        Named::parse(&self.unit).filter(|Named(_, unit)| unit.dimension() == wanted)
+        let measure = self.quantity.declaration().measure;
+        if measure.dimension == Dimension::Plain {
+            return (self.unit == measure.shown.symbol).then_some(Named(0, Unit::Plain));
+        }
+        Named::parse(&self.unit).filter(|Named(_, unit)| unit.dimension() == measure.dimension)
     }
 
     fn value(&self, json: &str) -> Option<Fixed> {

@@ -62,8 +62,8 @@ pub struct Column {
     pub offset: i64,
 }
 
-/// The standard's records of everything but energy.
-const STANDARD: [(Quantity, Meaning); 9] = [
+/// The standard's records of everything but energy. It does not say which pipe a pressure is of: the first sensor is that of the supply.
+const STANDARD: [(Quantity, Meaning); 10] = [
     (Quantity::Volume, Meaning::Volume),
     (Quantity::Power, Meaning::Power),
     (Quantity::Flow, Meaning::Flow),
@@ -73,6 +73,7 @@ const STANDARD: [(Quantity, Meaning); 9] = [
     (Quantity::OperatingTime, Meaning::OperatingTime),
     (Quantity::OnTime, Meaning::OnTime),
     (Quantity::ErrorFlags, Meaning::ErrorFlags),
+    (Quantity::SupplyPressure, Meaning::Pressure),
 ];
 
 /// Kamstrup sends its cooling energy E3 as the backward energy, or with this extension of its own.
@@ -177,7 +178,9 @@ impl Column {
     /// are values of their own.
     pub(super) fn holds_during_error(&self, record: &Record<'_>) -> bool {
         let is_own = matches!(self.quantity, Quantity::OperatingTime | Quantity::OnTime | Quantity::ErrorFlags);
-        !is_own && Self { function: Function::DuringError, ..*self }.holds(record, self.storage)
+        !is_own
+            && !self.quantity.is_accessory()
+            && Self { function: Function::DuringError, ..*self }.holds(record, self.storage)
     }
 
     /// Puts the value of one of its records into a reading.
@@ -214,7 +217,8 @@ pub(super) const fn dimension(record: Meaning) -> Option<Dimension> {
         Meaning::Volume => Dimension::Volume,
         Meaning::Power => Dimension::Power,
         Meaning::Flow => Dimension::Flow,
-        Meaning::FlowTemp | Meaning::ReturnTemp => Dimension::Temperature,
+        Meaning::FlowTemp | Meaning::ReturnTemp | Meaning::ExternalTemp => Dimension::Temperature,
+        Meaning::Pressure => Dimension::Pressure,
         Meaning::TempDifference => Dimension::Difference,
         Meaning::OnTime | Meaning::OperatingTime => Dimension::Duration,
         Meaning::ErrorFlags => Dimension::Plain,

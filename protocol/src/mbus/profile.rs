@@ -87,7 +87,11 @@ impl Profile {
     /// The columns for a meter that sent `header` and `records`: its own, and the standard's for other quantities.
     pub(crate) fn columns_for(&self, header: Option<Header>, records: &[&Record<'_>]) -> Vec<Column> {
         let own = self.columns.as_deref().unwrap_or_default();
-        let is_free = |column: &Column| self.standard && own.iter().all(|own| own.quantity != column.quantity);
+        let names_pressure = own.iter().any(|own| own.record == Meaning::Pressure);
+        let is_free = |column: &Column| {
+            let is_taken = own.iter().any(|own| own.quantity == column.quantity);
+            self.standard && !is_taken && !(names_pressure && column.record == Meaning::Pressure)
+        };
         own.iter().map(|own| own.of_maker(header)).chain(column::standard(header, records).filter(is_free)).collect()
     }
 

@@ -42,6 +42,7 @@ pub(super) fn assemble(telegrams: &[Payload<'_>], profile: &Profile) -> Decoded 
         profile: profile.name.clone(),
         measurements,
         extras: Vec::new(),
+        points: Vec::new(),
         due: None,
         meter_time,
         valve: profile.valve.as_ref().and_then(|valve| valve_state(&records, valve)),
@@ -52,7 +53,7 @@ pub(super) fn assemble(telegrams: &[Payload<'_>], profile: &Profile) -> Decoded 
         raw: Vec::new(),
         lacks_main_register,
     };
-    room::add(&mut reading, medium, &records);
+    room::add(&mut reading, medium, &records, &columns);
     let word = error_word::flag(&mut reading, header, &records, profile.errors);
     if reads(Quantity::ErrorFlags) && reading.value(Quantity::ErrorFlags).is_none() {
         reading.measurements.extend(word.map(|value| Measurement { quantity: Quantity::ErrorFlags, value }));

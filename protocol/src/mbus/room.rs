@@ -1,6 +1,6 @@
 //! The values of allocators and room sensors, which no column of a profile names.
 
-use super::column::Medium;
+use super::column::{Column, Medium};
 use super::record::{Place, Record};
 use super::value::Value;
 use super::vif::{Meaning, Name};
@@ -8,8 +8,8 @@ use crate::amount::{Dimension, Unit};
 use crate::meter::{Extra, ExtraQuantity, Frozen, Quality, Quantity, Reading};
 
 /// Adds the current values of an allocator or a room sensor to the `reading` of the same `records`. The external temperature of a
-/// meter is that of its shaft or cellar.
-pub(super) fn add(reading: &mut Reading, medium: Medium, records: &[&Record<'_>]) {
+/// meter is that of its shaft or cellar, and that of a sensor is none of a room if one of the `columns` names it.
+pub(super) fn add(reading: &mut Reading, medium: Medium, records: &[&Record<'_>], columns: &[Column]) {
     let has_counter = Frozen::COUNTERS.iter().any(|counter| reading.value(*counter).is_some());
     let is_meter = match medium {
         Medium::Allocator => false,
@@ -18,7 +18,7 @@ pub(super) fn add(reading: &mut Reading, medium: Medium, records: &[&Record<'_>]
     };
     let is_allocator = medium == Medium::Allocator || !is_meter && records.iter().any(|record| is_units(record));
     add_first(reading, ExtraQuantity::AllocatorUnits, records, is_units);
-    if !is_meter {
+    if !is_meter && columns.iter().all(|column| column.record != Meaning::ExternalTemp) {
         add_first(reading, ExtraQuantity::RoomTemp, records, |record| record.is(Meaning::ExternalTemp, Place::CURRENT));
     }
     if let Some(value) = reading.value(Quantity::SupplyTemp).filter(|_| is_allocator) {
@@ -28,7 +28,9 @@ pub(super) fn add(reading: &mut Reading, medium: Medium, records: &[&Record<'_>]
     add_first(reading, ExtraQuantity::Humidity, records, is_humidity);
     if is_allocator {
         reading.lacks_main_register = reading.extra(ExtraQuantity::AllocatorUnits).is_none();
-    } else if !is_meter && !reading.extras.is_empty() {
+    } else if !is_meter
+        && (!reading.extras.is_empty() || reading.measurements.iter().any(|it| it.quantity.is_accessory()))
+    {
         reading.lacks_main_register = false;
     }
 }

@@ -23,6 +23,7 @@ fn as_register(record: &Record<'_>) -> Option<Skip> {
         // With its own extension, Kamstrup sends volume times temperature so.
         (Meaning::AllocatorUnits, _) if record.extension == Extension::NONE => record.meaning,
         (_, Name::Plain(unit)) => measured_in(&unit.to_string())?,
+        (Meaning::ExternalTemp | Meaning::Pressure, _) => return None,
         (other, _) => dimension(other).filter(|_| record.extension == Extension::NON_METRIC).map(|_| other)?,
     };
     (is_current && !record.notes.iter().any(Note::is_derived)).then(|| Skip::of(record, meaning))

@@ -1,114 +1,10 @@
 //! What a meter answers to one read, in exact integers of fixed units, so that equal displays give equal rows.
 //!
-//! | quantity                      | fixed unit | why this one                                            |
-//! |-------------------------------|------------|---------------------------------------------------------|
-//! | energy, cooling energy        | J          | the only unit in which Wh and J families are both whole |
-//! | volume                        | mL         | the finest step EN 13757-3 can say (10^-6 m3)           |
-//! | power                         | mW         | the finest step EN 13757-3 can say                      |
-//! | flow                          | mL/h       | m3/h, m3/min and m3/s are whole multiples               |
-//! | temperatures, difference      | m°C, mK    | the finest step EN 13757-3 can say                      |
-//! | operating time, on time       | s          |                                                         |
-//!
 //! A doubt is stored beside the values, never a reason to drop them.
 
 use serde::Deserialize;
 
-use super::{CivilTime, DueDate, Extra, ExtraQuantity, Quality, Shape};
-
-/// What a meter measures. The fixed unit of each is in the module's table.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Quantity {
-    /// Heat energy, J.
-    Energy,
-    /// Cooling energy, J.
-    CoolingEnergy,
-    /// Volume, mL.
-    Volume,
-    /// Thermal power, mW.
-    Power,
-    /// Volume flow, mL/h.
-    Flow,
-    /// Flow (supply) temperature, m°C.
-    SupplyTemp,
-    /// Return temperature, m°C.
-    ReturnTemp,
-    /// Temperature difference, mK.
-    TempDifference,
-    /// Time in operation, s.
-    OperatingTime,
-    /// Time powered, s.
-    OnTime,
-    /// The meter's own error flags, bits as sent.
-    ErrorFlags,
-}
-
-impl Quantity {
-    /// Every quantity, in the order of the table's columns.
-    pub const ALL: [Self; 11] = [
-        Self::Energy,
-        Self::CoolingEnergy,
-        Self::Volume,
-        Self::Power,
-        Self::Flow,
-        Self::SupplyTemp,
-        Self::ReturnTemp,
-        Self::TempDifference,
-        Self::OperatingTime,
-        Self::OnTime,
-        Self::ErrorFlags,
-    ];
-
-    /// The name used in profiles, tables and on the command line.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Energy => "energy",
-            Self::CoolingEnergy => "cooling_energy",
-            Self::Volume => "volume",
-            Self::Power => "power",
-            Self::Flow => "flow",
-            Self::SupplyTemp => "supply_temp",
-            Self::ReturnTemp => "return_temp",
-            Self::TempDifference => "temp_difference",
-            Self::OperatingTime => "operating_time",
-            Self::OnTime => "on_time",
-            Self::ErrorFlags => "error_flags",
-        }
-    }
-
-    /// The fixed unit of the integers that carry this quantity.
-    pub const fn unit(self) -> &'static str {
-        match self {
-            Self::Energy | Self::CoolingEnergy => "J",
-            Self::Volume => "mL",
-            Self::Power => "mW",
-            Self::Flow => "mL/h",
-            Self::SupplyTemp | Self::ReturnTemp => "m°C",
-            Self::TempDifference => "mK",
-            Self::OperatingTime | Self::OnTime => "s",
-            Self::ErrorFlags => "",
-        }
-    }
-
-    /// What a heat, cold or water meter can show, in the quantity's fixed unit.
-    pub const fn plausible(self) -> std::ops::RangeInclusive<i64> {
-        match self {
-            // 10^10 kWh, or 10^10 m3, is more than a city uses in a lifetime.
-            Self::Energy | Self::CoolingEnergy => 0..=36_000_000_000_000_000,
-            Self::Volume => 0..=10_000_000_000_000_000,
-            // 1 GW is more than the main of a power station carries. It is negative where a meter counts heat and cold.
-            Self::Power => -1_000_000_000_000..=1_000_000_000_000,
-            // 20,000 m3/h fills a main of 1.4 m at 3.6 m/s. Water runs backwards through a leaking check valve, or through
-            // a meter that is built in the wrong way round: in a house, not in a city's main.
-            Self::Flow => -1_000_000_000..=20_000_000_000,
-            // Sensors of EN 1434 end at 180 °C, those for superheated water at 200 °C. A broken one shows 327 or 999.
-            Self::SupplyTemp | Self::ReturnTemp => -50_000..=250_000,
-            Self::TempDifference => -250_000..=250_000,
-            // A century.
-            Self::OperatingTime | Self::OnTime => 0..=3_155_760_000,
-            Self::ErrorFlags => i64::MIN..=i64::MAX,
-        }
-    }
-}
+use super::{CivilTime, DueDate, Extra, ExtraQuantity, PointValue, Quality, Quantity, Shape};
 
 /// One value: an exact integer in the quantity's fixed unit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -159,6 +55,8 @@ pub struct Reading {
     pub measurements: Vec<Measurement>,
     /// The values of allocators, room sensors, valves and due dates, at most one per quantity.
     pub extras: Vec<Extra>,
+    /// The named points of a controller, in the order of its profile.
+    pub points: Vec<PointValue>,
     /// When the values of the due date were stored, if there are any.
     pub due: Option<DueDate>,
     /// The meter's own clock.
@@ -185,7 +83,7 @@ impl Reading {
         self.measurements.iter().find(|m| m.quantity == quantity).map(|m| m.value)
     }
 
-    /// The same of a quantity that has no column.
+    /// The same of an extra quantity.
     pub fn extra(&self, quantity: ExtraQuantity) -> Option<i64> {
         self.extras.iter().find(|extra| extra.quantity == quantity).map(|extra| extra.value)
     }
@@ -202,6 +100,7 @@ impl Reading {
         Self {
             measurements: kept.measurements.clone(),
             extras: Vec::new(),
+            points: Vec::new(),
             due: None,
             meter_time: Some(kept.at),
             valve: None,

@@ -18,7 +18,7 @@ use std::time::Duration;
 use super::attribution::PendingReplies;
 use super::frame::{self, Frame};
 use super::link::{Framing, Link};
-use super::payload::{Fit, Reply, Request, exception};
+use super::payload::{Fit, ILLEGAL_ADDRESS, Reply, Request, exception};
 use super::plan;
 use super::profile::Profile;
 use super::reading::{self, Registers};
@@ -245,6 +245,11 @@ impl Dialogue {
             Fit::Other if !self.is_listening() => {}
             Fit::Other => self.note(if is_from_asked { LineFault::Undecodable } else { LineFault::WrongMeter }),
             _ if is_final && self.barrier.take().is_some() => self.wait_for_quiet(),
+            Fit::Exception(_) if is_final && self.is_asking_optional() => {
+                self.requests.pop();
+                self.raw.extend(raw);
+                self.go_on();
+            }
             Fit::Exception(code) => self.handle_exception(code),
             Fit::Values(values) => {
                 if let Some(request) = self.requests.pop() {
@@ -255,6 +260,11 @@ impl Dialogue {
                 self.go_on();
             }
         }
+    }
+
+    /// Whether the request of now is one that the device may refuse.
+    fn is_asking_optional(&self) -> bool {
+        self.requests.last().is_some_and(|request| plan::optional_reads(&self.profile).contains(request))
     }
 
     /// Whether `reply` may be another read's. It is believed once it has come more often than copies can be on their way.
@@ -275,7 +285,9 @@ impl Dialogue {
     }
 
     fn handle_exception(&mut self, code: u8) {
-        let refused = Answer::Refused(Refusal { code: code.into(), text: exception(code) });
+        let read = self.requests.last().filter(|_| code == ILLEGAL_ADDRESS).and_then(Request::registers_text);
+        let text = read.map_or_else(|| exception(code), |read| format!("{}, for {read}", exception(code)));
+        let refused = Answer::Refused(Refusal { code: code.into(), text });
         match code {
             code if ASK_TO_WAIT.contains(&code) => self.try_again(refused),
             code if UNHEARD.contains(&code) => self.try_again(Answer::Lost(self.worst)),

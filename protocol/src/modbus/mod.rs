@@ -14,6 +14,7 @@ mod link;
 pub mod mbap;
 pub mod payload;
 mod plan;
+pub mod point;
 pub mod profile;
 pub(crate) mod reading;
 pub mod register;

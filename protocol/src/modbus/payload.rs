@@ -12,6 +12,8 @@ use crate::bytes::Cursor;
 
 const COIL_ON: u16 = 0xFF00;
 const EXCEPTION: u8 = 0x80;
+/// The exception for an address that a slave does not serve.
+pub const ILLEGAL_ADDRESS: u8 = 2;
 
 /// The four tables of a slave.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Deserialize)]
@@ -28,7 +30,18 @@ pub enum Table {
 }
 
 impl Table {
-    const ALL: [Self; 4] = [Self::Coils, Self::Inputs, Self::Holding, Self::InputRegisters];
+    /// Every table.
+    pub const ALL: [Self; 4] = [Self::Coils, Self::Inputs, Self::Holding, Self::InputRegisters];
+
+    /// Its name in profiles.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Coils => "coils",
+            Self::Inputs => "inputs",
+            Self::Holding => "holding",
+            Self::InputRegisters => "input-registers",
+        }
+    }
 
     /// The function that reads it.
     pub const fn function(self) -> u8 {
@@ -134,6 +147,13 @@ impl Request {
             Self::WriteCoils { .. } => 15,
             Self::WriteRegisters { .. } => 16,
         }
+    }
+
+    /// What a read asks for, such as `holding 100 to 105`.
+    pub(super) fn registers_text(&self) -> Option<String> {
+        let Self::Read { table, start, count } = self else { return None };
+        let last = if *count > 1 { format!(" to {}", start.saturating_add(count - 1)) } else { String::new() };
+        Some(format!("{} {start}{last}", table.name()))
     }
 
     /// Function and data.

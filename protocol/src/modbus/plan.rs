@@ -7,15 +7,40 @@
 //! No read is longer than the model or the standard allows, or joins over more unwanted registers than the profile allows.
 
 use super::payload::{Request, Table};
+use super::point::Point;
 use super::profile::Profile;
 
 /// Table, first address and the one after the last.
 type Span = (Table, u32, u32);
 
-/// The reads that fetch all a profile wants, in the order of tables and addresses.
+/// The reads that fetch all a profile wants, in the order of tables and addresses. The optional ones come last.
 pub(super) fn reads(profile: &Profile) -> Vec<Request> {
+    let mut reads = requests(wanted(profile), profile);
+    reads.extend(optional_reads(profile));
+    reads
+}
+
+/// The reads that a device may refuse: those of the optional points that no other read fetches.
+pub(super) fn optional_reads(profile: &Profile) -> Vec<Request> {
+    let required = joined(wanted(profile), profile);
+    let is_fetched = |(table, start, end): &Span| {
+        required.iter().any(|(read, first, until)| read == table && first <= start && end <= until)
+    };
+    let optional = profile.points.iter().filter(|point| point.is_optional).map(span_of_point);
+    requests(optional.filter(|span| !is_fetched(span)).collect(), profile)
+}
+
+fn requests(spans: Vec<Span>, profile: &Profile) -> Vec<Request> {
     let request = |(table, start, end): Span| Request::Read { table, start: start as u16, count: (end - start) as u16 };
-    joined(wanted(profile), profile).into_iter().map(request).collect()
+    joined(spans, profile).into_iter().map(request).collect()
+}
+
+fn span(table: Table, address: u16, width: u16) -> Span {
+    (table, u32::from(address), u32::from(address) + u32::from(width))
+}
+
+fn span_of_point(point: &Point) -> Span {
+    span(point.table, point.address, point.kind.width())
 }
 
 fn joined(mut spans: Vec<Span>, profile: &Profile) -> Vec<Span> {
@@ -35,8 +60,8 @@ fn joined(mut spans: Vec<Span>, profile: &Profile) -> Vec<Span> {
     reads
 }
 
+/// What every device of the model has.
 fn wanted(profile: &Profile) -> Vec<Span> {
-    let span = |table, address, width| (table, u32::from(address), u32::from(address) + u32::from(width));
     let columns = profile.columns.iter().flat_map(|column| {
         let spans = column.spans().map(|(address, width)| span(column.table, address, width)).collect();
         // Between two reads, one part of a total could carry into another.
@@ -45,7 +70,8 @@ fn wanted(profile: &Profile) -> Vec<Span> {
     let signs = profile.valve.iter().flat_map(|valve| &valve.signs).map(|sign| span(sign.table, sign.address, 1));
     let position = profile.valve.iter().filter_map(|valve| valve.position);
     let position = position.map(|position| span(position.table, position.address, 1));
-    columns.chain(signs).chain(position).collect()
+    let points = profile.points.iter().filter(|point| !point.is_optional).map(span_of_point);
+    columns.chain(signs).chain(position).chain(points).collect()
 }
 
 #[cfg(test)]

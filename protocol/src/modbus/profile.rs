@@ -10,6 +10,7 @@ use serde::{Deserialize, Deserializer, de};
 
 use super::indirect::{CodeRegister, ScaledUnit};
 use super::payload::{Request, Table};
+use super::point::{self, Point};
 use super::register::{Kind, Named, Order, Scale};
 use crate::amount::{Dimension, Unit};
 use crate::gather::dimension;
@@ -34,6 +35,9 @@ pub struct Profile {
     /// Which register is which quantity.
     #[serde(rename = "column", default, deserialize_with = "columns")]
     pub columns: Vec<Column>,
+    /// Its named points.
+    #[serde(rename = "point", default, deserialize_with = "point::listed")]
+    pub points: Vec<Point>,
     /// The valve, where the model has one.
     pub valve: Option<Valve>,
 }
@@ -221,10 +225,13 @@ impl Profile {
     pub fn fault(&self) -> Option<String> {
         let spans = || self.columns.iter().flat_map(Column::spans);
         let ends = spans().map(|(address, width)| u32::from(address) + u32::from(width));
-        if self.columns.is_empty() && self.valve.is_none() {
-            return Some("neither [[column]] nor [valve]: write what is to be read".to_owned());
+        if self.columns.is_empty() && self.valve.is_none() && self.points.iter().all(|point| point.is_optional) {
+            return Some(
+                "no [[column]], no [valve] and no [[point]] that is not optional: write what is to be read".to_owned(),
+            );
         }
-        let widest = spans().map(|(_, width)| width).max().unwrap_or(1);
+        let widths = spans().map(|(_, width)| width).chain(self.points.iter().map(|point| point.kind.width()));
+        let widest = widths.max().unwrap_or(1);
         if self.most < widest {
             let most = self.most;
             return Some(format!("most = {most}: write how many registers the model gives at once, at least {widest}"));

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use super::frame::{self, Direction};
 use super::indirect::ScaledUnit;
 use super::payload::{Fit, Reply, Request, Table};
+use super::point::Point;
 use super::profile::{Column, Profile, Valve};
 use super::register::{Held, Kind, Named, Scale, amount};
 use super::{mbap, plan};
@@ -36,8 +37,11 @@ pub(crate) fn of_stored(raw: &[u8], profile: &Profile) -> Result<Reading, String
         return Err(unfit());
     }
     for (read, pdu) in reads.iter().zip(replies) {
-        let Some(Fit::Values(values)) = Reply::decode(&pdu).map(|reply| read.fit(&reply)) else { return Err(unfit()) };
-        put(&mut registers, read, values);
+        match Reply::decode(&pdu).map(|reply| read.fit(&reply)) {
+            Some(Fit::Values(values)) => put(&mut registers, read, values),
+            Some(Fit::Exception(_)) if plan::optional_reads(profile).contains(read) => {}
+            _ => return Err(unfit()),
+        }
     }
     Ok(assemble(&registers, profile, String::new(), raw.to_vec()))
 }
@@ -47,8 +51,8 @@ pub(super) fn assemble(registers: &Registers, profile: &Profile, identity: Strin
     for column in &profile.columns {
         match held(registers, column) {
             Some(Held::Amount(amount)) => gathering.put(column.quantity, Some(amount)),
-            Some(Held::TooLarge) => gathering.doubt(Quality::OUT_OF_RANGE),
-            Some(Held::Invalid) | None => gathering.put(column.quantity, None),
+            Some(Held::TooLarge) if !column.quantity.is_accessory() => gathering.doubt(Quality::OUT_OF_RANGE),
+            Some(Held::TooLarge | Held::Invalid) | None => gathering.put(column.quantity, None),
         }
     }
     let valve = profile.valve.as_ref().and_then(|valve| state(registers, valve));
@@ -59,12 +63,15 @@ pub(super) fn assemble(registers: &Registers, profile: &Profile, identity: Strin
     let (measurements, quality) = gathering.finish();
     let reads = |quantity| profile.columns.iter().any(|column| column.quantity == quantity);
     let lacks_main_register = main_register::is_missing(main_register::ENERGIES, reads, &measurements);
+    let point = |point: &Point| point.value(|address| registers.get(&(point.table, address)).copied());
+    let points = profile.points.iter().map(point).collect();
     let profile = profile.name.clone();
     Reading {
         identity,
         profile,
         measurements,
         extras: Vec::new(),
+        points,
         due: None,
         meter_time: None,
         valve,
@@ -83,8 +90,7 @@ fn held(registers: &Registers, column: &Column) -> Option<Held> {
     let numbers = |first: u16, kind: Kind| {
         (0..kind.width()).map(|nth| register(first.checked_add(nth)?)).collect::<Option<Vec<u16>>>()
     };
-    let bits =
-        |numbers: &[u16]| column.order.bytes(numbers).iter().fold(0_u64, |raw, byte| raw << 8 | u64::from(*byte));
+    let bits = |numbers: &[u16]| column.order.number(numbers);
     let own = numbers(column.address, column.kind).filter(|own| column.absent != Some(bits(own)))?;
     let ScaledUnit(of_unit, Named(exponent, unit)) = match &column.unit_register {
         Some(codes) => *codes.codes.get(&register(codes.address)?)?,

@@ -41,6 +41,25 @@ pub enum Kind {
 }
 
 impl Kind {
+    /// Every type.
+    pub const ALL: [Self; 10] = [
+        Self::U16,
+        Self::I16,
+        Self::Bcd16,
+        Self::U32,
+        Self::I32,
+        Self::F32,
+        Self::Bcd32,
+        Self::U64,
+        Self::I64,
+        Self::F64,
+    ];
+
+    /// Its name in profiles.
+    pub fn name(self) -> String {
+        format!("{self:?}").to_lowercase()
+    }
+
     /// How many registers it takes.
     pub const fn width(self) -> u16 {
         match self {
@@ -67,6 +86,19 @@ pub enum Order {
 }
 
 impl Order {
+    /// Every order.
+    pub const ALL: [Self; 4] = [Self::Abcd, Self::Cdab, Self::Badc, Self::Dcba];
+
+    /// Its name in profiles.
+    pub fn name(self) -> String {
+        format!("{self:?}").to_uppercase()
+    }
+
+    /// The bytes of up to four `registers` as a number without sign.
+    pub fn number(self, registers: &[u16]) -> u64 {
+        self.bytes(registers).iter().fold(0, |number, byte| number << 8 | u64::from(*byte))
+    }
+
     /// The bytes of the number in `registers`, the most significant first.
     pub fn bytes(self, registers: &[u16]) -> Vec<u8> {
         let pair = |register: &u16| match self {
@@ -82,7 +114,7 @@ impl Order {
 
 /// The units there are.
 const UNITS: &str = "Wh, kWh, MWh, J, kJ, MJ, GJ, kcal, Mcal, Gcal, Btu, kBtu, MMBtu, L, m3, gal, ft3, W, kW, MW, GJ/h, Btu/h, kBtu/h, \
-     L/h, m3/h, L/min, L/s, gal/h, gal/min, °C, °F, K, Δ°F, s, min, h, d";
+     L/h, m3/h, L/min, L/s, gal/h, gal/min, °C, °F, K, Δ°F, Pa, kPa, MPa, mbar, bar, s, min, h, d";
 
 /// A unit as manuals write it: ten to a power of a unit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -126,6 +158,11 @@ impl Named {
             "°F" => Self(0, Unit::Fahrenheit),
             "K" => Self(0, Unit::Kelvin),
             "Δ°F" => Self(0, Unit::FahrenheitDifference),
+            "Pa" => Self(-5, Unit::Bar),
+            "kPa" => Self(-2, Unit::Bar),
+            "MPa" => Self(1, Unit::Bar),
+            "mbar" => Self(-3, Unit::Bar),
+            "bar" => Self(0, Unit::Bar),
             "s" => Self(0, Unit::Second),
             "min" => Self(0, Unit::Minute),
             "h" => Self(0, Unit::Hour),
@@ -156,8 +193,7 @@ pub enum Held {
 
 /// The amount in `registers`, which are as many as `kind` is wide.
 pub fn amount(registers: &[u16], kind: Kind, order: Order, scale: Scale, unit: Named) -> Held {
-    let bytes = order.bytes(registers);
-    let raw = bytes.iter().fold(0_u64, |number, byte| number << 8 | u64::from(*byte));
+    let raw = order.number(registers);
     let number = match kind {
         Kind::U16 | Kind::U32 | Kind::U64 => i64::try_from(raw).ok(),
         Kind::I16 => Some(i64::from(raw as u16 as i16)),
@@ -170,7 +206,7 @@ pub fn amount(registers: &[u16], kind: Kind, order: Order, scale: Scale, unit: N
             return real.scaled(exponent, unit).times(scale).map_or(Held::TooLarge, Held::Amount);
         }
         Kind::Bcd16 | Kind::Bcd32 => {
-            let reversed: Vec<u8> = bytes.iter().rev().copied().collect();
+            let reversed: Vec<u8> = order.bytes(registers).into_iter().rev().collect();
             let Some(digits) = bcd_decode(&reversed) else { return Held::Invalid };
             i64::try_from(digits).ok()
         }
@@ -180,6 +216,27 @@ pub fn amount(registers: &[u16], kind: Kind, order: Order, scale: Scale, unit: N
         Some(number) => Held::Amount(Amount::decimal(number, scale.exponent + exponent, unit)),
         None => Held::TooLarge,
     }
+}
+
+/// The number in `registers` as the device shows it; `None` if they hold none. A float gives the shortest decimal that has its bits:
+/// 65.3, and not 65.300003.
+pub fn decimal(registers: &[u16], kind: Kind, order: Order) -> Option<Amount> {
+    let raw = order.number(registers);
+    let scientific = match kind {
+        Kind::F32 => format!("{:e}", f32::from_bits(raw as u32)),
+        Kind::F64 => format!("{:e}", f64::from_bits(raw)),
+        Kind::U64 => return Some(Amount::whole(raw.into(), Unit::Plain)),
+        _ => {
+            let Held::Amount(whole) = amount(registers, kind, order, Scale::default(), Named(0, Unit::Plain)) else {
+                return None;
+            };
+            return Some(whole);
+        }
+    };
+    let (mantissa, exponent) = scientific.split_once('e')?;
+    let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
+    let exponent = exponent.parse::<i32>().ok()? - i32::try_from(fraction.len()).ok()?;
+    Some(Amount::decimal(format!("{whole}{fraction}").parse().ok()?, exponent, Unit::Plain))
 }
 
 #[cfg(test)]

@@ -2,10 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use super::payload::{Reply, Request, Table, pack};
+use super::payload::{ILLEGAL_ADDRESS, Reply, Request, Table, pack};
 
 const ILLEGAL_FUNCTION: u8 = 1;
-const ILLEGAL_ADDRESS: u8 = 2;
 
 /// The tables of a slave; bits are 0 and 1.
 #[derive(Debug, Clone, Default)]

@@ -42,7 +42,9 @@ pub(super) const FILES: &[(&str, &str)] = files![
     "mbus-zenner-zelsius-combined.toml",
     "modbus-belimo-energy-valve-4.toml",
     "modbus-belimo-uk24mod.toml",
+    "modbus-danfoss-ecl310.toml",
     "modbus-onicon-system-10.toml",
+    "modbus-samson-trovis.toml",
     "modbus-tuf-2000m.toml",
 ];
 

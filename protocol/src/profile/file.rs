@@ -15,7 +15,7 @@ use toml::Spanned;
 use toml::de::DeTable;
 
 use crate::golden::Golden;
-use crate::meter::Dialect;
+use crate::meter::{Dialect, PointDescription};
 use crate::wake_up::WakeUp;
 use crate::{cjt188, mbus, modbus};
 
@@ -83,6 +83,14 @@ pub enum Model {
 }
 
 impl Model {
+    /// Its named points.
+    pub fn points(&self) -> Vec<&PointDescription> {
+        match self {
+            Self::Modbus(profile) => profile.points.iter().map(|point| &point.description).collect(),
+            Self::Mbus(_) | Self::Cjt188(_) => Vec::new(),
+        }
+    }
+
     pub(super) fn recognised_by(&self) -> Option<String> {
         match self {
             Self::Mbus(profile) => profile.recognise.as_ref().map(ToString::to_string),
@@ -156,6 +164,14 @@ fn located(path: &str, text: &str, error: &toml::de::Error) -> ProfileFault {
         message = format!("{message}, or {}", COMMON.join(", "));
     }
     let nth = message.strip_prefix("column ").and_then(|rest| rest.split(' ').next()?.parse::<usize>().ok());
+    let point = message.strip_prefix("point \"").and_then(|rest| rest.split('"').next());
+    let names_point = |line: &&str| {
+        let value = line.split_once("name").and_then(|(_, rest)| rest.split(['"', '\'']).nth(1));
+        point.is_some() && value == point
+    };
+    if let Some((line, _)) = (1..).zip(text.lines()).filter(|(_, line)| names_point(line)).last() {
+        return ProfileFault::new(path, Some(line), message);
+    }
     let header = |nth: usize| {
         let headers = (1..).zip(text.lines()).filter(|(_, line)| line.trim().starts_with("[[column]]"));
         headers.map(|(number, _)| number).nth(nth.checked_sub(1)?)

@@ -159,6 +159,11 @@ impl Catalogue {
         self.0.entries.get(name)
     }
 
+    /// Whether the profile of this name has named points. A profile that is detected is not known before its meter answers.
+    pub fn has_points(&self, name: Option<&str>) -> bool {
+        name.and_then(|name| self.named(name)).is_some_and(|entry| !entry.model.points().is_empty())
+    }
+
     /// All LoRaWAN profiles: the built-in ones whose name no profile of the user has, then the user's.
     pub fn lorawan_entries(&self) -> impl Iterator<Item = &LorawanEntry> {
         let is_free = |name| !self.0.lorawan.contains_key(name) && self.named(name).is_none();

@@ -4,7 +4,7 @@ use super::json::Json;
 use super::wmbus::due_json;
 use crate::decoded::{Decoded, Values};
 use crate::exchange::LineFault;
-use crate::meter::{Measurement, Quality, Reading, ValveState};
+use crate::meter::{Measurement, PointValue, Quality, Reading, ValveState};
 
 /// Sets the flag that a node would set for a value beyond its range.
 pub fn flag_implausible(reading: &mut Reading) {
@@ -19,6 +19,14 @@ pub fn json(values: &Values) -> Json {
     let value = |(name, value, unit)| {
         Json::Object(vec![("quantity", Json::text(name)), ("value", Json::number(value)), ("unit", Json::text(unit))])
     };
+    let point = |point: &PointValue| {
+        Json::Object(vec![
+            ("name", Json::text(&point.name)),
+            ("millionths", Json::maybe(point.millionths, Json::number)),
+            ("unit", Json::text(&point.unit)),
+            ("state", Json::text(&point.state)),
+        ])
+    };
     let missed = LineFault::of_reading(reading).map(LineFault::name);
     Json::Object(vec![
         ("values", Json::list(reading.values().map(value))),
@@ -28,5 +36,6 @@ pub fn json(values: &Values) -> Json {
         ("missed", Json::maybe(missed, Json::text)),
         ("due", Json::maybe(reading.due, due_json)),
         ("measured_at", Json::maybe(values.measured_at, |at| Json::text(at.to_string()))),
+        ("points", Json::list(reading.points.iter().map(point))),
     ])
 }

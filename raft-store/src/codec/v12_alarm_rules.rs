@@ -9,6 +9,8 @@ layout_struct!(AlarmRules = alarm_rules::AlarmRules { all: List<(String, AlarmRu
 layout_struct!(AlarmRule = alarm_rules::AlarmRule {
     selector: Option<String>,
     quantity: String,
+    point_unit: String,
+    point_state: String,
     is_upper_limit: bool,
     limit: i64,
     clears_at: i64,

@@ -10,13 +10,17 @@ use super::{Refused, Reply, UnixMillis};
 /// Rules, at most.
 pub const RULES_MAX: usize = 100;
 
-/// One limit for the meters of a selector. Values are in the quantity's fixed unit.
+/// One limit for the meters of a selector. Values are in the quantity's fixed unit, or in millionths of the point's.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AlarmRule {
     /// Its meters; `None`: all.
     pub selector: Option<Selector>,
-    /// The name of a present value, such as `supply_temp`.
+    /// The name of a present value, such as `supply_temp`, or of a named point.
     pub quantity: String,
+    /// The unit of the point, if it has one.
+    pub point_unit: String,
+    /// The state of the point that breaks the rule, if it has states.
+    pub point_state: String,
     /// Whether a value above `limit` breaks the rule, or else one below it.
     pub is_upper_limit: bool,
     /// The last value that does not break the rule.

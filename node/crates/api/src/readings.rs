@@ -17,8 +17,7 @@ use protocol::api::admin::readings_server::Readings;
 use protocol::api::peer::spool_record::Content;
 use protocol::api::peer::{SpoolRecord, SpooledMiss, SpooledReading, SpooledValue};
 use protocol::coded;
-use protocol::meter::{MeterId, NodeId, Quality, Quantity, booked_at};
-use protocol::wmbus::ExtraQuantity;
+use protocol::meter::{Declaration, MeterId, NodeId, PointValue, Quality, booked_at};
 use raft_store::state::State;
 use security::caller::Caller;
 use status::leader_status::WatchEnd;
@@ -176,7 +175,7 @@ fn watch_error(end: WatchEnd) -> Status {
 }
 
 /// A reading of the database.
-fn stored_reading(row: ReadingRow) -> api::Reading {
+pub(super) fn stored_reading(row: ReadingRow) -> api::Reading {
     api::Reading {
         meter_id: row.meter_id,
         meter: if row.meter.is_empty() { format!("#{}", row.meter_id) } else { row.meter },
@@ -188,9 +187,10 @@ fn stored_reading(row: ReadingRow) -> api::Reading {
         values: row
             .values
             .into_iter()
-            .map(|(quantity, value)| value_message(quantity, value))
+            .map(|(quantity, value)| value_message(quantity.declaration(), value))
             .chain(row.extra_values.iter().filter_map(spooled_value))
             .collect(),
+        points: row.points.into_iter().map(Into::into).collect(),
         due_date: row.due_date,
         meter_time: row.meter_time,
         valve: valve(row.valve.into()).to_owned(),
@@ -226,6 +226,7 @@ pub(super) fn committed_reading(state: &State, record: &SpoolRecord) -> api::Rea
 fn with_values(common: api::Reading, reading: &SpooledReading) -> api::Reading {
     api::Reading {
         values: reading.values.iter().filter_map(spooled_value).collect(),
+        points: reading.points.iter().map(|point| PointValue::from(point.clone()).into()).collect(),
         due_date: reading.due_date.clone(),
         meter_time: reading.meter_time.clone(),
         valve: valve(reading.valve).to_owned(),
@@ -244,23 +245,17 @@ fn missed_text(miss: &SpooledMiss) -> String {
 
 /// `None` for a quantity of a later release.
 fn spooled_value(value: &SpooledValue) -> Option<api::Value> {
-    let index = usize::try_from(value.quantity).ok()?.checked_sub(1)?;
-    let extra = |it: ExtraQuantity| api::Value {
-        quantity: it.name().to_owned(),
-        value: value.value,
-        unit: it.unit().to_owned(),
-    };
-    let own = Quantity::ALL.get(index).map(|quantity| value_message(*quantity, value.value));
-    own.or_else(|| ExtraQuantity::of_number(value.quantity).map(extra))
+    Some(value_message(Declaration::of_number(value.quantity)?, value.value))
 }
 
-pub(super) fn value_message(quantity: Quantity, value: i64) -> api::Value {
-    api::Value { quantity: quantity.name().to_owned(), value, unit: quantity.unit().to_owned() }
+fn value_message(quantity: &Declaration, value: i64) -> api::Value {
+    api::Value { quantity: quantity.name.to_owned(), value, unit: quantity.measure.fixed.to_owned() }
 }
 
 #[cfg(test)]
 mod tests {
     use protocol::api::peer::spool_record::Kind;
+    use protocol::meter::Quantity;
     use status::testing;
 
     use super::*;
@@ -340,14 +335,5 @@ mod tests {
         let miss = SpooledMiss { reason: "no-answer".to_owned(), ..SpooledMiss::default() };
         let shown = committed_reading(&testing::cluster_of_three(), &record(Content::Miss(miss)));
         assert_eq!((shown.missed.as_str(), shown.values.len()), ("no-answer", 0));
-    }
-
-    #[test]
-    fn quantities_have_the_numbers_of_the_spool_records() {
-        let number = |quantity: u32| spooled_value(&SpooledValue { quantity, value: 0 }).map(|value| value.quantity);
-        assert_eq!(number(1).as_deref(), Some("energy"));
-        assert_eq!(number(11).as_deref(), Some("error_flags"));
-        assert_eq!(number(12).as_deref(), Some("allocator_units"));
-        assert_eq!((number(0), number(99)), (None, None));
     }
 }

@@ -26,7 +26,7 @@ pub struct MeterFacts {
     pub counters: BTreeSet<Counter>,
     /// The first month in which it sent another unit than before.
     pub unit_changed: Option<Date>,
-    /// Its last reading has the values of an allocator, a room sensor or a valve.
+    /// Its last reading has the values of an allocator, a room sensor, a valve or a controller.
     pub has_extra_values: bool,
 }
 
@@ -135,7 +135,7 @@ impl BillingStore {
                 facts.unit_changed = facts.unit_changed.or(unit_changed);
                 let has_units = extra.contains_key(ExtraQuantity::AllocatorUnits.name());
                 facts.counters.extend(has_units.then_some(Counter::AllocatorUnits));
-                facts.has_extra_values |= !extra::values(&extra).is_empty();
+                facts.has_extra_values |= extra::has_values(&extra);
             }
         }
         let counters = Counter::ALL.map(|counter| format!("'{}'", counter.name())).join(", ");

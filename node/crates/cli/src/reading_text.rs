@@ -3,6 +3,7 @@
 use client::format::{utc_time, value_text};
 use client::output::table;
 use protocol::api::admin as api;
+use protocol::meter::PointValue;
 
 pub(super) fn readings_table(readings: &[api::Reading]) -> String {
     table(["SLOT (UTC)", "METER", "KIND", "NODE", "VALUES"], &["NODE"], readings.iter().map(row))
@@ -17,6 +18,8 @@ pub(super) fn content(reading: &api::Reading) -> String {
         return format!("missed: {}", reading.missed);
     }
     let mut parts: Vec<_> = reading.values.iter().map(value_text).collect();
+    let measured = reading.points.iter().filter(|point| point.millionths.is_some());
+    parts.extend(measured.map(|point| PointValue::from(point.clone()).to_string()));
     if !reading.valve.is_empty() {
         parts.push(format!("valve={}", reading.valve));
     }

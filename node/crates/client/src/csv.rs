@@ -12,8 +12,7 @@
 use std::collections::BTreeMap;
 
 use lists::csv_writer::CsvWriter;
-use protocol::meter::Quantity;
-use protocol::wmbus::ExtraQuantity;
+use protocol::meter::{Declaration, PointValue};
 use serde_json::{Map, Value};
 
 use super::bom;
@@ -25,7 +24,7 @@ pub const FIRST_COLUMNS: &[&str] = &[
 ];
 /// Fields that a message has gained since its columns were released, each with an older field that tells that message from others.
 /// Their columns come last, in this order. Only append.
-pub const ADDED_FIELDS: [(&str, &str); 92] = [
+pub const ADDED_FIELDS: [(&str, &str); 101] = [
     ("baud", "stop_bits"),
     ("read_at", "booked_at"),
     ("begin_at", "expected_by"),
@@ -118,6 +117,15 @@ pub const ADDED_FIELDS: [(&str, &str); 92] = [
     ("begin_at", "temperatures"),
     ("cost_amount", "customer_cost"),
     ("read_at", "supply_temp_volume"),
+    ("values", "points"),
+    ("read_at", "supply_pressure"),
+    ("supply_litre_celsius", "points"),
+    ("supply_litre_celsius", "supply_pressure_pascal"),
+    ("supply_litre_celsius", "return_pressure_pascal"),
+    ("supply_litre_celsius", "outdoor_milli_celsius"),
+    ("unit", "weather_meter"),
+    ("unit", "weather_day"),
+    ("unit", "weather_celsius"),
 ];
 /// Objects that are written as one cell, name=value;name=value.
 const LABELS: [&str; 4] = ["labels", "requires", "parameters", "place"];
@@ -193,6 +201,10 @@ fn add_cells(fields: &Map<String, Value>, prefix: &str, cells: &mut Cells) {
         match value {
             Value::Object(pairs) if LABELS.contains(&name.as_str()) => cells.push((column, labels_cell(pairs), None)),
             Value::Object(inner) => add_cells(inner, &format!("{column}."), cells),
+            Value::Array(points) if name == "points" && fields.contains_key("values") => {
+                let point = |point| serde_json::from_value::<PointValue>(point).ok().map(|point| point.to_string());
+                cells.push((column, Vec::from_iter(points.iter().cloned().filter_map(point)).join(";"), None));
+            }
             Value::Array(values) if name == "values" => add_quantities(values, cells),
             Value::Array(items) if items.iter().all(|item| !item.is_object() && !item.is_array()) => {
                 // Marks are joined as in the other outputs: low-battery+jump.
@@ -207,12 +219,13 @@ fn add_cells(fields: &Map<String, Value>, prefix: &str, cells: &mut Cells) {
 
 /// A cell for every quantity, also those that the meter did not say.
 fn add_quantities(values: &[Value], cells: &mut Cells) {
-    let place = |quantity: ExtraQuantity| {
-        let is_sum = matches!(quantity, ExtraQuantity::SupplyTempVolume | ExtraQuantity::ReturnTempVolume);
-        ADDED_FIELDS.iter().position(|(_, added)| *added == if is_sum { "supply_temp_volume" } else { "due_date" })
-    };
-    let of_radio = ExtraQuantity::ALL.map(|it| (it.name(), it.unit(), place(it)));
-    for (name, unit, place) in Quantity::ALL.map(|it| (it.name(), it.unit(), None)).into_iter().chain(of_radio) {
+    // From each of these numbers on, the columns of quantities stand where this one of the added fields does.
+    const ADDED_WITH: [(u32, &str); 3] = [(12, "due_date"), (22, "supply_temp_volume"), (24, "supply_pressure")];
+    for Declaration { number, name, measure, .. } in Declaration::all() {
+        let field = ADDED_WITH.iter().rfind(|(first, _)| first <= number).map(|(_, field)| field);
+        let place = field.and_then(|field| ADDED_FIELDS.iter().position(|(_, added)| added == field));
+        let name = *name;
+        let unit = measure.fixed;
         let is_it = |value: &&Value| value.get("quantity").and_then(Value::as_str) == Some(name);
         let value = values.iter().find(is_it).and_then(|value| value.get("value"));
         let column = if unit.is_empty() { name.to_owned() } else { format!("{name} [{unit}]") };

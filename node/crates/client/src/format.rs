@@ -1,6 +1,7 @@
 //! Numbers, times and values as people read them: readings are cut to the digits shown, never rounded up. JSON has exact values.
 
 use protocol::api::admin::Value;
+use protocol::meter::Declaration;
 
 /// `1234567` as `1,234,567`.
 pub fn count(number: u64) -> String {
@@ -37,19 +38,14 @@ pub fn labels_text(labels: &std::collections::HashMap<String, String>) -> String
 
 /// `energy=2.000 kWh`: in the unit that people use, not the one that is stored.
 pub fn value_text(value: &Value) -> String {
-    let (numerator, denominator, digits, unit) = match value.unit.as_str() {
-        "J" => (1, 3_600_000, 3, "kWh"),
-        "mL" => (1, 1_000_000, 3, "m³"),
-        "mW" => (1, 1_000_000, 3, "kW"),
-        "mL/h" => (1, 1_000_000, 3, "m³/h"),
-        "m°C" => (1, 1_000, 2, "°C"),
-        "mK" => (1, 1_000, 2, "K"),
-        "s" => (1, 3_600, 0, "h"),
-        "mHCA" => (1, 1_000, 1, "units"),
-        "m%RH" => (1, 1_000, 1, "%"),
-        other => (1, 1, 0, other),
+    let measure = Declaration::all().map(|quantity| quantity.measure).find(|measure| measure.fixed == value.unit);
+    let (size, digits, unit) = match (value.unit.as_str(), measure) {
+        ("s", _) => (3_600, 0, "h"),
+        ("mHCA", Some(measure)) => (measure.shown.size, measure.decimals, "units"),
+        (_, Some(measure)) => (measure.shown.size, measure.decimals, measure.shown.symbol),
+        (unit, None) => (1, 0, unit),
     };
-    let shown = decimal(i128::from(value.value) * numerator, denominator, digits);
+    let shown = decimal(value.value.into(), size.into(), digits);
     format!("{}={shown}{}{unit}", value.quantity, if unit.is_empty() { "" } else { " " })
 }
 

@@ -521,6 +521,7 @@ fn full_meter() -> api::Meter {
 
 fn full_reading() -> api::Reading {
     api::Reading {
+        points: Vec::new(),
         due_date: String::new(),
         meter_id: 1,
         meter: text("m1"),

@@ -99,23 +99,8 @@ fn row_message(state: &State, meters: &HashMap<u64, ShownMeter>, row: ExportedRo
     let name = shown.map_or_else(|| format!("#{}", row.meter_id), |meter| meter.name.clone());
     let [region, station, community, building, unit, household] =
         shown.map(|meter| meter.places.clone()).unwrap_or_default();
-    // In the order of `Quantity::ALL`.
-    let [energy, cooling, volume, power, flow, supply, back, difference, operating, on, flags] = row.values;
-    // In the order of `ExtraQuantity::ALL`.
-    let [
-        units,
-        room,
-        radiator,
-        humidity,
-        due_energy,
-        due_cooling,
-        due_volume,
-        due_units,
-        target,
-        valve_percent,
-        supply_sum,
-        return_sum,
-    ] = row.extra_values;
+    let mut values = api::ExportRow::default();
+    row.numbered_values().for_each(|it| values.set_value(it.quantity, Some(it.value)));
     api::ExportRow {
         meter_id: row.meter_id,
         meter: name,
@@ -123,17 +108,6 @@ fn row_message(state: &State, meters: &HashMap<u64, ShownMeter>, row: ExportedRo
         slot: row.slot,
         kind: kind(row.kind.into()).to_owned(),
         read_at: row.at,
-        energy_joule: energy,
-        cooling_energy_joule: cooling,
-        volume_millilitre: volume,
-        power_milliwatt: power,
-        flow_millilitre_per_hour: flow,
-        supply_milli_celsius: supply,
-        return_milli_celsius: back,
-        difference_millikelvin: difference,
-        operating_seconds: operating,
-        on_seconds: on,
-        error_flags: flags,
         meter_time: row.meter_time,
         valve: valve(row.valve.into()).to_owned(),
         quality: row.quality,
@@ -145,21 +119,11 @@ fn row_message(state: &State, meters: &HashMap<u64, ShownMeter>, row: ExportedRo
         unit,
         household,
         labels: shown.map(|meter| meter.labels.clone()).unwrap_or_default(),
-        allocator_milli_units: units,
-        room_milli_celsius: room,
-        radiator_milli_celsius: radiator,
-        humidity_milli_percent: humidity,
-        due_energy_joule: due_energy,
-        due_cooling_energy_joule: due_cooling,
-        due_volume_millilitre: due_volume,
-        due_allocator_milli_units: due_units,
-        target_milli_celsius: target,
-        valve_percent,
-        supply_litre_celsius: supply_sum,
-        return_litre_celsius: return_sum,
+        points: row.points.into_iter().map(Into::into).collect(),
         due_date: row.due_date,
         identity: row.identity,
         flags: Quality(row.quality.unwrap_or(0)).words(),
+        ..values
     }
 }
 

@@ -188,6 +188,7 @@ mod tests {
             profile: String::new(),
             measurements: measurements.collect(),
             extras: Vec::new(),
+            points: Vec::new(),
             due: None,
             meter_time,
             valve: None,

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use heat::limits::JudgedValues;
 use heat::present::PresentValues;
 use mysql_async::Row;
 use protocol::meter::{ExtraQuantity, Quality};
@@ -16,7 +17,7 @@ use crate::slot_key::SlotKey;
 const PAGE_ROWS: usize = 10_000;
 
 /// One reading. Times are Unix ms.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct PresentRow {
     pub meter: u64,
     pub slot: u64,
@@ -24,7 +25,7 @@ pub struct PresentRow {
     pub is_pushed: bool,
     /// The volume register, mL.
     pub volume: Option<i64>,
-    pub values: PresentValues,
+    pub values: JudgedValues,
 }
 
 fn select() -> String {
@@ -48,7 +49,6 @@ pub fn present_values(row: &Row, extra: &Extra) -> Option<PresentValues> {
         room: of_extra(ExtraQuantity::RoomTemp),
         radiator: of_extra(ExtraQuantity::RadiatorTemp),
         target: of_extra(ExtraQuantity::TargetTemp),
-        humidity: of_extra(ExtraQuantity::Humidity),
         valve_percent: of_extra(ExtraQuantity::ValvePercent),
         quality: Quality(cell(row, "quality")?),
     })
@@ -62,7 +62,11 @@ fn present_row(row: &Row) -> Option<PresentRow> {
         read_at: cell(row, "read_at_ms")?,
         is_pushed: cell::<u64>(row, "epoch")? == 0,
         volume: cell(row, "volume_millilitre")?,
-        values: present_values(row, &extra)?,
+        values: JudgedValues {
+            present: present_values(row, &extra)?,
+            extra: extra::values(&extra).into_iter().map(|it| (it.quantity, it.value)).collect(),
+            points: extra::points(&extra),
+        },
     })
 }
 
@@ -103,7 +107,7 @@ impl PresentPages {
     }
 
     pub async fn next(&mut self, session: &mut Session) -> Result<Option<Vec<PresentRow>>, DatabaseError> {
-        let (meters, from) = match self.unfinished {
+        let (meters, from) = match &self.unfinished {
             Some(last) => (list(&[last.meter]), last.slot + 1),
             None if self.meters.is_empty() => return Ok(None),
             None => (list(&self.meters), self.from),
@@ -114,9 +118,9 @@ impl PresentPages {
         );
         let bounds = vec![session.moment(from)?, session.moment(self.to)?];
         let page = session.select(&sql, bounds, present_row).await?;
-        let last = page.last().filter(|_| page.len() == PAGE_ROWS).copied();
+        let last = page.last().filter(|_| page.len() == PAGE_ROWS).cloned();
         if self.unfinished.is_none() {
-            self.meters.retain(|meter| last.is_some_and(|last| *meter > last.meter));
+            self.meters.retain(|meter| last.as_ref().is_some_and(|last| *meter > last.meter));
         }
         self.unfinished = last;
         Ok(Some(page))

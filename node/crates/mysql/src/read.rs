@@ -29,7 +29,7 @@ pub use newest::ReadingQuery;
 use newest::select;
 pub use places::MeterPlace;
 use protocol::api::peer::SpooledValue;
-use protocol::meter::Quantity;
+use protocol::meter::{PointValue, Quantity};
 use sql::connection::{DatabaseError, ExpectedCheckpoint, Session, SharedConnection, cell};
 
 use super::archive::{ArchiveQuery, archived, archived_days, merged, meter_time, quantities};
@@ -55,6 +55,7 @@ pub struct ReadingRow {
     pub values: Vec<(Quantity, i64)>,
     /// Those that have no column, numbered as in a spool record.
     pub extra_values: Vec<SpooledValue>,
+    pub points: Vec<PointValue>,
     /// Of the values of a due date.
     pub due_date: String,
     /// The meter's own clock, ISO 8601; empty where it gave none.
@@ -194,6 +195,7 @@ fn archived_row(reading: &Reading) -> ReadingRow {
     let extra = extra::parse(Some(reading.bytes("extra"))).unwrap_or_default();
     ReadingRow {
         extra_values: extra::values(&extra),
+        points: extra::points(&extra),
         due_date: extra::due_date(&extra),
         meter_id,
         meter: reading.text("meter"),
@@ -241,6 +243,7 @@ fn reading_row(row: &Row) -> Result<ReadingRow, ColumnName> {
     Ok(ReadingRow {
         values,
         extra_values: extra::values(&extra),
+        points: extra::points(&extra),
         due_date: extra::due_date(&extra),
         meter_time: column::<Option<String>>(row, "meter_time")?.unwrap_or_default(),
         valve: column::<Option<u8>>(row, "valve")?.unwrap_or_default(),

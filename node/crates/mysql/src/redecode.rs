@@ -238,6 +238,7 @@ fn reading_record(row: &Row) -> Option<StoredRecord> {
             identity: cell(row, "identity")?,
             shape: cell(row, "shape")?,
             due_date: extra::due_date(&extra),
+            points: extra::points(&extra).into_iter().map(Into::into).collect(),
             ..SpooledReading::default()
         }))
     })?;

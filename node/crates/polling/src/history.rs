@@ -164,6 +164,7 @@ mod tests {
             profile: "p".to_owned(),
             measurements: vec![Measurement { quantity: Quantity::Energy, value: 99 }],
             extras: Vec::new(),
+            points: Vec::new(),
             due: None,
             meter_time: None,
             valve: None,

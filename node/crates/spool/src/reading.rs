@@ -1,16 +1,16 @@
 //! A reading as a spool record has it.
 
 use protocol::api::peer::{SpooledReading, SpooledValue};
-use protocol::meter::{ExtraQuantity, Quantity, Reading, ValveState};
+use protocol::meter::{ExtraQuantity, Reading, ValveState};
 use protocol::wmbus::Values;
 
 pub fn spooled(reading: &Reading) -> SpooledReading {
-    let number =
-        |wanted| Quantity::ALL.iter().zip(1..).find(|(quantity, _)| **quantity == wanted).map_or(0, |(_, n)| n);
-    let measured = reading.measurements.iter().map(|m| SpooledValue { quantity: number(m.quantity), value: m.value });
+    let measured =
+        reading.measurements.iter().map(|it| SpooledValue { quantity: it.quantity.number(), value: it.value });
     let extra = |(extra, quantity)| Some(SpooledValue { quantity, value: reading.extra(extra)? });
     SpooledReading {
         values: measured.chain(ExtraQuantity::numbered().filter_map(extra)).collect(),
+        points: reading.points.iter().cloned().map(Into::into).collect(),
         due_date: reading.due.and_then(|due| due.date).map(|date| date.to_string()).unwrap_or_default(),
         meter_time: reading.meter_time.map(|time| time.to_string()).unwrap_or_default(),
         valve: valve_number(reading.valve),

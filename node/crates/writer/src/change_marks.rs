@@ -128,8 +128,7 @@ fn counter_change(rise: i128, elapsed: i128, limit: HourlyLimit, own_limit: Opti
 }
 
 fn value(reading: &SpooledReading, wanted: Quantity) -> Option<i64> {
-    let number = Quantity::ALL.iter().zip(1..).find(|(quantity, _)| **quantity == wanted).map(|(_, number)| number)?;
-    reading.values.iter().find(|value| value.quantity == number).map(|value| value.value)
+    reading.values.iter().find(|value| value.quantity == wanted.number()).map(|value| value.value)
 }
 
 /// When the counters showed these values, Unix ms.

@@ -11,9 +11,9 @@
 
 use mysql::{Correction, DatabaseError, LastReading, SlotSpan, StoredRecord, TelegramStore};
 use protocol::api::peer::spool_record::Content;
-use protocol::api::peer::{SpoolRecord, SpooledReading};
+use protocol::api::peer::{SpoolRecord, SpooledReading, SpooledValue};
 use protocol::mbus::compact::{Format, Formats};
-use protocol::meter::{Address, Measurement, Quality, Reading};
+use protocol::meter::{Address, Measurement, Quality, Quantity, Reading};
 use protocol::profile::Catalogue;
 use protocol::pushed;
 use protocol::wmbus::{Access, Key};
@@ -227,10 +227,12 @@ fn decode(
     match old {
         Some(old) => {
             // Flags that compared other values do not hold for these.
-            let compared = if new.values == old.values { Quality::CHANGES } else { Quality::METER_CHANGED };
+            let compared =
+                if compared_values(&new).eq(compared_values(old)) { Quality::CHANGES } else { Quality::METER_CHANGED };
             let kept = old.quality & Quality::CLOCK_OFF.with(compared).0;
             new = SpooledReading {
                 values: new.values,
+                points: new.points,
                 valve: new.valve,
                 quality: new.quality | kept,
                 shape: new.shape,
@@ -242,6 +244,12 @@ fn decode(
         None => {}
     }
     Ok((new, values.decoded.reading.profile))
+}
+
+/// The values of a reading, but for pressures and the outdoor temperature, which no flag is about.
+fn compared_values(reading: &SpooledReading) -> impl Iterator<Item = &SpooledValue> {
+    let is_accessory = |number| Quantity::of_number(number).is_some_and(Quantity::is_accessory);
+    reading.values.iter().filter(move |value| !is_accessory(value.quantity))
 }
 
 /// What the meter had kept of the moment at which its clock showed `meter_time`.

@@ -35,17 +35,19 @@ pub enum Meaning {
     RemoteControl,
     /// Units of a heat cost allocator.
     AllocatorUnits,
-    /// External temperature. No profile names it, nor the next.
+    /// External temperature: that of a room, a shaft or outdoors.
     ExternalTemp,
-    /// Relative humidity.
+    /// Relative humidity. No profile names it.
     Humidity,
     /// Something no column has.
     Other,
+    /// Pressure.
+    Pressure,
 }
 
 impl Meaning {
     /// Every meaning a profile can name.
-    pub const NAMED: [Self; 15] = [
+    pub const NAMED: [Self; 17] = [
         Self::Energy,
         Self::Volume,
         Self::Power,
@@ -61,6 +63,8 @@ impl Meaning {
         Self::ErrorFlags,
         Self::RemoteControl,
         Self::AllocatorUnits,
+        Self::ExternalTemp,
+        Self::Pressure,
     ];
 
     /// The name used in profiles.
@@ -83,6 +87,7 @@ impl Meaning {
             Self::AllocatorUnits => "allocator_units",
             Self::ExternalTemp => "external_temp",
             Self::Humidity => "humidity",
+            Self::Pressure => "pressure",
             Self::Other => "other",
         }
     }

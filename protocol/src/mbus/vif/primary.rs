@@ -24,7 +24,7 @@ pub(super) fn entry(code: u8) -> Vif<'static> {
         0x5C..=0x5F => Vif::new(Meaning::ReturnTemp, "Return temperature", Unit::Celsius, nn - 3),
         0x60..=0x63 => Vif::new(Meaning::TempDifference, "Temperature difference", Unit::Kelvin, nn - 3),
         0x64..=0x67 => Vif::new(Meaning::ExternalTemp, "External temperature", Unit::Celsius, nn - 3),
-        0x68..=0x6B => Vif::other("Pressure", "bar", nn - 3),
+        0x68..=0x6B => Vif::new(Meaning::Pressure, "Pressure", Unit::Bar, nn - 3),
         0x6C => Vif::time(Meaning::Date, "Time point (date)"),
         0x6D => Vif::time(Meaning::DateTime, "Time point (date & time)"),
         0x6E => Vif { meaning: Meaning::AllocatorUnits, ..Vif::other("H.C.A.", "Units for H.C.A.", 0) },

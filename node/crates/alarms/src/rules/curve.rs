@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use heat::limits::{Limit, Verdict};
-use mysql::{DatabaseError, PresentPages, PresentRow, Session};
+use mysql::{DatabaseError, PresentPages, Session};
 use protocol::api::admin as api;
 use raft_store::state::State;
 use raft_store::state::alarms::Alarm;
 use raft_store::state::registry::Meter;
 
-use super::plant::{Season, is_in_place_of};
+use super::plant::{LastVolume, Season, is_in_place_of};
 use super::{HOUR_MS, WINDOW_MS};
 
 const BEFORE_MS: u64 = 3 * HOUR_MS;
@@ -49,11 +49,11 @@ pub async fn read(
     let season = Season::new(state);
     let mut buckets: BTreeMap<u64, Bucket> = BTreeMap::new();
     let mut pages = PresentPages::new(meters.iter().map(|meter| meter.id.0).collect(), from, to + 1);
-    let mut before = PresentRow::default();
+    let mut before = LastVolume::default();
     while let Some(page) = pages.next(session).await? {
         for row in page {
-            let is_standing = limit.judge(&season.next_reading(row, &mut before)) == Verdict::NotFlowing;
-            let Some(value) = row.values.valid(limit.quantity).filter(|_| !is_standing) else { continue };
+            let is_standing = limit.judge(&season.next_reading(&row, &mut before)) == Verdict::NotFlowing;
+            let Some(value) = limit.subject.value(&row.values).filter(|_| !is_standing) else { continue };
             let empty = Bucket { last_slot: row.slot, lowest: value, highest: value, values: BTreeMap::new() };
             let bucket = buckets.entry(row.slot.saturating_sub(from) / width).or_insert(empty);
             bucket.last_slot = bucket.last_slot.max(row.slot);
@@ -62,22 +62,23 @@ pub async fn read(
             bucket.values.insert(row.meter, value);
         }
     }
-    let quantity = limit.quantity;
+    let subject = &limit.subject;
     let point = |bucket: Bucket| {
         let mut values = Vec::from_iter(bucket.values.into_values());
         values.sort_unstable();
         Some(api::AlarmCurvePoint {
             at: bucket.last_slot,
-            value: quantity.shown(*values.get(values.len() / 2)?),
-            lowest: quantity.shown(bucket.lowest),
-            highest: quantity.shown(bucket.highest),
+            value: subject.shown(*values.get(values.len() / 2)?),
+            lowest: subject.shown(bucket.lowest),
+            highest: subject.shown(bucket.highest),
         })
     };
     Ok(api::AlarmCurve {
-        quantity: quantity.name().to_owned(),
-        unit: quantity.unit().to_owned(),
-        limit: quantity.shown(limit.value),
-        clears_at: quantity.shown(limit.clears_at),
+        quantity: subject.name().to_owned(),
+        unit: subject.unit().to_owned(),
+        state: subject.state().to_owned(),
+        limit: subject.shown(limit.value),
+        clears_at: subject.shown(limit.clears_at),
         from,
         to,
         points: buckets.into_values().filter_map(point).collect(),

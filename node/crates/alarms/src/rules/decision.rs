@@ -23,7 +23,8 @@ pub(super) fn end_outdated(state: &State) -> Vec<AlarmChange> {
     let is_outdated = |trouble: &Trouble| {
         let Some(name) = trouble.rule() else { return false };
         state.alarm_rules.all.get(name).is_none_or(|rule| {
-            rule.severity != trouble.severity || trouble.is_broken_rule() && limit_of(rule) != limit_of_alarm(trouble)
+            rule.severity != trouble.severity
+                || trouble.is_broken_rule() && Some(limit_of(rule)) != limit_of_alarm(trouble)
         })
     };
     state.alarms.open().filter(|(_, alarm)| is_outdated(&alarm.trouble)).map(|(number, _)| end_now(number)).collect()
@@ -196,7 +197,7 @@ impl<'a> Decision<'a> {
         let of_places = self.own_alarms().filter(|(_, it)| it.trouble.is_broken_rule() && it.trouble.meter().is_none());
         of_places.filter_map(|(_, alarm)| {
             let end = alarm.end.as_ref().filter(|end| end.part_of.is_empty())?;
-            let is_of_this_limit = limit_of_alarm(&alarm.trouble) == Some(self.rule.limit);
+            let is_of_this_limit = limit_of_alarm(&alarm.trouble).as_ref() == Some(&self.rule.limit);
             Some((self.scope_of(alarm).filter(|_| is_of_this_limit)?, end.at.0))
         })
     }

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::ops::Range;
 
 use base::clock::cluster_now;
-use heat::present::Quantity;
+use heat::limits::Subject;
 use mysql::{CLOCK_TOLERANCE_MS, DatabaseError, PresentPages, PresentRow, Session};
 use raft_store::planted::Bug;
 use raft_store::state::alarms::Alarms;
@@ -31,15 +31,15 @@ struct OpenAlarm {
 #[derive(Default)]
 struct Device {
     is_pushing: bool,
-    may_measure: Vec<Quantity>,
+    may_measure: Vec<Subject>,
 }
 
 impl Device {
-    fn learn(&mut self, row: &PresentRow) {
+    fn learn(&mut self, row: &PresentRow, rules: &[WatchedRule]) {
         self.is_pushing |= row.is_pushed;
-        for quantity in Quantity::ALL {
-            if row.values.may_measure(quantity) && !self.may_measure.contains(&quantity) {
-                self.may_measure.push(quantity);
+        for subject in rules.iter().map(|rule| &rule.limit.subject) {
+            if !self.may_measure.contains(subject) && subject.may_be_measured(&row.values) {
+                self.may_measure.push(subject.clone());
             }
         }
     }
@@ -91,11 +91,11 @@ async fn load_meters(
         let devices = take_readings(session, watch, &meters, from).await?;
         meters.retain(|meter| {
             let device = devices.get(&watch.plant.tree.id(*meter));
-            let may_have_value = |quantity| {
-                device.is_none_or(|it| it.may_measure.contains(&quantity) || it.is_pushing && span < ALL_TELEGRAMS_MS)
+            let may_have_value = |subject| {
+                device.is_none_or(|it| it.may_measure.contains(subject) || it.is_pushing && span < ALL_TELEGRAMS_MS)
             };
             rules_of(watch, *meter).any(|rule| {
-                let is_undecided = !rule.standing.has_cleared(*meter) && may_have_value(rule.limit.quantity);
+                let is_undecided = !rule.standing.has_cleared(*meter) && may_have_value(&rule.limit.subject);
                 // The reading that ends an open alarm is the first that clears, not the last.
                 is_undecided || alarm_since(rule, *meter).is_some_and(|since| since < from)
             })
@@ -130,7 +130,7 @@ async fn take_readings(
     while let Some(page) = pages.next(session).await? {
         let now = cluster_now().0;
         for row in &page {
-            devices.entry(row.meter).or_default().learn(row);
+            devices.entry(row.meter).or_default().learn(row, &watch.rules);
             watch.take(row, now);
         }
     }

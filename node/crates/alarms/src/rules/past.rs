@@ -3,10 +3,10 @@
 use std::ops::Range;
 
 use heat::limits::{Episode, Judged, Limit, Standing, Verdict, replay};
-use mysql::{DatabaseError, PresentPages, PresentRow, Session};
+use mysql::{DatabaseError, PresentPages, Session};
 use roaring::RoaringBitmap;
 
-use super::plant::Plant;
+use super::plant::{LastVolume, Plant};
 
 /// No further meter is read after so many readings.
 const READINGS_MAX: usize = 2_000_000;
@@ -35,7 +35,7 @@ impl Past {
         for meters in Vec::from_iter(meters).chunks(METERS_AT_ONCE) {
             let ids = meters.iter().map(|meter| plant.tree.id(*meter)).collect();
             let mut pages = PresentPages::new(ids, slots.start, slots.end);
-            let mut before = PresentRow::default();
+            let mut before = LastVolume::default();
             while let Some(page) = pages.next(session).await? {
                 for row in page {
                     if readings >= READINGS_MAX && row.meter != before.meter {
@@ -43,9 +43,9 @@ impl Past {
                         return Ok(past);
                     }
                     readings += 1;
-                    let verdict = limit.judge(&plant.season.next_reading(row, &mut before));
+                    let verdict = limit.judge(&plant.season.next_reading(&row, &mut before));
                     let Some(meter) = plant.tree.position(row.meter) else { continue };
-                    if verdict != Verdict::Unknown && row.values.valid(limit.quantity).is_some() {
+                    if verdict != Verdict::Unknown && limit.subject.value(&row.values).is_some() {
                         past.with_values.insert(meter);
                     }
                     past.keep(Judged { at: row.slot, meter, verdict });

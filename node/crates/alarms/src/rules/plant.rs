@@ -97,17 +97,24 @@ impl Season {
     }
 
     /// What a rule needs of `row`. `volume_before` is the register of the meter's reading before it.
-    pub fn reading(&self, row: &PresentRow, volume_before: Option<i64>) -> Reading {
+    pub fn reading<'r>(&self, row: &'r PresentRow, volume_before: Option<i64>) -> Reading<'r> {
         Reading {
-            values: row.values,
+            values: &row.values,
             has_volume_risen: row.volume.zip(volume_before).map(|(volume, before)| volume > before),
             is_in_season: is_heated(&self.calendar, self.zone.day_of(UnixMillis(row.slot))),
         }
     }
 
-    /// Like [`Self::reading`], for rows in the order of meter and slot. `before` is the row before, and becomes `row`.
-    pub fn next_reading(&self, row: PresentRow, before: &mut PresentRow) -> Reading {
-        let before = std::mem::replace(before, row);
-        self.reading(&row, before.volume.filter(|_| before.meter == row.meter))
+    /// Like [`Self::reading`], for rows in the order of meter and slot. `before` is of the row before, and becomes that of `row`.
+    pub fn next_reading<'r>(&self, row: &'r PresentRow, before: &mut LastVolume) -> Reading<'r> {
+        let before = std::mem::replace(before, LastVolume { meter: row.meter, volume: row.volume });
+        self.reading(row, before.volume.filter(|_| before.meter == row.meter))
     }
+}
+
+/// The meter and the volume register of the last row of a series.
+#[derive(Debug, Default)]
+pub(super) struct LastVolume {
+    pub meter: u64,
+    volume: Option<i64>,
 }

@@ -94,9 +94,9 @@ impl Watch {
         let mut selections = HashMap::new();
         let mut rules = Vec::new();
         for (name, rule) in &state.alarm_rules.all {
-            let Some(limit) = limit_of(rule) else { continue };
+            let limit = limit_of(rule);
             let selected = selections.entry(&rule.selector).or_insert_with(|| plant.select(rule.selector.as_ref()));
-            let mut watched = WatchedRule::new(name, rule, limit, selected.clone());
+            let mut watched = WatchedRule::new(name, rule, limit.clone(), selected.clone());
             let is_same = |known: &&WatchedRule| known.name == *name && known.limit == limit;
             if let Some(known) = self.rules.iter().find(is_same).filter(|_| has_same_season || !limit.only_in_season) {
                 watched.inherit(known, former_of);

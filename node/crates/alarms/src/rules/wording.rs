@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use heat::limits::{Cause, Limit, Side};
-use heat::present::Quantity;
+use heat::limits::{Cause, Limit, Side, Subject};
 use humantime_serde::re::humantime::format_duration;
 use protocol::coded;
 use protocol::codes::Coded;
 use protocol::labels::PLACES;
+use protocol::meter::{Declaration, Quantity};
 use raft_store::state::UnixMillis;
 use raft_store::state::alarm_rules::AlarmRule;
 use raft_store::state::alarms::Trouble;
@@ -19,51 +19,57 @@ use super::plant::{Plant, path};
 const IN_SEASON: &str = "in-season";
 const WHILE_FLOWING: &str = "while-flowing";
 
-/// The condition of `rule`; `None` if this release does not know its quantity.
-pub fn limit_of(rule: &AlarmRule) -> Option<Limit> {
-    Some(Limit {
-        quantity: Quantity::named(&rule.quantity).ok()?,
+/// The condition of `rule`.
+pub fn limit_of(rule: &AlarmRule) -> Limit {
+    Limit {
+        subject: Subject::new(&rule.quantity, &rule.point_unit, &rule.point_state),
         side: if rule.is_upper_limit { Side::Above } else { Side::Below },
         value: rule.limit,
         clears_at: rule.clears_at,
         duration_ms: rule.duration_ms,
         only_in_season: rule.only_in_season,
         only_while_flowing: rule.only_while_flowing,
-    })
+    }
 }
 
 /// The condition by which an alarm was raised, from its parameters.
 pub fn limit_of_alarm(trouble: &Trouble) -> Option<Limit> {
     let parameter = |name: &str| trouble.parameters.get(name).filter(|_| trouble.is_broken_rule());
-    let quantity = Quantity::named(parameter("quantity")?).ok()?;
+    let subject = Subject::new(parameter("quantity")?, parameter("unit")?, parameter("state")?);
     Some(Limit {
-        quantity,
-        side: if parameter("side")? == Side::Above.name() { Side::Above } else { Side::Below },
-        value: quantity.parse(parameter("limit")?).ok()?,
-        clears_at: quantity.parse(parameter("clears_at")?).ok()?,
+        side: if parameter("side")? == Side::Below.name() { Side::Below } else { Side::Above },
+        value: subject.parse(parameter("limit")?).ok()?,
+        clears_at: subject.parse(parameter("clears_at")?).ok()?,
         duration_ms: parameter("duration_ms")?.parse().ok()?,
         only_in_season: parameter("only")?.contains(IN_SEASON),
         only_while_flowing: parameter("only")?.contains(WHILE_FLOWING),
+        subject,
     })
 }
 
-const fn quantity_text(quantity: Quantity) -> &'static str {
-    match quantity {
-        Quantity::SupplyTemp => "supply temperature",
-        Quantity::ReturnTemp => "return temperature",
-        Quantity::TempDifference => "ΔT",
-        Quantity::Power => "power",
-        Quantity::Flow => "flow",
-        Quantity::RoomTemp => "room temperature",
-        Quantity::RadiatorTemp => "radiator temperature",
-        Quantity::TargetTemp => "target temperature",
-        Quantity::Humidity => "humidity",
-        Quantity::ValvePercent => "valve opening",
+fn subject_text(subject: &Subject) -> String {
+    match subject {
+        Subject::Quantity(quantity) if quantity.number == Quantity::TempDifference.number() => "ΔT".to_owned(),
+        Subject::Quantity(Declaration { labels: [english, ..], .. }) => english.to_lowercase(),
+        Subject::Point { name, .. } | Subject::State { name, .. } => name.clone(),
     }
 }
 
-fn value_text(quantity: Quantity, value: i64) -> String {
-    format!("{} {}", quantity.shown(value), quantity.unit())
+fn value_text(subject: &Subject, value: i64) -> String {
+    format!("{} {}", subject.shown(value), subject.unit()).trim_end().to_owned()
+}
+
+/// `below`, `above`, or `is` for a rule on a state.
+fn side_word(limit: &Limit) -> &'static str {
+    if limit.subject.state().is_empty() { limit.side.name() } else { "is" }
+}
+
+/// Such as "below 50 °C", or "is stopped".
+fn breach_text(limit: &Limit) -> String {
+    match limit.subject.state() {
+        "" => format!("{} {}", limit.side.name(), value_text(&limit.subject, limit.value)),
+        state => format!("is {state}"),
+    }
 }
 
 pub fn duration_text(ms: u64) -> String {
@@ -72,19 +78,19 @@ pub fn duration_text(ms: u64) -> String {
 
 /// Such as "supply temperature below 50 °C for 30m while water flows, clears at 55 °C".
 pub fn condition(limit: &Limit) -> String {
-    let quantity = limit.quantity;
+    let subject = &limit.subject;
     let parts = [
-        Some(format!("{} {} {}", quantity_text(quantity), limit.side.name(), value_text(quantity, limit.value))),
+        Some(format!("{} {}", subject_text(subject), breach_text(limit))),
         (limit.duration_ms > 0).then(|| format!(" for {}", duration_text(limit.duration_ms))),
         limit.only_while_flowing.then(|| " while water flows".to_owned()),
         limit.only_in_season.then(|| " in the heating season".to_owned()),
-        (limit.clears_at != limit.value).then(|| format!(", clears at {}", value_text(quantity, limit.clears_at))),
+        (limit.clears_at != limit.value).then(|| format!(", clears at {}", value_text(subject, limit.clears_at))),
     ];
     parts.into_iter().flatten().collect()
 }
 
 /// The meter or place of an alarm.
-struct Subject {
+struct Location {
     /// `meter`, the label of a place, or `plant`.
     level: &'static str,
     name: String,
@@ -93,7 +99,7 @@ struct Subject {
     labels: BTreeMap<String, String>,
 }
 
-impl Subject {
+impl Location {
     fn of(plant: &Plant, cause: &Cause) -> Option<Self> {
         let meter = plant.meter(cause.scope.meters.start)?;
         let owned = |(name, value): (&str, &str)| (name.to_owned(), value.to_owned());
@@ -119,50 +125,55 @@ fn selected_labels(rule: &AlarmRule) -> BTreeMap<String, String> {
 
 /// The alarm of `cause` under the rule `name`.
 pub(super) fn trouble(plant: &Plant, name: &str, rule: &AlarmRule, limit: &Limit, cause: &Cause) -> Trouble {
-    let gone = || Subject { level: "plant", name: String::new(), thing: BTreeMap::new(), labels: BTreeMap::new() };
-    let mut subject = Subject::of(plant, cause).unwrap_or_else(gone);
-    let quantity = limit.quantity;
+    let gone = || Location { level: "plant", name: String::new(), thing: BTreeMap::new(), labels: BTreeMap::new() };
+    let mut location = Location::of(plant, cause).unwrap_or_else(gone);
+    let subject = &limit.subject;
     let only = [(limit.only_in_season, IN_SEASON), (limit.only_while_flowing, WHILE_FLOWING)];
     let only = Vec::from_iter(only.into_iter().filter(|(is_set, _)| *is_set).map(|(_, word)| word));
     let Coded { code, parameters } = coded!(alarm::RuleBroken {
         rule: name,
-        quantity: quantity.name(),
-        side: limit.side.name(),
-        limit: quantity.shown(limit.value),
-        clears_at: quantity.shown(limit.clears_at),
-        unit: quantity.unit(),
+        quantity: subject.name(),
+        side: side_word(limit),
+        limit: subject.shown(limit.value),
+        clears_at: subject.shown(limit.clears_at),
+        unit: subject.unit(),
+        state: subject.state(),
         duration_ms: limit.duration_ms,
         only: only.join(","),
-        level: subject.level,
-        name: subject.name,
+        level: location.level,
+        name: location.name,
         meters: cause.breaking,
         of_meters: cause.counted,
-        value: quantity.shown(cause.value)
+        value: subject.shown(cause.value)
     });
-    let measured = quantity_text(quantity);
-    let beyond = format!("{} {}", limit.side.name(), value_text(quantity, limit.value));
-    let value = value_text(quantity, cause.value);
-    let place = format!("{} {}", subject.level, subject.name);
+    let measured = subject_text(subject);
+    let breach = breach_text(limit);
+    let value = value_text(subject, cause.value);
+    let place = format!("{} {}", location.level, location.name);
     let Cause { breaking, counted, .. } = cause;
-    let (what, remedy) = if cause.scope.is_meter() {
-        (format!("{place}: {measured} is {value}, {beyond} (rule {name})"), "compare with the neighbours")
-    } else {
-        let place = place.trim_end();
-        let what =
-            format!("{place}: {measured} {beyond} at {breaking} of {counted} meters, about {value} (rule {name})");
-        (what, "check what these meters have in common")
+    let found = match (cause.scope.is_meter(), subject.state().is_empty()) {
+        (true, true) => format!("{measured} is {value}, {breach}"),
+        (true, false) => format!("{measured} {breach}"),
+        (false, true) => format!("{measured} {breach} at {breaking} of {counted} meters, about {value}"),
+        (false, false) => format!("{measured} {breach} at {breaking} of {counted} meters"),
     };
-    subject.thing.insert("rule".to_owned(), name.to_owned());
+    let what = format!("{}: {found} (rule {name})", place.trim_end());
+    let remedy = match subject {
+        Subject::Point { .. } | Subject::State { .. } => "compare with the device's other points",
+        Subject::Quantity(_) if cause.scope.is_meter() => "compare with the neighbours",
+        Subject::Quantity(_) => "check what these meters have in common",
+    };
+    location.thing.insert("rule".to_owned(), name.to_owned());
     Trouble {
         code,
-        thing: subject.thing,
+        thing: location.thing,
         severity: rule.severity,
         parameters: parameters.into_iter().collect(),
         what,
         remedy: format!("{remedy}; `hearth heat now` has the present values"),
         since: UnixMillis(cause.since),
         lines: Vec::new(),
-        place: selected_labels(rule).into_iter().chain(subject.labels).collect(),
+        place: selected_labels(rule).into_iter().chain(location.labels).collect(),
     }
 }
 

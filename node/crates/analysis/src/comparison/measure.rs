@@ -101,15 +101,14 @@ impl Measure {
 
 /// The values of a reading that can be compared.
 fn present_values(row: &ExportedRow) -> PresentValues {
-    let read = |quantity: Quantity| Quantity::ALL.into_iter().zip(row.values).find(|(known, _)| *known == quantity)?.1;
-    let mut extras = ExtraQuantity::ALL.into_iter().zip(row.extra_values);
+    let read = |number: u32| row.numbered_values().find(|it| it.quantity == number).map(|it| it.value);
     PresentValues {
-        supply: read(Quantity::SupplyTemp),
-        return_: read(Quantity::ReturnTemp),
-        difference: read(Quantity::TempDifference),
-        power: read(Quantity::Power),
-        flow: read(Quantity::Flow),
-        room: extras.find(|(known, _)| *known == ExtraQuantity::RoomTemp).and_then(|(_, value)| value),
+        supply: read(Quantity::SupplyTemp.number()),
+        return_: read(Quantity::ReturnTemp.number()),
+        difference: read(Quantity::TempDifference.number()),
+        power: read(Quantity::Power.number()),
+        flow: read(Quantity::Flow.number()),
+        room: read(ExtraQuantity::RoomTemp.number()),
         ..PresentValues::default()
     }
 }

@@ -5,6 +5,7 @@
 
 mod messages;
 mod rules;
+mod subjects;
 
 use alarms::notify::{Channel, Notice, Receipt};
 use base::clock::cluster_now;

@@ -1,17 +1,18 @@
 //! Alarm rules, their dry runs, and the curves of their alarms. A rule of a user with an area selects only meters of that area.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use alarms::rules::trial::Trial;
 use alarms::rules::wording::{condition, duration_text, limit_of, limit_of_alarm};
 use alarms::rules::{DURATION_MAX_MS, curve};
 use base::clock::cluster_now;
-use heat::limits::{Limit, Side};
-use heat::present::Quantity;
+use heat::limits::{Limit, Side, Subject};
 use imports::fields;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
+use protocol::meter::PointDescription;
 use raft_store::state::alarm_rules::AlarmRule;
 use raft_store::state::alarms::Severity;
 use raft_store::state::plant::Selector;
@@ -19,7 +20,7 @@ use raft_store::state::{Entry, State};
 use tonic::Status;
 
 use super::messages::{message, visible};
-use super::one_of;
+use super::{one_of, subjects};
 use crate::area::is_narrower;
 use crate::errors::{database_error, not_found};
 use crate::{Admin, run_blocking, selection};
@@ -34,16 +35,22 @@ impl Admin {
     ) -> Result<api::SetAlarmRuleReply, Status> {
         let name = fields::name(request.name.clone()).map_err(Message::invalid_argument)?;
         one_of("severity", &request.severity, &["", "warning", "critical"])?;
-        let limit = requested_limit(&request).map_err(Message::invalid_argument)?;
         let state = self.read().await?.state;
+        let selector = self.within_area(selection::selector(&state, &request.selector)?)?;
+        let points = self.points_of(&state, selector.clone()).await?;
+        let subject = subjects::named(&request.quantity, request.state.trim(), points);
+        let limit =
+            subject.and_then(|subject| requested_limit(&request, subject)).map_err(Message::invalid_argument)?;
         let calendar = &state.plant.calendar;
         if limit.only_in_season && calendar.yearly.is_none() && calendar.seasons.is_empty() {
             return Err(coded!(error::RuleWithoutSeason).failed_precondition());
         }
         state.alarm_rules.check_room(&name).map_err(|refused| refused.message().failed_precondition())?;
         let rule = AlarmRule {
-            selector: self.within_area(selection::selector(&state, &request.selector)?)?,
-            quantity: limit.quantity.name().to_owned(),
+            selector,
+            quantity: limit.subject.name().to_owned(),
+            point_unit: if let Subject::Point { unit, .. } = &limit.subject { unit.clone() } else { String::new() },
+            point_state: limit.subject.state().to_owned(),
             is_upper_limit: limit.side == Side::Above,
             limit: limit.value,
             clears_at: limit.clears_at,
@@ -56,8 +63,8 @@ impl Admin {
         };
         let replaced = state.alarm_rules.all.get(&name).filter(|known| self.sees_rule(known));
         let mut reply = api::SetAlarmRuleReply {
-            rule: rule_message(&state, &name, &rule).map(|rule| api::AlarmRule { open_alarms: 0, ..rule }),
-            replaces: replaced.and_then(|replaced| rule_message(&state, &name, replaced)),
+            rule: Some(api::AlarmRule { open_alarms: 0, ..rule_message(&state, &name, &rule) }),
+            replaces: replaced.map(|replaced| rule_message(&state, &name, replaced)),
             meters: selected_meters(Arc::clone(&state), rule.selector.clone()).await?,
             trial: None,
         };
@@ -75,10 +82,9 @@ impl Admin {
     ) -> Result<api::ListAlarmRulesReply, Status> {
         let state = self.read().await?.state;
         let rules = state.alarm_rules.all.iter().filter(|(_, rule)| self.sees_rule(rule));
-        let quantity = |it: Quantity| api::AlarmRuleQuantity { name: it.name().to_owned(), unit: it.unit().to_owned() };
         Ok(api::ListAlarmRulesReply {
-            rules: rules.filter_map(|(name, rule)| rule_message(&state, name, rule)).collect(),
-            quantities: Quantity::ALL.map(quantity).into(),
+            rules: rules.map(|(name, rule)| rule_message(&state, name, rule)).collect(),
+            quantities: subjects::listed(self.points_of(&state, None).await?),
         })
     }
 
@@ -104,6 +110,17 @@ impl Admin {
         };
         let mut session = self.reader.connect().await.map_err(database_error)?;
         curve::read(&mut session, &state, &alarm, limit, meters, cluster_now().0).await.map_err(database_error)
+    }
+
+    /// The named points of the meters that `selector` names.
+    async fn points_of(
+        &self,
+        state: &Arc<State>,
+        selector: Option<Selector>,
+    ) -> Result<BTreeSet<PointDescription>, Status> {
+        let state = Arc::clone(state);
+        let catalogue = self.catalogue.clone();
+        run_blocking(move || Ok(subjects::points(&state.registry, selector.as_ref(), &catalogue))).await
     }
 
     fn sees_rule(&self, rule: &AlarmRule) -> bool {
@@ -154,21 +171,21 @@ impl Admin {
     }
 }
 
-fn requested_limit(request: &api::SetAlarmRuleRequest) -> Result<Limit, Message> {
-    let quantity = Quantity::named(&request.quantity)?;
-    let (side, text) = match (request.below.trim(), request.above.trim()) {
-        (below, "") if !below.is_empty() => (Side::Below, below),
-        ("", above) if !above.is_empty() => (Side::Above, above),
+fn requested_limit(request: &api::SetAlarmRuleRequest, subject: Subject) -> Result<Limit, Message> {
+    let (side, text) = match (request.below.trim(), request.above.trim(), subject.state()) {
+        (below, "", "") if !below.is_empty() => (Side::Below, below),
+        ("", above, "") if !above.is_empty() => (Side::Above, above),
+        ("", "", state) if !state.is_empty() && request.clears_at.trim().is_empty() => (Side::Above, "0"),
         _ => return Err(coded!(error::LimitCountWrong)),
     };
-    let value = quantity.parse(text)?;
-    let clears_at = if request.clears_at.trim().is_empty() { value } else { quantity.parse(&request.clears_at)? };
+    let value = subject.parse(text)?;
+    let clears_at = if request.clears_at.trim().is_empty() { value } else { subject.parse(&request.clears_at)? };
     if side.is_beyond(clears_at, value) {
         return Err(coded!(error::ClearsBeyondLimit {
-            clears_at: quantity.shown(clears_at),
-            unit: quantity.unit(),
+            clears_at: subject.shown(clears_at),
+            unit: subject.unit(),
             side: side.name(),
-            limit: quantity.shown(value)
+            limit: subject.shown(value)
         }));
     }
     let duration_ms = request.duration_ms;
@@ -178,7 +195,7 @@ fn requested_limit(request: &api::SetAlarmRuleRequest) -> Result<Limit, Message>
     }
     let only_in_season = request.in_season;
     let only_while_flowing = request.while_flowing;
-    Ok(Limit { quantity, side, value, clears_at, duration_ms, only_in_season, only_while_flowing })
+    Ok(Limit { subject, side, value, clears_at, duration_ms, only_in_season, only_while_flowing })
 }
 
 async fn selected_meters(state: Arc<State>, selector: Option<Selector>) -> Result<u32, Status> {
@@ -190,11 +207,12 @@ async fn selected_meters(state: Arc<State>, selector: Option<Selector>) -> Resul
     .await
 }
 
-fn rule_message(state: &State, name: &str, rule: &AlarmRule) -> Option<api::AlarmRule> {
-    let limit = limit_of(rule)?;
-    let shown = |value| limit.quantity.shown(value).to_string();
+fn rule_message(state: &State, name: &str, rule: &AlarmRule) -> api::AlarmRule {
+    let limit = limit_of(rule);
+    let has_limit = rule.point_state.is_empty();
+    let shown = |value| if has_limit { limit.subject.shown(value).to_string() } else { String::new() };
     let on_side = |side| if limit.side == side { shown(limit.value) } else { String::new() };
-    Some(api::AlarmRule {
+    api::AlarmRule {
         name: name.to_owned(),
         selector: rule.selector.as_ref().map(Selector::to_string).unwrap_or_default(),
         quantity: rule.quantity.clone(),
@@ -205,19 +223,20 @@ fn rule_message(state: &State, name: &str, rule: &AlarmRule) -> Option<api::Alar
         severity: rule.severity.name().to_owned(),
         in_season: limit.only_in_season,
         while_flowing: limit.only_while_flowing,
-        unit: limit.quantity.unit().to_owned(),
+        unit: limit.subject.unit().to_owned(),
         condition: condition(&limit),
         set_by: rule.set_by.clone(),
         set_at: rule.set_at.0,
         open_alarms: state.alarms.open().filter(|(_, alarm)| alarm.trouble.rule() == Some(name)).count() as u32,
-    })
+        state: rule.point_state.clone(),
+    }
 }
 
 /// The audit text for setting the rule `name`, or for removing it where `rule` is `None`.
 pub fn act(state: &State, name: &str, rule: Option<&AlarmRule>) -> Message {
     let text = |rule: &AlarmRule| {
         let meters = rule.selector.as_ref().map_or_else(|| "all meters".to_owned(), Selector::to_string);
-        let condition = limit_of(rule).as_ref().map(condition).unwrap_or_default();
+        let condition = condition(&limit_of(rule));
         format!("{condition}, {}, for {meters}", rule.severity.name())
     };
     match (state.alarm_rules.all.get(name).map(text), rule.map(text)) {

@@ -44,7 +44,7 @@ impl Admin {
     pub(super) async fn heat_settings(&self, _: api::GetHeatSettingsRequest) -> Result<api::HeatSettings, Status> {
         let has_database = !self.config.mysql.endpoints.is_empty();
         let unit = if has_database { unit(&mut *self.heat_store().await?, "").await? } else { Unit::KWH };
-        Ok(api::HeatSettings { unit: unit.name().to_owned() })
+        Ok(api::HeatSettings { unit: unit.name().to_owned(), ..Default::default() })
     }
 
     pub(super) async fn change_heat_settings(&self, settings: api::HeatSettings) -> Result<api::HeatSettings, Status> {
@@ -58,7 +58,7 @@ impl Admin {
         store.begin().await.map_err(failed)?;
         store.set_heat_unit(unit).await.map_err(failed)?;
         self.record_and_commit(&mut store, act).await?;
-        Ok(api::HeatSettings { unit: unit.name().to_owned() })
+        Ok(api::HeatSettings { unit: unit.name().to_owned(), ..Default::default() })
     }
 
     pub(super) async fn request_analysis(&self, request: api::AnalyseRequest) -> Result<api::Analysis, Status> {

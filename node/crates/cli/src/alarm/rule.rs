@@ -29,15 +29,15 @@ Examples:
 }
 
 #[derive(Debug, Args)]
-#[command(group = clap::ArgGroup::new("limit").required(true).args(["below", "above"]))]
+#[command(group = clap::ArgGroup::new("limit").required(true).args(["below", "above", "state"]))]
 pub struct Rule {
     /// The name that its alarms show
     name: String,
     /// Its meters, such as station=S1,building=12*; without it all
     #[arg(long = "for", value_name = "SELECTOR")]
     selector: Option<String>,
-    /// supply_temp, return_temp, room_temp, radiator_temp or target_temp (°C), temp_difference (K), power (kW), flow (m³/h), humidity or
-    /// valve_percent (%)
+    /// A present value, such as supply_temp (°C), supply_pressure (bar), power (kW) or flow (m³/h), or the name of a point. A wrong one
+    /// is answered with all that there are
     #[arg(long)]
     quantity: String,
     /// A lower value breaks the rule. It is in the quantity's unit, or names another, as in '10 L/h'
@@ -46,6 +46,9 @@ pub struct Rule {
     /// A higher value breaks the rule
     #[arg(long, value_name = "VALUE", allow_hyphen_values = true)]
     above: Option<String>,
+    /// For a point with two states: the one that breaks the rule, such as stopped
+    #[arg(long = "is", value_name = "STATE", conflicts_with = "clears_at")]
+    state: Option<String>,
     /// The value at which an alarm ends; without it the limit
     #[arg(long, value_name = "VALUE", allow_hyphen_values = true)]
     clears_at: Option<String>,
@@ -78,6 +81,7 @@ impl From<Rule> for api::SetAlarmRuleRequest {
             quantity: rule.quantity,
             below: rule.below.unwrap_or_default(),
             above: rule.above.unwrap_or_default(),
+            state: rule.state.unwrap_or_default(),
             clears_at: rule.clears_at.unwrap_or_default(),
             duration_ms: rule.duration.unwrap_or_default(),
             severity: rule.severity,

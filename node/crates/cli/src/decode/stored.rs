@@ -109,9 +109,11 @@ fn words(reading: &Reading) -> String {
     let value = |(quantity, value, unit): (&str, i64, &str)| {
         value_text(&Value { quantity: quantity.to_owned(), value, unit: unit.to_owned() })
     };
+    let points = reading.points.iter().map(ToString::to_string);
     let valve = reading.valve.map(|valve| format!("valve={}", valve.name()));
     let doubts = Some(reading.quality.words().join("+")).filter(|doubts| !doubts.is_empty());
-    let parts = reading.values().map(value).chain(valve).chain(doubts.map(|doubts| format!("doubts={doubts}")));
+    let parts =
+        reading.values().map(value).chain(points).chain(valve).chain(doubts.map(|doubts| format!("doubts={doubts}")));
     let values = parts.collect::<Vec<_>>().join(", ");
     match (LineFault::of_reading(reading).map(LineFault::name), values.as_str()) {
         (None, _) => values,

@@ -99,7 +99,10 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
         Command::Show(args) => show(args, session, out).await,
         Command::Unit { unit } => {
             let settings = match unit {
-                Some(unit) => heat.set_heat_settings(api::HeatSettings { unit }).await.map_err(Failure::of_change),
+                Some(unit) => heat
+                    .set_heat_settings(api::HeatSettings { unit, ..Default::default() })
+                    .await
+                    .map_err(Failure::of_change),
                 None => heat.get_heat_settings(api::GetHeatSettingsRequest {}).await.map_err(Failure::of_read),
             };
             let settings = settings?.into_inner();

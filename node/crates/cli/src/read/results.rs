@@ -7,7 +7,7 @@ use client::output::Out;
 use discovery::found::{self, FoundMeter, RegisteredMeters};
 use protocol::api::admin as api;
 use protocol::codes::{Message, counted};
-use protocol::meter::{Address, Dialect, Reading, ValveState};
+use protocol::meter::{Address, Dialect, PointValue, Reading, ValveState};
 use serde_json::{Value, json};
 
 use crate::scan;
@@ -195,6 +195,7 @@ impl Results {
         fields.remove("known");
         let read = [
             ("values", json::message(&reading.map(values).unwrap_or_default())),
+            ("points", json::message(&reading.map(points).unwrap_or_default())),
             ("meter_time", json!(reading.and_then(|reading| reading.meter_time).map(|time| time.to_string()))),
             ("valve", json!(reading.and_then(|reading| reading.valve).map(ValveState::name))),
             ("doubts", json!(reading.map(|reading| reading.quality.words()).unwrap_or_default())),
@@ -216,6 +217,15 @@ fn values(reading: &Reading) -> Vec<api::Value> {
     reading.values().map(value).collect()
 }
 
+fn points(reading: &Reading) -> Vec<api::Point> {
+    reading.points.iter().cloned().map(Into::into).collect()
+}
+
+fn point_field(point: &PointValue) -> (String, String) {
+    let text = point.millionths.map_or_else(|| "no value".to_owned(), |_| format!("{} {}", point.text(), point.unit));
+    (point.name.clone(), text.trim_end().to_owned())
+}
+
 fn reading_fields(address: &Address, reading: &Reading) -> Vec<(String, String)> {
     let mut meter = FoundMeter::at(address);
     meter.add_reading(reading);
@@ -231,5 +241,7 @@ fn reading_fields(address: &Address, reading: &Reading) -> Vec<(String, String)>
         ("clock", reading.meter_time.map(|time| time.to_string()).unwrap_or_default()),
         ("doubts", reading.quality.words().join(", ")),
     ];
-    before.map(named).into_iter().chain(values(reading).iter().filter_map(value)).chain(after.map(named)).collect()
+    let values = values(reading);
+    let measured = values.iter().filter_map(value).chain(reading.points.iter().map(point_field));
+    before.map(named).into_iter().chain(measured).chain(after.map(named)).collect()
 }

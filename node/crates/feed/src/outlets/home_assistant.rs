@@ -1,7 +1,7 @@
 //! MQTT discovery for Home Assistant. Both messages are retained:
 //!
 //! ```text
-//!   homeassistant/device/hearth_CLUSTER_METER_ID/config   a device with a sensor for each quantity that the meter has
+//!   homeassistant/device/hearth_CLUSTER_METER_ID/config   a device with a sensor for each quantity and point that the meter has
 //!   TOPIC/state/METER_ID                                  its newest plausible reading
 //! ```
 //!
@@ -12,8 +12,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lists::reading_export::columns::utc_text;
 use mqtt::Message;
-use protocol::api::admin::ExportRow;
-use protocol::meter::Quality;
+use protocol::amount::Dimension;
+use protocol::api::admin::{ExportRow, Point};
+use protocol::meter::{Declaration, ExtraQuantity, POINT_ONE, Quality, Role};
 use raft_store::state::plant::Selector;
 use serde_json::{Map, Value, json};
 
@@ -33,41 +34,34 @@ const RESET_AFTER_MS: u64 = 86_400_000;
 const REGISTER: &str = "total_increasing";
 const MEASUREMENT: &str = "measurement";
 
-struct Sensor {
-    key: &'static str,
-    name: &'static str,
-    device_class: Option<&'static str>,
-    unit: &'static str,
-    state_class: &'static str,
-    value: fn(&ExportRow) -> Option<i64>,
-    /// Of the stored integer in one `unit`.
-    per_unit: f64,
+/// The quantities that `row` has and that are sensors, each with its value.
+fn sensors(row: &ExportRow) -> impl Iterator<Item = (&'static Declaration, i64)> {
+    let shown = Declaration::all().filter(|quantity| matches!(quantity.role, Role::Register | Role::Present));
+    shown.filter_map(|quantity| Some((quantity, row.value(quantity.number)?)))
 }
 
-macro_rules! sensors {
-    ($($key:literal, $name:literal: $class:expr, $unit:literal, $state:ident = $field:ident / $per_unit:literal;)+) => {
-        &[$(Sensor {
-            key: $key, name: $name, device_class: $class, unit: $unit, state_class: $state, value: |row| row.$field, per_unit: $per_unit,
-        }),+]
-    };
+fn device_class(quantity: &Declaration, row: &ExportRow) -> Option<&'static str> {
+    Some(match quantity.measure.dimension {
+        Dimension::Energy => "energy",
+        // What flows through a heat meter is no water that the home has used.
+        Dimension::Volume if row.energy_joule.or(row.cooling_energy_joule).is_some() => "volume",
+        Dimension::Volume => "water",
+        Dimension::Power => "power",
+        Dimension::Flow => "volume_flow_rate",
+        Dimension::Temperature => "temperature",
+        Dimension::Difference => "temperature_delta",
+        Dimension::Pressure => "pressure",
+        Dimension::Plain if quantity.number == ExtraQuantity::Humidity.number() => "humidity",
+        Dimension::Plain | Dimension::Duration => return None,
+    })
 }
 
-const SENSORS: &[Sensor] = sensors! {
-    "energy", "Energy": Some("energy"), "kWh", REGISTER = energy_joule / 3.6e6;
-    "cooling_energy", "Cooling energy": Some("energy"), "kWh", REGISTER = cooling_energy_joule / 3.6e6;
-    "volume", "Volume": Some("water"), "m³", REGISTER = volume_millilitre / 1e6;
-    "allocator_units", "Allocator units": None, "units", REGISTER = allocator_milli_units / 1e3;
-    "power", "Power": Some("power"), "kW", MEASUREMENT = power_milliwatt / 1e6;
-    "flow", "Flow": Some("volume_flow_rate"), "m³/h", MEASUREMENT = flow_millilitre_per_hour / 1e6;
-    "supply_temp", "Supply temperature": Some("temperature"), "°C", MEASUREMENT = supply_milli_celsius / 1e3;
-    "return_temp", "Return temperature": Some("temperature"), "°C", MEASUREMENT = return_milli_celsius / 1e3;
-    "temp_difference", "Temperature difference": Some("temperature_delta"), "K", MEASUREMENT = difference_millikelvin / 1e3;
-    "room_temp", "Room temperature": Some("temperature"), "°C", MEASUREMENT = room_milli_celsius / 1e3;
-    "radiator_temp", "Radiator temperature": Some("temperature"), "°C", MEASUREMENT = radiator_milli_celsius / 1e3;
-    "humidity", "Humidity": Some("humidity"), "%", MEASUREMENT = humidity_milli_percent / 1e3;
-    "target_temp", "Target temperature": Some("temperature"), "°C", MEASUREMENT = target_milli_celsius / 1e3;
-    "valve_position", "Valve position": None, "%", MEASUREMENT = valve_percent / 1.0;
-};
+/// The key of a point in the state. Home Assistant's keys are ASCII, so every other byte of its name is written in hexadecimal.
+fn point_key(point: &Point) -> String {
+    let written =
+        |byte: u8| if byte.is_ascii_alphanumeric() { char::from(byte).to_string() } else { format!("_{byte:02x}") };
+    format!("point_{}", String::from_iter(point.name.bytes().map(written)))
+}
 
 pub(super) struct HomeAssistant {
     feed: Feed,
@@ -148,10 +142,15 @@ fn follows(before: Option<&ExportRow>, row: &ExportRow) -> bool {
 
 fn state(row: &ExportRow) -> Value {
     let mut fields = Map::new();
-    for sensor in SENSORS {
-        let Some(value) = (sensor.value)(row) else { continue };
-        let is_known = sensor.state_class != REGISTER || value > 0;
-        fields.insert(sensor.key.to_owned(), is_known.then(|| value as f64 / sensor.per_unit).into());
+    for (quantity, value) in sensors(row) {
+        let is_known = quantity.role != Role::Register || value > 0;
+        let shown = value as f64 / f64::from(quantity.measure.shown.size);
+        fields.insert(quantity.export_name().to_owned(), is_known.then_some(shown).into());
+    }
+    for point in &row.points {
+        let number = point.millionths.map(|millionths| millionths as f64 / POINT_ONE as f64);
+        fields
+            .insert(point_key(point), if point.state.is_empty() { number.into() } else { point.state.clone().into() });
     }
     fields.insert("read_at".to_owned(), utc_text(row.read_at).into());
     fields.into()
@@ -171,14 +170,20 @@ fn configuration(id: &str, state_topic: &str, row: &ExportRow) -> Value {
         }
         (key.to_owned(), component)
     };
-    let sensor = |sensor: &Sensor| {
-        // What flows through a heat meter is no water that the home has used.
-        let is_circulating = sensor.key == "volume" && row.energy_joule.or(row.cooling_energy_joule).is_some();
-        let device_class = if is_circulating { Some("volume") } else { sensor.device_class };
-        let more = json!({ "device_class": device_class, "unit_of_measurement": sensor.unit, "state_class": sensor.state_class });
-        component(sensor.key, sensor.name, more)
+    let sensor = |(quantity, _): (&Declaration, i64)| {
+        let unit = Some(quantity.measure.shown.symbol).filter(|symbol| !symbol.is_empty()).unwrap_or("units");
+        let state_class = if quantity.role == Role::Register { REGISTER } else { MEASUREMENT };
+        let more = json!({ "device_class": device_class(quantity, row), "unit_of_measurement": unit, "state_class": state_class });
+        let [name, ..] = quantity.labels;
+        component(quantity.export_name(), name, more)
     };
-    let mut components: Map<_, _> = SENSORS.iter().filter(|sensor| (sensor.value)(row).is_some()).map(sensor).collect();
+    let point = |point: &Point| {
+        let unit = Some(&point.unit).filter(|unit| !unit.is_empty());
+        let more = json!({ "unit_of_measurement": unit, "state_class": point.state.is_empty().then_some(MEASUREMENT) });
+        component(&point_key(point), &point.name, more)
+    };
+    let measured = row.points.iter().filter(|point| point.millionths.is_some());
+    let mut components: Map<_, _> = sensors(row).map(sensor).chain(measured.map(point)).collect();
     components.extend([component(
         "read_at",
         "Read at",

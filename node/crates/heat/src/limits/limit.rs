@@ -1,6 +1,7 @@
 //! A rule's limit, and what one reading means for it.
 
-use crate::present::{PresentValues, Quantity};
+use super::subject::{JudgedValues, Subject};
+use crate::present::Quantity;
 
 /// Less than this passes a closed valve, and does not keep a pipe warm, mL/h.
 const FLOWING_ABOVE: i64 = 5_000;
@@ -29,10 +30,10 @@ impl Side {
     }
 }
 
-/// The condition of a rule. Values are in the quantity's fixed unit.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+/// The condition of a rule. Values are the integers of its subject.
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Limit {
-    pub quantity: Quantity,
+    pub subject: Subject,
     pub side: Side,
     pub value: i64,
     /// An alarm ends at this value, which is not beyond `value`.
@@ -43,19 +44,19 @@ pub struct Limit {
 }
 
 /// What a rule needs of a reading.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct Reading {
-    pub values: PresentValues,
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Reading<'r> {
+    pub values: &'r JudgedValues,
     /// Whether the volume register has risen since the reading before; `None` without both values.
     pub has_volume_risen: Option<bool>,
     pub is_in_season: bool,
 }
 
-impl Reading {
+impl Reading<'_> {
     /// Whether water flows: by the flow, or else the volume, or else the power.
     fn is_flowing(&self) -> Option<bool> {
-        let by_flow = self.values.valid(Quantity::Flow).map(|flow| flow.abs() > FLOWING_ABOVE);
-        by_flow.or(self.has_volume_risen).or_else(|| Some(self.values.valid(Quantity::Power)? != 0))
+        let by_flow = self.values.present.valid(Quantity::Flow).map(|flow| flow.abs() > FLOWING_ABOVE);
+        by_flow.or(self.has_volume_risen).or_else(|| Some(self.values.present.valid(Quantity::Power)? != 0))
     }
 }
 
@@ -75,11 +76,11 @@ pub enum Verdict {
 }
 
 impl Limit {
-    pub fn judge(&self, reading: &Reading) -> Verdict {
+    pub fn judge(&self, reading: &Reading<'_>) -> Verdict {
         if self.only_in_season && !reading.is_in_season {
             return Verdict::Clears;
         }
-        let Some(value) = reading.values.valid(self.quantity) else { return Verdict::Unknown };
+        let Some(value) = self.subject.value(reading.values) else { return Verdict::Unknown };
         if !self.side.is_beyond(value, self.clears_at) {
             return Verdict::Clears;
         }

@@ -9,12 +9,14 @@ mod limit;
 mod places;
 mod replay;
 mod standing;
+mod subject;
 
 pub use breach::Breach;
 pub use limit::{Limit, Reading, Side, Verdict};
 pub use places::{Path, PlaceTree, STATION, Scope};
 pub use replay::{Episode, Judged, replay};
 pub use standing::{Cause, Standing, WITHHELD_MAX};
+pub use subject::{JudgedValues, Subject, factor};
 
 #[cfg(test)]
 mod tests;

@@ -8,8 +8,10 @@ use super::*;
 use crate::present::{PresentValues, Quantity};
 use crate::{HOUR, MINUTE};
 
+type Reading = super::Reading<'static>;
+
 const COLD_SUPPLY: Limit = Limit {
-    quantity: Quantity::SupplyTemp,
+    subject: Subject::Quantity(protocol::meter::Quantity::SupplyTemp.declaration()),
     side: Side::Below,
     value: 50_000,
     clears_at: 55_000,
@@ -19,7 +21,8 @@ const COLD_SUPPLY: Limit = Limit {
 };
 
 fn reading(supply: Option<i64>, flow: Option<i64>) -> Reading {
-    let values = PresentValues { supply, flow, ..PresentValues::default() };
+    let present = PresentValues { supply, flow, ..PresentValues::default() };
+    let values = Box::leak(Box::new(JudgedValues { present, ..JudgedValues::default() }));
     Reading { values, has_volume_risen: None, is_in_season: true }
 }
 

@@ -1,4 +1,5 @@
-//! The names of the sheets and columns of workbooks. Those of places are in the catalogue of codes.
+//! The names of the sheets and columns of workbooks. Those of places are in the catalogue of codes, and a quantity has its
+//! label unless it was released with another heading.
 
 /// In English, Chinese and German.
 pub(super) const HEADINGS: &[[&str; 3]] = &[
@@ -16,33 +17,17 @@ pub(super) const HEADINGS: &[[&str; 3]] = &[
     ["slot", "应抄时刻", "Termin"],
     ["kind", "类型", "Art"],
     ["read_at", "抄表时间", "Ablesezeit"],
-    ["energy", "热量", "Energie"],
-    ["cooling_energy", "冷量", "Kälteenergie"],
-    ["volume", "累计流量", "Volumen"],
-    ["power", "功率", "Leistung"],
     ["flow", "瞬时流量", "Durchfluss"],
     ["supply_temp", "供水温度", "Vorlauf"],
     ["return_temp", "回水温度", "Rücklauf"],
-    ["temp_difference", "温差", "Spreizung"],
-    ["operating_time", "运行时间", "Betriebszeit"],
-    ["on_time", "工作时间", "Einschaltzeit"],
-    ["error_flags", "故障标志", "Fehlerbits"],
     ["meter_time", "表内时钟", "Zähleruhr"],
     ["valve", "阀门", "Ventil"],
     ["quality", "质量代码", "Qualitätscode"],
     ["quality_words", "质量标志", "Qualitätshinweise"],
     ["missed", "缺抄原因", "Ausfallgrund"],
     ["labels", "标签", "Labels"],
-    ["allocator_units", "分配计读数", "Verbrauchseinheiten"],
-    ["room_temp", "室温", "Raumtemperatur"],
-    ["radiator_temp", "散热器温度", "Heizkörpertemperatur"],
-    ["humidity", "湿度", "Luftfeuchte"],
-    ["due_energy", "结算日热量", "Stichtagsenergie"],
-    ["due_cooling_energy", "结算日冷量", "Stichtagskälte"],
-    ["due_volume", "结算日累计流量", "Stichtagsvolumen"],
-    ["due_allocator_units", "结算日分配计读数", "Stichtagseinheiten"],
-    ["target_temp", "设定温度", "Solltemperatur"],
     ["valve_position", "阀门开度", "Ventilstellung"],
+    ["points", "测点", "Messpunkte"],
     ["due_date", "结算日", "Stichtag"],
     // the report of a day
     ["not read", "未抄到", "Nicht abgelesen"],
@@ -121,8 +106,6 @@ pub(super) const HEADINGS: &[[&str; 3]] = &[
     ["co2_cost", "CO2 费用", "CO2-Kosten"],
     ["labour", "人工费", "Lohnanteil"],
     ["building_co2_landlord", "楼栋 CO2 费用（出租方）", "CO2-Kosten des Vermieters für das Gebäude"],
-    ["supply_temp_volume", "供水温度体积积", "Volumen mal Vorlauftemperatur"],
-    ["return_temp_volume", "回水温度体积积", "Volumen mal Rücklauftemperatur"],
     ["all_quantity", "总数量", "Gesamtmenge"],
     ["counter", "项目", "Messgröße"],
     ["metered_kwh", "计量 [kWh]", "Gemessen [kWh]"],

@@ -8,6 +8,7 @@ mod tests;
 use headings::HEADINGS;
 use jiff::civil::Date;
 use protocol::codes::{Words, words};
+use protocol::meter::Declaration;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Language {
@@ -47,8 +48,9 @@ impl Language {
     /// Of a column or a sheet. A unit or a zone may follow the name, as in `energy [kWh]`.
     pub fn heading(self, english: &str) -> String {
         let (name, unit) = english.split_at(english.find(" [").unwrap_or(english.len()));
-        let known = HEADINGS.iter().find(|[known, ..]| *known == name);
-        known.map_or_else(|| self.word(words::LEVEL_NAMES, name), |texts| self.pick(*texts)).to_owned() + unit
+        let of_quantity = || Declaration::named(name).map(|it| [it.name, it.labels[1], it.labels[2]]);
+        let known = HEADINGS.iter().copied().find(|[known, ..]| *known == name).or_else(of_quantity);
+        known.map_or_else(|| self.word(words::LEVEL_NAMES, name), |texts| self.pick(texts)).to_owned() + unit
     }
 
     pub(crate) fn word<'a>(self, words: &Words, keyword: &'a str) -> &'a str {

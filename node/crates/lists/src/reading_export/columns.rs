@@ -5,24 +5,60 @@
 
 use std::borrow::Cow;
 use std::fmt;
+use std::ops::RangeInclusive;
+use std::sync::LazyLock;
 
 use jiff::tz::TimeZone;
-use protocol::api::admin::ExportRow;
+use protocol::amount::Dimension;
+use protocol::api::admin::{ExportRow, Point};
 use protocol::codes::words::{READING_KINDS, VALVE_STATES};
-use protocol::meter::Quality;
+use protocol::meter::{Declaration, PointValue, Quality};
 
 use crate::language::Language;
 
 #[derive(Debug)]
 pub struct Column {
-    header: &'static str,
-    pub cell: for<'r> fn(&'r ExportRow) -> Cell<'r>,
+    header: String,
+    source: Source,
+}
+
+/// Where the cells of a column come from.
+#[derive(Debug, Clone, Copy)]
+enum Source {
+    /// The names of the format and of the field are for the console.
+    #[cfg_attr(not(test), expect(dead_code, reason = "only the test that writes the console's table reads them"))]
+    Field {
+        cell: for<'r> fn(&'r ExportRow) -> Cell<'r>,
+        format: &'static str,
+        field: &'static str,
+    },
+    Quantity(&'static Declaration),
 }
 
 impl Column {
+    fn of_quantity(quantity: &'static Declaration) -> Self {
+        let header = match quantity.measure.ascii {
+            "" => quantity.export_name().to_owned(),
+            unit => format!("{} [{unit}]", quantity.export_name()),
+        };
+        Self { header, source: Source::Quantity(quantity) }
+    }
+
+    pub fn cell<'r>(&self, row: &'r ExportRow) -> Cell<'r> {
+        match self.source {
+            Source::Field { cell, .. } => cell(row),
+            Source::Quantity(quantity) if quantity.measure.dimension == Dimension::Energy => {
+                kwh(row.value(quantity.number))
+            }
+            Source::Quantity(quantity) => {
+                scaled(row.value(quantity.number), quantity.measure.shown.size.ilog10() as u8)
+            }
+        }
+    }
+
     /// Its cell, with words in place of codes.
     pub(super) fn worded<'r>(&self, row: &'r ExportRow, language: Language) -> Cell<'r> {
-        match (self.header, (self.cell)(row)) {
+        match (self.header.as_str(), self.cell(row)) {
             ("kind", _) => text(language.word(READING_KINDS, &row.kind)),
             ("valve", _) => text(language.word(VALVE_STATES, &row.valve)),
             ("quality_words", Cell::Text(flags)) => Cell::Text(language.flags(&flags, "+").into()),
@@ -53,71 +89,70 @@ pub struct Decimal {
 /// Stands for the export's time zone in the name of a column.
 const ZONE: &str = "[ZONE]";
 
-/// `"header": format(field)`. A test writes this table for the console, too.
-macro_rules! columns {
-    ($($header:literal: $format:ident($field:ident),)+) => {
-        const COLUMNS: &[Column] = &[$(Column { header: $header, cell: |row| columns!($format row.$field) }),+];
-        #[cfg(test)]
-        const SOURCES: &[[&str; 3]] = &[$([$header, stringify!($format), stringify!($field)]),+];
+/// The column `"header": format(field)`.
+macro_rules! field {
+    ($header:literal: $format:ident($field:ident)) => {
+        Column {
+            header: $header.to_owned(),
+            source: Source::Field { cell: |row| field!($format row.$field), format: stringify!($format), field: stringify!($field) },
+        }
     };
     (text $value:expr) => { text(&$value) };
     (utc $value:expr) => { Cell::Utc($value) };
     (local $value:expr) => { Cell::Local($value) };
-    (kwh $value:expr) => { kwh($value) };
-    (millionths $value:expr) => { scaled($value, 6) };
-    (thousandths $value:expr) => { scaled($value, 3) };
     (whole $value:expr) => { scaled($value.map(i64::from), 0) };
     (id $value:expr) => { Cell::Number(Decimal { units: $value.into(), digits: 0 }) };
     (flags $value:expr) => { quality_words($value).map_or(Cell::Empty, |words| Cell::Text(words.into())) };
+    (points $value:expr) => { points_text(&$value).map_or(Cell::Empty, |points| Cell::Text(points.into())) };
 }
 
-columns! {
-    "meter": text(meter),
-    "line": text(line),
-    "slot [UTC]": utc(slot),
-    "slot [ZONE]": local(slot),
-    "kind": text(kind),
-    "read_at [UTC]": utc(read_at),
-    "read_at [ZONE]": local(read_at),
-    "energy [kWh]": kwh(energy_joule),
-    "cooling_energy [kWh]": kwh(cooling_energy_joule),
-    "volume [m3]": millionths(volume_millilitre),
-    "power [kW]": millionths(power_milliwatt),
-    "flow [m3/h]": millionths(flow_millilitre_per_hour),
-    "supply_temp [degC]": thousandths(supply_milli_celsius),
-    "return_temp [degC]": thousandths(return_milli_celsius),
-    "temp_difference [K]": thousandths(difference_millikelvin),
-    "operating_time [s]": whole(operating_seconds),
-    "on_time [s]": whole(on_seconds),
-    "error_flags": whole(error_flags),
-    "meter_time": text(meter_time),
-    "valve": text(valve),
-    "quality": whole(quality),
-    "quality_words": flags(quality),
-    "missed": text(missed),
-    "region": text(region),
-    "station": text(station),
-    "community": text(community),
-    "building": text(building),
-    "unit": text(unit),
-    "household": text(household),
-    "labels": text(labels),
-    "allocator_units": thousandths(allocator_milli_units),
-    "room_temp [degC]": thousandths(room_milli_celsius),
-    "radiator_temp [degC]": thousandths(radiator_milli_celsius),
-    "humidity [%]": thousandths(humidity_milli_percent),
-    "due_energy [kWh]": kwh(due_energy_joule),
-    "due_cooling_energy [kWh]": kwh(due_cooling_energy_joule),
-    "due_volume [m3]": millionths(due_volume_millilitre),
-    "due_allocator_units": thousandths(due_allocator_milli_units),
-    "target_temp [degC]": thousandths(target_milli_celsius),
-    "valve_position [%]": whole(valve_percent),
-    "due_date": text(due_date),
-    "identity": text(identity),
-    "meter_id": id(meter_id),
-    "supply_temp_volume [m3*degC]": thousandths(supply_litre_celsius),
-    "return_temp_volume [m3*degC]": thousandths(return_litre_celsius),
+/// The numbers of the quantities whose columns stand together. Each group came with another release, and the last is open.
+pub(super) const QUANTITY_GROUPS: [RangeInclusive<u32>; 4] = [1..=11, 12..=21, 22..=23, 24..=u32::MAX];
+
+/// The quantities with these numbers.
+pub(super) fn quantities(numbers: RangeInclusive<u32>) -> impl Iterator<Item = &'static Declaration> {
+    Declaration::all().filter(move |quantity| numbers.contains(&quantity.number))
 }
+
+/// All columns. Released ones keep their places, so a new quantity comes last. A test writes this table for the console, too.
+static COLUMNS: LazyLock<Vec<Column>> = LazyLock::new(|| {
+    let [in_columns, of_rooms, sums, later] =
+        QUANTITY_GROUPS.map(|numbers| quantities(numbers).map(Column::of_quantity));
+    let mut columns = vec![
+        field!("meter": text(meter)),
+        field!("line": text(line)),
+        field!("slot [UTC]": utc(slot)),
+        field!("slot [ZONE]": local(slot)),
+        field!("kind": text(kind)),
+        field!("read_at [UTC]": utc(read_at)),
+        field!("read_at [ZONE]": local(read_at)),
+    ];
+    columns.extend(in_columns);
+    columns.extend([
+        field!("meter_time": text(meter_time)),
+        field!("valve": text(valve)),
+        field!("quality": whole(quality)),
+        field!("quality_words": flags(quality)),
+        field!("missed": text(missed)),
+        field!("region": text(region)),
+        field!("station": text(station)),
+        field!("community": text(community)),
+        field!("building": text(building)),
+        field!("unit": text(unit)),
+        field!("household": text(household)),
+        field!("labels": text(labels)),
+    ]);
+    columns.extend(of_rooms);
+    columns.extend([
+        field!("due_date": text(due_date)),
+        field!("identity": text(identity)),
+        field!("meter_id": id(meter_id)),
+    ]);
+    columns.extend(sums);
+    columns.push(field!("points": points(points)));
+    columns.extend(later);
+    columns
+});
 
 /// The columns with their names. Those for local times are left out where the zone is UTC.
 pub fn columns(zone: &TimeZone) -> Vec<(String, &'static Column)> {
@@ -130,6 +165,12 @@ pub fn columns(zone: &TimeZone) -> Vec<(String, &'static Column)> {
 /// `low-battery+jump`; `None` where the reading has no marks.
 pub fn quality_words(quality: Option<u32>) -> Option<String> {
     quality.filter(|marks| *marks != 0).map(|marks| Quality(marks).words().join("+"))
+}
+
+/// `S1=10.52 °C;S2=;R2=on`; `None` where the reading has no points.
+pub(super) fn points_text(points: &[Point]) -> Option<String> {
+    let texts = Vec::from_iter(points.iter().map(|point| PointValue::from(point.clone()).to_string()));
+    (!texts.is_empty()).then(|| texts.join(";"))
 }
 
 fn text(text: &str) -> Cell<'_> {
@@ -218,12 +259,20 @@ mod tests {
             let first = words.next().expect("a word").to_owned();
             words.fold(first, |name, word| name + &word[..1].to_uppercase() + &word[1..])
         };
-        let column = |[header, format, field]: &[&str; 3]| format!("  [{header:?}, {format:?}, {:?}],\n", camel(field));
+        let column = |Column { header, source }: &Column| {
+            let (format, field) = match *source {
+                Source::Field { format, field, .. } => (format!("{format:?}"), field),
+                Source::Quantity(it) if it.measure.dimension == Dimension::Energy => ("\"kwh\"".to_owned(), it.field),
+                Source::Quantity(it) => (it.measure.shown.size.ilog10().to_string(), it.field),
+            };
+            format!("  [{header:?}, {format}, {:?}],\n", camel(field))
+        };
         let flags: Vec<_> = (0..32).map(|bit| Quality(1 << bit).words().concat()).collect();
         let text = format!(
             "// Written by a test of node/crates/lists/src/reading_export/columns.rs with UPDATE_DOCS=1.\n\
+             /** The heading, the format or the decimals of the stored integer, and the field. */\n\
              export const COLUMNS = [\n{}] as const;\n\n/** By their bits. */\nexport const FLAGS = {flags:?};\n",
-            SOURCES.iter().map(column).collect::<String>()
+            COLUMNS.iter().map(column).collect::<String>()
         );
         let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../console/src/codes/generated/exportColumns.ts");
         if std::env::var_os("UPDATE_DOCS").is_some() {

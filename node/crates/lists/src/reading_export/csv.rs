@@ -19,7 +19,7 @@ pub fn write_rows(out: impl Write, zone: &TimeZone, rows: &[ExportRow]) -> io::R
     let mut csv = CsvWriter::with_line_feeds(out);
     let columns = columns(zone);
     for row in rows {
-        csv.row(columns.iter().map(|(_, column)| match (column.cell)(row) {
+        csv.row(columns.iter().map(|(_, column)| match column.cell(row) {
             Cell::Empty => "".into(),
             Cell::Text(text) => text,
             Cell::Utc(at) => utc_text(at).into(),

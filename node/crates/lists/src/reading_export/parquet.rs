@@ -13,60 +13,51 @@ use parquet::file::properties::WriterProperties;
 use parquet::file::writer::SerializedFileWriter;
 use parquet::schema::parser::parse_message_type;
 use protocol::api::admin::ExportRow;
+use protocol::meter::Declaration;
 
-use super::columns::quality_words;
+use super::columns::{QUANTITY_GROUPS, points_text, quality_words, quantities};
 use crate::local_time::local_ms;
 
 /// Rows of a row group: so many are kept in memory.
 pub const GROUP_ROWS: usize = 50_000;
 
-const SCHEMA: &str = "message reading {
-  REQUIRED BYTE_ARRAY meter (UTF8);
-  REQUIRED BYTE_ARRAY line (UTF8);
-  REQUIRED INT64 slot (TIMESTAMP(MILLIS,true));
-  OPTIONAL INT64 slot_local (TIMESTAMP(MILLIS,false));
-  REQUIRED BYTE_ARRAY kind (UTF8);
-  REQUIRED INT64 read_at (TIMESTAMP(MILLIS,true));
-  OPTIONAL INT64 read_at_local (TIMESTAMP(MILLIS,false));
-  OPTIONAL INT64 energy_joule;
-  OPTIONAL INT64 cooling_energy_joule;
-  OPTIONAL INT64 volume_millilitre;
-  OPTIONAL INT64 power_milliwatt;
-  OPTIONAL INT64 flow_millilitre_per_hour;
-  OPTIONAL INT64 supply_milli_celsius;
-  OPTIONAL INT64 return_milli_celsius;
-  OPTIONAL INT64 difference_millikelvin;
-  OPTIONAL INT64 operating_seconds;
-  OPTIONAL INT64 on_seconds;
-  OPTIONAL INT64 error_flags;
-  OPTIONAL BYTE_ARRAY meter_time (UTF8);
-  OPTIONAL BYTE_ARRAY valve (UTF8);
-  OPTIONAL INT32 quality (INTEGER(32,false));
-  OPTIONAL BYTE_ARRAY quality_words (UTF8);
-  OPTIONAL BYTE_ARRAY missed (UTF8);
-  OPTIONAL BYTE_ARRAY region (UTF8);
-  OPTIONAL BYTE_ARRAY station (UTF8);
-  OPTIONAL BYTE_ARRAY community (UTF8);
-  OPTIONAL BYTE_ARRAY building (UTF8);
-  OPTIONAL BYTE_ARRAY unit (UTF8);
-  OPTIONAL BYTE_ARRAY household (UTF8);
-  OPTIONAL BYTE_ARRAY labels (UTF8);
-  OPTIONAL INT64 allocator_milli_units;
-  OPTIONAL INT64 room_milli_celsius;
-  OPTIONAL INT64 radiator_milli_celsius;
-  OPTIONAL INT64 humidity_milli_percent;
-  OPTIONAL INT64 due_energy_joule;
-  OPTIONAL INT64 due_cooling_energy_joule;
-  OPTIONAL INT64 due_volume_millilitre;
-  OPTIONAL INT64 due_allocator_milli_units;
-  OPTIONAL INT64 target_milli_celsius;
-  OPTIONAL INT64 valve_percent;
-  OPTIONAL BYTE_ARRAY due_date (UTF8);
-  OPTIONAL BYTE_ARRAY identity (UTF8);
-  REQUIRED INT64 meter_id;
-  OPTIONAL INT64 supply_litre_celsius;
-  OPTIONAL INT64 return_litre_celsius;
-}";
+/// The schema, in the order of [`fields`]. Released columns keep their places, so a new quantity comes last.
+fn schema() -> String {
+    let column = |quantity: &Declaration| format!("OPTIONAL INT64 {};", quantity.field);
+    let [in_columns, of_rooms, sums, later] =
+        QUANTITY_GROUPS.map(|numbers| String::from_iter(quantities(numbers).map(column)));
+    format!(
+        "message reading {{
+          REQUIRED BYTE_ARRAY meter (UTF8);
+          REQUIRED BYTE_ARRAY line (UTF8);
+          REQUIRED INT64 slot (TIMESTAMP(MILLIS,true));
+          OPTIONAL INT64 slot_local (TIMESTAMP(MILLIS,false));
+          REQUIRED BYTE_ARRAY kind (UTF8);
+          REQUIRED INT64 read_at (TIMESTAMP(MILLIS,true));
+          OPTIONAL INT64 read_at_local (TIMESTAMP(MILLIS,false));
+          {in_columns}
+          OPTIONAL BYTE_ARRAY meter_time (UTF8);
+          OPTIONAL BYTE_ARRAY valve (UTF8);
+          OPTIONAL INT32 quality (INTEGER(32,false));
+          OPTIONAL BYTE_ARRAY quality_words (UTF8);
+          OPTIONAL BYTE_ARRAY missed (UTF8);
+          OPTIONAL BYTE_ARRAY region (UTF8);
+          OPTIONAL BYTE_ARRAY station (UTF8);
+          OPTIONAL BYTE_ARRAY community (UTF8);
+          OPTIONAL BYTE_ARRAY building (UTF8);
+          OPTIONAL BYTE_ARRAY unit (UTF8);
+          OPTIONAL BYTE_ARRAY household (UTF8);
+          OPTIONAL BYTE_ARRAY labels (UTF8);
+          {of_rooms}
+          OPTIONAL BYTE_ARRAY due_date (UTF8);
+          OPTIONAL BYTE_ARRAY identity (UTF8);
+          REQUIRED INT64 meter_id;
+          {sums}
+          OPTIONAL BYTE_ARRAY points (UTF8);
+          {later}
+        }}"
+    )
+}
 
 pub struct ParquetWriter<W: Write> {
     file: SerializedFileWriter<W>,
@@ -101,7 +92,7 @@ impl ParquetWriter<Vec<u8>> {
 
 impl<W: Write + Send> ParquetWriter<W> {
     pub fn new(file: W, zone: &TimeZone) -> Result<Self> {
-        let schema = Arc::new(parse_message_type(SCHEMA)?);
+        let schema = Arc::new(parse_message_type(&schema())?);
         let created_by = format!("hearth {}", env!("CARGO_PKG_VERSION"));
         let metadata = vec![KeyValue::new("hearth.zone".to_owned(), zone.iana_name().unwrap_or("UTC").to_owned())];
         let properties = WriterProperties::builder().set_compression(Compression::SNAPPY).set_created_by(created_by);
@@ -152,11 +143,14 @@ impl<W: Write + Send> ParquetWriter<W> {
     }
 }
 
-/// In the order of [`SCHEMA`].
-fn fields<'r>(row: &'r ExportRow, zone: &TimeZone) -> Result<[Field<'r>; 45]> {
+/// In the order of [`schema`].
+fn fields<'r>(row: &'r ExportRow, zone: &TimeZone) -> Result<Vec<Field<'r>>> {
     let text = |text: &'r str| Field::Text(Cow::Borrowed(text));
     let optional = |words: &'r str| if words.is_empty() { Field::Nothing } else { text(words) };
-    Ok([
+    let value = |quantity: &Declaration| Field::Long(row.value(quantity.number));
+    let [in_columns, of_rooms, sums, later] = QUANTITY_GROUPS.map(|numbers| quantities(numbers).map(value));
+    let mut fields = Vec::with_capacity(64);
+    fields.extend([
         text(&row.meter),
         text(&row.line),
         Field::Long(Some(i64::try_from(row.slot)?)),
@@ -164,17 +158,9 @@ fn fields<'r>(row: &'r ExportRow, zone: &TimeZone) -> Result<[Field<'r>; 45]> {
         text(&row.kind),
         Field::Long(Some(i64::try_from(row.read_at)?)),
         Field::Long(local_ms(zone, row.read_at)),
-        Field::Long(row.energy_joule),
-        Field::Long(row.cooling_energy_joule),
-        Field::Long(row.volume_millilitre),
-        Field::Long(row.power_milliwatt),
-        Field::Long(row.flow_millilitre_per_hour),
-        Field::Long(row.supply_milli_celsius),
-        Field::Long(row.return_milli_celsius),
-        Field::Long(row.difference_millikelvin),
-        Field::Long(row.operating_seconds),
-        Field::Long(row.on_seconds),
-        Field::Long(row.error_flags),
+    ]);
+    fields.extend(in_columns);
+    fields.extend([
         optional(&row.meter_time),
         optional(&row.valve),
         Field::Bits(row.quality),
@@ -187,22 +173,13 @@ fn fields<'r>(row: &'r ExportRow, zone: &TimeZone) -> Result<[Field<'r>; 45]> {
         optional(&row.unit),
         optional(&row.household),
         optional(&row.labels),
-        Field::Long(row.allocator_milli_units),
-        Field::Long(row.room_milli_celsius),
-        Field::Long(row.radiator_milli_celsius),
-        Field::Long(row.humidity_milli_percent),
-        Field::Long(row.due_energy_joule),
-        Field::Long(row.due_cooling_energy_joule),
-        Field::Long(row.due_volume_millilitre),
-        Field::Long(row.due_allocator_milli_units),
-        Field::Long(row.target_milli_celsius),
-        Field::Long(row.valve_percent),
-        optional(&row.due_date),
-        optional(&row.identity),
-        Field::Long(Some(i64::try_from(row.meter_id)?)),
-        Field::Long(row.supply_litre_celsius),
-        Field::Long(row.return_litre_celsius),
-    ])
+    ]);
+    fields.extend(of_rooms);
+    fields.extend([optional(&row.due_date), optional(&row.identity), Field::Long(Some(i64::try_from(row.meter_id)?))]);
+    fields.extend(sums);
+    fields.push(points_text(&row.points).map_or(Field::Nothing, |points| Field::Text(points.into())));
+    fields.extend(later);
+    Ok(fields)
 }
 
 impl Field<'_> {

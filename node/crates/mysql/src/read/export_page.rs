@@ -2,8 +2,8 @@
 
 use archive::Reading;
 use mysql_async::{Row, Value};
-use protocol::meter::Quantity;
-use protocol::wmbus::ExtraQuantity;
+use protocol::api::peer::SpooledValue;
+use protocol::meter::{PointValue, Quantity};
 use sql::connection::{DatabaseError, Session, as_ms, cell, millis, moment};
 
 use super::export_spans::ExportSpan;
@@ -25,8 +25,9 @@ pub struct ExportedRow {
     pub line_id: u64,
     /// The values, in the order of [`Quantity::ALL`].
     pub values: [Option<i64>; Quantity::ALL.len()],
-    /// In the order of [`ExtraQuantity::ALL`].
-    pub extra_values: [Option<i64>; ExtraQuantity::ALL.len()],
+    /// Those that have no column, numbered as in a spool record.
+    pub extra_values: Vec<SpooledValue>,
+    pub points: Vec<PointValue>,
     /// Of the values of a due date.
     pub due_date: String,
     /// The identity in the answer; of a missed slot, that of the meter that answered instead.
@@ -46,8 +47,17 @@ impl ExportedRow {
         SlotKey { meter: self.meter_id, slot: self.slot, kind: self.kind }
     }
 
+    /// Each value with the number of its quantity.
+    pub fn numbered_values(&self) -> impl Iterator<Item = SpooledValue> {
+        let numbered = |(quantity, value): (Quantity, Option<i64>)| {
+            Some(SpooledValue { quantity: quantity.number(), value: value? })
+        };
+        Quantity::ALL.into_iter().zip(self.values).filter_map(numbered).chain(self.extra_values.iter().copied())
+    }
+
     fn set_extra(&mut self, extra: &Extra) {
-        self.extra_values = ExtraQuantity::ALL.map(|quantity| extra.get(quantity.name())?.as_i64());
+        self.extra_values = extra::values(extra);
+        self.points = extra::points(extra);
         self.due_date = extra::due_date(extra);
     }
 }

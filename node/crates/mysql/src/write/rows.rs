@@ -47,19 +47,16 @@ struct ReadingCells<'r> {
 }
 
 /// The columns of [`Quantity::ALL`].
-pub const QUANTITIES: [&str; Quantity::ALL.len()] = [
-    "energy_joule",
-    "cooling_energy_joule",
-    "volume_millilitre",
-    "power_milliwatt",
-    "flow_millilitre_per_hour",
-    "supply_milli_celsius",
-    "return_milli_celsius",
-    "difference_millikelvin",
-    "operating_seconds",
-    "on_seconds",
-    "error_flags",
-];
+#[expect(clippy::indexing_slicing, reason = "it is evaluated by the compiler")]
+pub const QUANTITIES: [&str; Quantity::ALL.len()] = {
+    let mut columns = [""; Quantity::ALL.len()];
+    let mut index = 0;
+    while index < columns.len() {
+        columns[index] = Quantity::ALL[index].declaration().field;
+        index += 1;
+    }
+    columns
+};
 
 const BEFORE_QUANTITIES: [&str; 7] = ["meter_id", "slot", "kind", "read_at", "node_id", "line_id", "epoch"];
 /// `extra` has to be the last: for MySQL the statement that loads a file converts it.

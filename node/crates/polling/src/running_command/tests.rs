@@ -25,6 +25,7 @@ fn reading(valve: Option<ValveState>, valve_percent: Option<u8>, meter_time: Opt
         profile: String::new(),
         measurements: Vec::new(),
         extras: Vec::new(),
+        points: Vec::new(),
         due: None,
         meter_time,
         valve,
