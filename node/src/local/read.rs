@@ -1,10 +1,11 @@
 //! `hearth read`: scans or reads a line with no cluster and no database. A scan reads each meter as soon as it is found.
 
-use cli::read::{Args, MeterResult, Request, Results};
+use cli::read::{Args, MeterResult, RegisterView, Request, Results};
 use client::failure::Failure;
 use client::output::Out;
 use polling::standalone::{LineDown, NotRead, ScanPlan, StandaloneLine};
-use protocol::meter::Dialect;
+use protocol::MissReason;
+use protocol::meter::{Address, Dialect, Reading};
 use raft_store::state::registry::LineSpec;
 
 pub async fn run(args: &Args, out: Out) -> Result<(), Failure> {
@@ -13,6 +14,10 @@ pub async fn run(args: &Args, out: Out) -> Result<(), Failure> {
     if spec.endpoint.unit().is_some() {
         let remedy = "add it to a running node with `hearth line add`, then use `hearth scan`";
         return Err(Failure::Usage(format!("{} is a DTU, which cannot be called: {remedy}", spec.endpoint)));
+    }
+    if let Some((view, address)) = request.registers.zip(request.address) {
+        let mut line = StandaloneLine::open(spec, request.catalogue).await.map_err(unusable)?;
+        return view.show(&read_registers(&mut line, address, view).await?, out);
     }
     let plan = request.address.is_none().then(|| ScanPlan::new(&request.scan));
     let plan = plan.transpose().map_err(|error| Failure::Usage(error.text))?;
@@ -56,6 +61,18 @@ async fn read_found(line: &mut StandaloneLine, request: &Request, results: &mut 
         results.add_result(place, address, result)?;
     }
     Ok(())
+}
+
+/// Reads as many of the registers of `view` as the device serves.
+async fn read_registers(line: &mut StandaloneLine, address: Address, view: RegisterView) -> Result<Reading, Failure> {
+    for profile in view.profiles() {
+        match line.read(address, Some(profile)).await.map_err(unusable)? {
+            Ok(reading) => return Ok(reading),
+            Err(NotRead { reason, .. }) if reason == MissReason::Refused.name() => {}
+            Err(NotRead { advice, .. }) => return Err(Failure::Refused(advice.text)),
+        }
+    }
+    Err(Failure::Refused(format!("unit {address} refuses {} {}: {}", view.table.name(), view.address, view.advice())))
 }
 
 fn unusable(LineDown(advice): LineDown) -> Failure {

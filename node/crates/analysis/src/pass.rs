@@ -5,6 +5,7 @@ mod meters;
 mod rooms;
 mod sums;
 mod verify;
+mod weather;
 
 use std::sync::Arc;
 
@@ -98,7 +99,10 @@ impl<'a> Analysis<'a> {
             first = last.checked_add(1);
             let next = match step {
                 Step::AllMeters => self.all_meters(&requests).await?,
-                Step::Meter => self.summarise_meters(&requests).await?,
+                Step::Meter => {
+                    self.revise_weather(&requests).await?;
+                    self.summarise_meters(&requests).await?
+                }
                 Step::Sums(depth) => self.sum_up_sites(&requests, depth).await?,
                 Step::Findings => self.judge_communities(&requests).await?,
             };
@@ -109,6 +113,7 @@ impl<'a> Analysis<'a> {
 
     async fn all_meters(&mut self, requests: &Requests) -> Result<Vec<Request>, DatabaseError> {
         let from = requests.subjects.values().map(|from| self.first_day(*from)).min();
+        self.measure_weather(from.unwrap_or(self.days.requested.from)).await?;
         let removed_since = self.zone.bounds(from.unwrap_or(self.days.requested.from)).0;
         let meters = self.store.meter_ids(&[], removed_since).await?;
         Ok(meters.into_iter().map(|meter| Request::meter(meter, from)).collect())

@@ -102,7 +102,7 @@ pub(super) fn tried_message(Decoded { mut reading, unread }: Decoded, raw: Vec<u
     };
     let reading = api::Reading {
         values: reading.values().map(value).collect(),
-        points: reading.points.into_iter().map(Into::into).collect(),
+        points: reading.points.iter().cloned().map(Into::into).collect(),
         due_date: reading.due.and_then(|due| due.date).map(|date| date.to_string()).unwrap_or_default(),
         meter_time: reading.meter_time.map(|time| time.to_string()).unwrap_or_default(),
         valve: reading.valve.map_or("", ValveState::name).to_owned(),

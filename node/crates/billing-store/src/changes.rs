@@ -8,6 +8,7 @@ use sql::connection::{DatabaseError, cell, only};
 
 use crate::cells::message_cell;
 use crate::store::{BillingStore, PRICE_LIST_MIGRATION};
+use crate::weather::COUNTING_MEASURED_DAYS;
 use mysql::PlantZone;
 
 /// A reading so far from the end of a period is still its value there, ms.
@@ -149,15 +150,19 @@ impl BillingStore {
         Ok(self.select(&sql, vec![run.id.into()], only).await?.pop())
     }
 
-    /// A day whose outdoor temperature was entered since.
+    /// A day whose outdoor temperature was imported or measured since.
     pub async fn weather_entered_since(&mut self, run: &Run) -> Result<Option<String>, DatabaseError> {
-        let sql = format!(
-            "SELECT CAST(day AS CHAR) FROM outdoor_day WHERE entered_at > {} AND day < '{}' AND day >= '{}' - INTERVAL {WEATHER_DAYS} DAY LIMIT 1",
+        let condition = format!(
+            "entered_at > {} AND day < '{}' AND day >= '{}' - INTERVAL {WEATHER_DAYS} DAY",
             self.drafted(run)?,
             run.period.to,
             run.period.from
         );
-        Ok(self.select(&sql, Vec::new(), only).await?.pop())
+        let sql = |days: &str| format!("SELECT CAST(day AS CHAR) FROM {days} WHERE {condition} LIMIT 1");
+        let imported = self.select(&sql("outdoor_day"), Vec::new(), only).await?.pop();
+        let measured =
+            self.select_if_there(&sql(&format!("({COUNTING_MEASURED_DAYS}) d")), Vec::new(), only).await?.pop();
+        Ok(imported.or(measured))
     }
 
     /// The meters of the rows that were not measured, with their buildings.

@@ -4,7 +4,7 @@
 //!   meters       which meters a bill is about, their labels over time, their neighbours
 //!   registers    what they showed: polled and imported readings, and telegrams
 //!   edits        what people have said about them
-//!   households   accounts and floor areas          tariffs   prices, and outdoor temperatures
+//!   households   accounts and floor areas          tariffs   prices; weather: outdoor temperatures
 //!   costs        the cost items of buildings       advances  what accounts have paid
 //!   accounts     their contacts and links          erasure   of a former tenant's name
 //!   issuers      of statements                     months    what each account used; rooms: how warm it is
@@ -46,6 +46,7 @@ mod store;
 mod stored;
 mod tariffs;
 mod water;
+mod weather;
 
 pub use accounts::ACCOUNT_COLUMNS;
 pub use advances::{ADVANCE_COLUMNS, AdvanceSpan};

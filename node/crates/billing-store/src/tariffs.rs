@@ -1,15 +1,11 @@
-//! What holds for the whole plant: the tables `tariff_entry` and `outdoor_day`.
+//! The table `tariff_entry`.
 
 use billing::{Tariff, Tariffs};
-use jiff::civil::Date;
 use prost::Message as _;
-use sql::connection::{DatabaseError, OnDuplicate, Table, cell, day_cell, day_value};
-use sql::row;
+use sql::connection::{DatabaseError, day_value};
 
 use crate::cells::message_cell;
 use crate::store::{Author, BillingStore};
-
-const OUTDOOR: Table = Table { name: "outdoor_day", on_duplicate: OnDuplicate::Replace { key_columns: 1 } };
 
 impl BillingStore {
     /// Sets `tariff`, or `removes` it.
@@ -38,20 +34,5 @@ impl BillingStore {
         Ok(Tariffs(
             self.select_if_there(sql, Vec::new(), |row| Tariff::parse(&message_cell(row, "message")?).ok()).await?,
         ))
-    }
-
-    /// The mean outdoor temperature of each day, in thousandths of °C.
-    pub async fn set_outdoor_days(&mut self, days: &[(Date, i32)]) -> Result<(), DatabaseError> {
-        let now = self.now().await.and_then(|now| self.session.moment(now))?;
-        self.keep("outdoor_day", format!("entered_at = {}", now.as_sql(false)));
-        let row = |(day, mean): &(Date, i32)| row! { day: day_value(*day), mean_milli_celsius: mean, entered_at: &now };
-        OUTDOOR.insert(&mut self.session, days.iter().map(row).collect()).await
-    }
-
-    /// In the order of time.
-    pub async fn outdoor_days(&mut self) -> Result<Vec<(Date, i32)>, DatabaseError> {
-        let sql = "SELECT day, mean_milli_celsius FROM outdoor_day ORDER BY day";
-        self.select_if_there(sql, Vec::new(), |row| Some((day_cell(row, "day")?, cell(row, "mean_milli_celsius")?)))
-            .await
     }
 }

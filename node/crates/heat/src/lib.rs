@@ -24,6 +24,7 @@ mod summary;
 mod sums;
 mod throughput;
 mod used;
+pub mod weather;
 
 pub use finding::{Finding, Indication, Kind, Measure, Point, Priority};
 pub use input::{Meter, Period, WINDOW_DAYS};

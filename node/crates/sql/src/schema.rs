@@ -65,6 +65,7 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (31, "fewer counts", include_str!("../../../../migrations/0031_fewer_counts.sql")),
     (32, "feed", include_str!("../../../../migrations/0032_feed.sql")),
     (33, "price lists", include_str!("../../../../migrations/0033_price_lists.sql")),
+    (34, "measured weather", include_str!("../../../../migrations/0034_measured_weather.sql")),
     (34, "ambiguous values", include_str!("../../../../migrations/0034_ambiguous_values.sql")),
 ];
 
@@ -108,6 +109,8 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     FeatureLevel::FEED,
     FeatureLevel::PRICE_LISTS,
     FeatureLevel::AMBIGUOUS_VALUES,
+    // A node below this level would estimate without these days.
+    FeatureLevel::ALARM_RULES,
 ];
 
 /// Of migration 1 of release 0.1.0, which numbered its migrations differently.

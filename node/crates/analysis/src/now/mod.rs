@@ -17,4 +17,4 @@ mod tiles;
 mod units;
 
 pub use meters::in_place_order;
-pub use survey::Survey;
+pub use survey::{Controller, Survey};

@@ -68,13 +68,13 @@ impl Survey {
         tiles.truncate(if request.limit == 0 { PLACES_USUAL } else { PLACES_MAX.min(request.limit as usize) });
         worst.sort_by_key(|(number, it)| (Reverse(it.trouble.severity), it.acknowledged.is_some(), Reverse(*number)));
         api::GetHeatNowReply {
-            controllers: Vec::new(),
             at: self.at,
             total: Some(of_place(&self.place.clone().unwrap_or_default(), &self.total, counts.all)),
             places: tiles.into_iter().map(|(place, tally)| of_place(place, tally, counts.at(place))).collect(),
             places_total: listed.total,
             unplaced: self.unplaced.map(|tally| message(&tally, OpenAlarms::default())),
             alarms: worst.into_iter().take(ALARMS_MAX).map(|(number, alarm)| describe(*number, alarm)).collect(),
+            controllers: Vec::new(),
         }
     }
 }

@@ -9,6 +9,7 @@ use mysql::DatabaseError;
 use protocol::api::admin as api;
 use protocol::labels::{MEASURES, RATING_FACTOR};
 use protocol::meter::MeterId;
+use protocol::profile::Catalogue;
 use raft_store::state::State;
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::{Meter, Registry};
@@ -21,6 +22,7 @@ use crate::labels;
 use crate::selection::depth_of;
 use crate::tree::HOME;
 
+const CONTROLLERS_MAX: usize = 20;
 /// Meters whose readings are in memory at once.
 const METERS_AT_ONCE: usize = 8_000;
 /// Earlier readings that are in memory at once, about.
@@ -41,6 +43,18 @@ pub struct Survey {
     /// Those of the first level that has several places, where that is further down.
     pub(super) lower_tiles: Option<Tiles>,
     sample: Sample,
+    /// The first devices with named points that are in that place itself.
+    pub controllers: Vec<Controller>,
+}
+
+/// A device with named points.
+#[derive(Debug, Clone, Copy)]
+pub struct Controller {
+    pub meter: MeterId,
+    /// The slot of its last reading.
+    pub last_slot: Option<u64>,
+    /// Whether that reading is recent enough to be its present state.
+    pub is_present: bool,
 }
 
 /// A meter with its last readings.
@@ -57,6 +71,7 @@ impl Survey {
     pub async fn take(
         store: &mut HeatStore,
         state: &State,
+        catalogue: &Catalogue,
         asked: Option<&Selector>,
         meters: &[MeterId],
         now: u64,
@@ -72,6 +87,7 @@ impl Survey {
         let mut aggregator = Aggregator::new(|path: &Path<'_>, parent: &Path<'_>, tally: &Tally| {
             lower_tiles.iter_mut().chain([&mut tiles]).for_each(|tiles| tiles.offer(path, parent, tally));
         });
+        let mut controllers = Vec::new();
         let mut paces = Paces::new(state, now);
         for ids in meters.chunks(METERS_AT_ONCE) {
             let meters = ids.iter().filter_map(|id| registry.meter(*id));
@@ -81,6 +97,10 @@ impl Survey {
             read_earlier(store, &mut batch, now).await?;
             for it in batch {
                 let path = paths.of(it.meter);
+                let is_own = path.depth() == depth && controllers.len() < CONTROLLERS_MAX;
+                if is_own && catalogue.has_points(it.meter.profile.as_deref()) {
+                    controllers.push(it.as_controller(now));
+                }
                 let source = it.last.and_then(|last| Source::of(it.meter.id, &path, it.pace, &last, now));
                 aggregator
                     .add(path, Subtotal { tally: it.tally(registry, &path, now), sources: Vec::from_iter(source) });
@@ -99,6 +119,7 @@ impl Survey {
             tiles,
             lower_tiles,
             sample: Sample::of(total.sources),
+            controllers,
         })
     }
 
@@ -125,6 +146,11 @@ impl Surveyed<'_> {
             tally += Tally::of_room(last, labels::target_room_of(label(labels::TARGET_ROOM)));
         }
         tally
+    }
+
+    fn as_controller(&self, now: u64) -> Controller {
+        let is_present = self.last.is_some_and(|last| last.is_present(self.pace, now));
+        Controller { meter: self.meter.id, last_slot: self.last.map(|last| last.slot), is_present }
     }
 
     fn lacks_earlier(&self, now: u64) -> bool {

@@ -4,6 +4,7 @@ mod comparison;
 mod findings;
 mod now;
 mod progress;
+mod settings;
 mod work_list;
 
 use analysis::figures::{Report, period};

@@ -3,15 +3,19 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use analysis::now::{Survey, in_place_order};
+use analysis::now::{Controller, Survey, in_place_order};
 use base::clock::cluster_now;
+use mysql::ReadingQuery;
 use protocol::api::admin as api;
 use raft_store::state::State;
 use raft_store::state::plant::Selector;
+use status::names::meter_name;
 use tonic::Status;
 
 use super::failed;
 use crate::alarms::alarm_message;
+use crate::errors::database_error;
+use crate::readings::stored_reading;
 use crate::{Admin, run_blocking, selection};
 
 /// A selection of more meters is read on several connections, and its answers are shared by all who ask.
@@ -26,7 +30,33 @@ impl Admin {
         let asked = selection::selector(&state, &request.selector)?;
         let survey = self.survey(&state, asked.as_ref()).await?;
         let open = Vec::from_iter(self.seen(&state).filter(|(_, alarm)| alarm.end.is_none()));
-        Ok(survey.reply(&request, &open, |number, alarm| alarm_message(&state, number, alarm)))
+        let mut reply = survey.reply(&request, &open, |number, alarm| alarm_message(&state, number, alarm));
+        for controller in &survey.controllers {
+            reply.controllers.push(self.controller_now(&state, controller).await?);
+        }
+        reply.controllers.sort_by(|one, other| one.meter.cmp(&other.meter));
+        Ok(reply)
+    }
+
+    async fn controller_now(&self, state: &State, controller: &Controller) -> Result<api::ControllerNow, Status> {
+        let mut now = api::ControllerNow {
+            meter: meter_name(state, controller.meter),
+            reading: None,
+            is_stale: !controller.is_present,
+        };
+        let Some(slot) = controller.last_slot else { return Ok(now) };
+        // A slot has at most a scheduled and an on-demand row in each of the two tables.
+        let query = ReadingQuery {
+            meters: Some(vec![controller.meter.0]),
+            from: Some(slot),
+            to: Some(slot + 1),
+            limit: 4,
+            ..Default::default()
+        };
+        let rows = self.reader.list(&query).await.map_err(database_error)?;
+        let last = rows.into_iter().find(|row| row.missed.is_none());
+        now.reading = last.map(|row| api::Reading { raw: Vec::new(), ..stored_reading(row) });
+        Ok(now)
     }
 
     pub(super) async fn heat_curve(&self, request: api::GetHeatCurveRequest) -> Result<api::GetHeatCurveReply, Status> {
@@ -74,6 +104,6 @@ impl Admin {
             self.refuse_unknown_values(state, asked).await?;
         }
         let _permits = self.add_connections(store, meters.len() > FEW_METERS).await;
-        Survey::take(store, state, asked, &meters, cluster_now().0).await.map_err(failed)
+        Survey::take(store, state, &self.catalogue, asked, &meters, cluster_now().0).await.map_err(failed)
     }
 }

@@ -17,7 +17,7 @@ use crate::Admin;
 
 const UNITS: [&str; 3] = ["kWh", "MWh", "GJ"];
 
-fn named_unit(name: &str) -> Result<Unit, Status> {
+pub(super) fn named_unit(name: &str) -> Result<Unit, Status> {
     let name = billing::choice("unit", name, &UNITS.map(|unit| (unit, unit)));
     name.and_then(|name| Unit::named(name, Counter::Energy)).map_err(Message::invalid_argument)
 }
@@ -41,26 +41,6 @@ pub(super) async fn analysis(store: &mut HeatStore) -> Result<api::Analysis, Sta
 }
 
 impl Admin {
-    pub(super) async fn heat_settings(&self, _: api::GetHeatSettingsRequest) -> Result<api::HeatSettings, Status> {
-        let has_database = !self.config.mysql.endpoints.is_empty();
-        let unit = if has_database { unit(&mut *self.heat_store().await?, "").await? } else { Unit::KWH };
-        Ok(api::HeatSettings { unit: unit.name().to_owned(), ..Default::default() })
-    }
-
-    pub(super) async fn change_heat_settings(&self, settings: api::HeatSettings) -> Result<api::HeatSettings, Status> {
-        if settings.unit.is_empty() {
-            return Err(coded!(error::BillingFieldMissing { field: "unit" }).invalid_argument());
-        }
-        let unit = named_unit(&settings.unit)?;
-        let act = coded!(act::HeatUnitSet { unit: unit.name() });
-        self.check_whole_plant(&act)?;
-        let mut store = self.heat_store().await?;
-        store.begin().await.map_err(failed)?;
-        store.set_heat_unit(unit).await.map_err(failed)?;
-        self.record_and_commit(&mut store, act).await?;
-        Ok(api::HeatSettings { unit: unit.name().to_owned(), ..Default::default() })
-    }
-
     pub(super) async fn request_analysis(&self, request: api::AnalyseRequest) -> Result<api::Analysis, Status> {
         let from = billing::optional_day("from", &request.from).map_err(Message::invalid_argument)?;
         let earliest = earliest_day(self.today());

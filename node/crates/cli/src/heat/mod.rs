@@ -45,6 +45,14 @@ pub enum Command {
         #[arg(value_parser = args::UNITS, ignore_case = true)]
         unit: Option<String>,
     },
+    /// Show or choose the device whose outdoor temperature is the plant's weather on the days that no import has
+    Weather {
+        /// A device whose profile reads outdoor_temp
+        meter: Option<String>,
+        /// Use imported weather only
+        #[arg(long, conflicts_with = "meter")]
+        none: bool,
+    },
     /// Show which days are analysed, and what waits
     Analysis,
     /// Analyse days again, or older ones; late readings, imports and edits do not need it
@@ -92,6 +100,18 @@ enum By {
     Days,
 }
 
+fn weather_text(settings: &api::HeatSettings) -> String {
+    let Some(meter) = &settings.weather_meter else { return "the weather comes from imports only".to_owned() };
+    let last = match settings.weather_celsius {
+        Some(mean) => format!("its last day is {}, with a mean of {mean:.1} °C", settings.weather_day),
+        None => {
+            "it has given no day yet: a day needs a reading in each of its quarters, and is analysed once it is over"
+                .to_owned()
+        }
+    };
+    format!("the weather comes from {meter} where no import has the day; {last}")
+}
+
 pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Failure> {
     let mut heat = session.heat();
     match command {
@@ -107,6 +127,17 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             };
             let settings = settings?.into_inner();
             out.show(|| json::message(&settings), || settings.unit.clone())
+        }
+        Command::Weather { meter, none } => {
+            let settings = match meter.or_else(|| none.then(String::new)) {
+                None => heat.get_heat_settings(api::GetHeatSettingsRequest {}).await.map_err(Failure::of_read),
+                weather_meter => {
+                    let change = api::HeatSettings { weather_meter, ..Default::default() };
+                    heat.set_heat_settings(change).await.map_err(Failure::of_change)
+                }
+            };
+            let settings = settings?.into_inner();
+            out.show(|| json::message(&settings), || weather_text(&settings))
         }
         Command::Analysis => {
             let analysis = analysis(session).await?;

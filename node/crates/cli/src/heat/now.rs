@@ -9,6 +9,7 @@ use client::session::Session;
 use protocol::api::admin as api;
 
 use crate::billing::text::{or_dash, sparse_table};
+use crate::reading_text;
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
@@ -133,9 +134,16 @@ fn places_text(reply: &api::GetHeatNowReply) -> String {
             lines.push(format!("{} main meters are stale: the meters below them count instead", count(many.into())));
         }
     }
+    lines.extend(reply.controllers.iter().map(controller_text));
     lines
         .extend(reply.alarms.iter().map(|alarm| format!("alarm {}, {}: {}", alarm.number, alarm.severity, alarm.what)));
     lines.join("\n")
+}
+
+fn controller_text(controller: &api::ControllerNow) -> String {
+    let Some(reading) = &controller.reading else { return format!("{}: never read", controller.meter) };
+    let stale = if controller.is_stale { ", which is stale" } else { "" };
+    format!("{} at {}{stale}: {}", controller.meter, utc_time(reading.read_at), reading_text::content(reading))
 }
 
 fn curve_text(reply: &api::GetHeatCurveReply) -> String {

@@ -1,5 +1,6 @@
 //! `hearth read`: its arguments, and what it shows. The program `hearth` talks to the line, with the code of a node.
 
+mod registers;
 mod results;
 
 use std::path::PathBuf;
@@ -8,8 +9,10 @@ use base::profiles;
 use client::failure::Failure;
 use protocol::api::admin as api;
 use protocol::meter::{Address, Dialect};
+use protocol::modbus::payload::Table;
 use protocol::profile::Catalogue;
 use protocol::scan::Method;
+pub use registers::RegisterView;
 pub use results::{MeterResult, Results};
 
 use crate::import::given_line;
@@ -39,6 +42,7 @@ Examples:
   hearth read 192.0.2.7:4001 5                primary address 5, behind a TCP gateway
   hearth read /dev/ttyUSB0 12345678 baud=9600 --raw -o json
   hearth read modbus-tcp://192.0.2.7:502 1 profile=modbus-tuf-2000m
+  hearth read modbus-tcp://192.0.2.7:502 1 --register 100
   hearth read /dev/ttyUSB0 dialect=kmp        a MULTICAL, through an optical head
 
 A bus has one master: do not use a line that a node is reading. Ctrl-C ends a scan, and shows what was found until then.
@@ -64,6 +68,12 @@ pub struct Args {
     /// Directory of custom profiles
     #[arg(long, value_name = "DIR")]
     profiles: Option<PathBuf>,
+    /// Show this register of a Modbus device in every type and byte order, without a profile. It counts from 0: a manual's 40001 is 0
+    #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["raw", "profiles"])]
+    register: Option<u16>,
+    /// The table of --register: holding, input-registers, coils or inputs
+    #[arg(long, default_value = "holding", requires = "register", value_parser = registers::parse_table)]
+    table: Table,
     #[command(flatten, next_help_heading = "Options of a scan")]
     search: Search,
 }
@@ -76,6 +86,8 @@ pub struct Request {
     /// `None`: the line is scanned.
     pub address: Option<Address>,
     pub scan: api::ScanLineRequest,
+    /// What is shown in place of a reading.
+    pub registers: Option<RegisterView>,
     /// With its dialect.
     profile: Option<(String, Dialect)>,
 }
@@ -90,13 +102,16 @@ impl Request {
 impl Args {
     pub fn request(&self) -> Result<Request, Failure> {
         let line = given_line("read", &self.endpoint(), self.line_columns()?)?;
-        let catalogue =
-            profiles::load(self.profiles.as_deref()).map_err(|error| Failure::Refused(error.to_string()))?;
+        let registers = self.register_view()?;
+        let catalogue = match registers {
+            Some(view) => view.catalogue()?,
+            None => profiles::load(self.profiles.as_deref()).map_err(|error| Failure::Refused(error.to_string()))?,
+        };
         let (address, profile) = (self.address()?, self.value("profile")?);
         let is_modbus_tcp = line.endpoint.starts_with("modbus-tcp://");
         let dialect = match self.value("dialect")? {
             Some(name) => Some(name.parse::<Dialect>().map_err(usage)?),
-            None if is_modbus_tcp => Some(Dialect::Modbus),
+            None if is_modbus_tcp || registers.is_some() => Some(Dialect::Modbus),
             None => profile.and_then(|name| catalogue.named(name)).map(|entry| entry.about.dialect),
         };
         if let Some(named) = address.and_then(Dialect::optical) {
@@ -121,10 +136,22 @@ impl Args {
             return Err(usage(format!("unit id {address} exists only over modbus-tcp://: use 1 to 247")));
         }
         // A scan finds Modbus devices without a profile.
-        let needed = (address.is_some() && dialect == Some(Dialect::Modbus)).then_some("");
+        let needed = (address.is_some() && dialect == Some(Dialect::Modbus) && registers.is_none()).then_some("");
         let profile = profile.or(needed).map(|name| checked(&catalogue, name, dialect.unwrap_or(Dialect::Mbus)));
         let profile = profile.transpose()?;
-        Ok(Request { line, catalogue, address, scan, profile })
+        Ok(Request { line, catalogue, address, scan, registers, profile })
+    }
+
+    fn register_view(&self) -> Result<Option<RegisterView>, Failure> {
+        let Some(address) = self.register else { return Ok(None) };
+        let is_other_dialect = self.value("dialect")?.is_some_and(|name| name != Dialect::Modbus.name());
+        if is_other_dialect || self.value("profile")?.is_some() {
+            return Err(usage("--register reads a Modbus device without a profile: leave out dialect= and profile="));
+        }
+        if self.address()?.is_none() {
+            return Err(usage("--register needs the device's unit id: write it behind the line, such as 1"));
+        }
+        Ok(Some(RegisterView { table: self.table, address }))
     }
 
     /// A link to a serial port, such as socat makes, stands for its device.
