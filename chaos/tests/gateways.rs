@@ -100,7 +100,7 @@ async fn a_meter_with_ff_in_its_telegrams_is_read_through_ser2net_and_simulated_
 
     let read = energies(&hearth, &cluster, lines.len() - 1).await;
     let is_refused =
-        |problem: &Problem| problem.what.contains("line refused") && problem.remedy.contains("serves this port");
+        |problem: &Problem| problem.what.contains("line refused") && problem.remedy.contains("is set up as a server");
     let named = async {
         while !cluster.status().await.is_some_and(|status| status.problems.iter().any(is_refused)) {
             sleep(Duration::from_millis(100)).await;

@@ -109,6 +109,11 @@ async fn the_broker_keeps_uplinks_while_no_node_runs_and_a_valve_counts_as_moved
     network.expect(&format!("SELECT {KWH} FROM reading ORDER BY slot"), &["100", "110"]).await;
 
     let admin = &network.admin;
+    let topic = format!("application/app/device/{HEAT_METER}/event/up");
+    server.client.publish(topic, QoS::AtLeastOnce, false, "").await.expect("it is sent");
+    while !matches!(server.next().await, Packet::PubAck(_)) {}
+    eventually("it is counted", async || admin.run("line show lora").contains("is empty").then_some(())).await;
+
     let id = pick(&admin.json("command submit valve valve-percent=40 --yes"), "id");
     let state = || pick(&admin.json(&format!("command show {id}")), "state");
     server.uplink(VALVE, now(), 85, &[0x05, 0x92, 60]).await;

@@ -13,11 +13,14 @@ pub struct Used {
 }
 
 impl Used {
-    /// The amount is the one that a bill has for the same period. `None` if it can be neither measured nor estimated.
+    /// The amount is the one that a bill has for the same period. `None` if it can be neither measured nor estimated, or
+    /// may be of another register.
     pub fn of(history: &History, period: (u64, u64), in_service: bool, estimator: Estimator<'_>) -> Option<Self> {
         let parts = consumption(history, period, in_service, estimator);
-        let amount = total(&parts)?;
-        let mut gaps: Vec<(u64, u64)> = parts.iter().flat_map(|part| &part.remarks).filter_map(gap).collect();
+        let remarks = || parts.iter().flat_map(|part| &part.remarks);
+        let is_ambiguous = remarks().any(|remark| matches!(remark, Remark::Ambiguous { .. }));
+        let amount = total(&parts).filter(|_| !is_ambiguous)?;
+        let mut gaps: Vec<(u64, u64)> = remarks().filter_map(gap).collect();
         gaps.dedup();
         let mut estimated = 0_i64;
         for (from, to) in gaps {

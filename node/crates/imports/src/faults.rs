@@ -268,6 +268,8 @@ pub(super) mod tests {
             "slot-too-short",
             "line-too-slow",
             "more-lines-too-slow",
+            "device-on-other-source",
+            "read-daily",
         ];
         caused.extend(others);
         assert_eq!(protocol::codes::row::ALL.iter().map(|entry| entry.code).collect::<BTreeSet<_>>(), caused);

@@ -374,7 +374,7 @@ proptest! {
     #[test]
     fn any_readings_give_a_result(readings in proptest::collection::vec((0..90_u64, any::<i64>(), 0..3_u8, any::<bool>()), 0..30), shift in 0..64_u32) {
         let reading = |(at, value, device, flag): (u64, i64, u8, bool)| {
-            Reading { at: at * DAY / 2, value: value >> shift, device: "A".repeat(device.into()), has_error: flag, unit_changed: !flag, source: if at % 7 == 0 { Source::Installed } else { Source::Polled } }
+            Reading { at: at * DAY / 2, value: value >> shift, device: "A".repeat(device.into()), has_error: flag, unit_changed: !flag, is_ambiguous: at % 11 == 0, source: if at % 7 == 0 { Source::Installed } else { Source::Polled } }
         };
         let history = History::validate(readings.into_iter().map(reading).collect(), LIMITS);
         prop_assert!(!consumption(&history, (10 * DAY, 40 * DAY), true, Estimator::default()).is_empty());

@@ -58,6 +58,7 @@ export function explanation({ code, parameters }: Silence): string {
     case "single":
       return reason === "refused" ? w.refusedText : w.singleText;
     case "decoding":
+      if (reason === "meter-error") return w.errorText;
       return reason === "wrong-meter" ? w.otherText : reason === "undecodable" || reason === "no-main-register" ? w.unknownText : w.brokenText;
     default:
       return w.restText;

@@ -64,6 +64,11 @@ export const w = words({
     "Andere Zähler an denselben Linien antworten. Stumme Zähler werden seltener abgefragt, für Tageswerte aber immer.",
   ],
   refusedText: ["The meter responds, but refuses to send its data.", "热表应答，但拒绝提供数据。", "Der Zähler antwortet, verweigert aber seine Daten."],
+  errorText: [
+    "The meter reports an error, and sends no valid main register. The raw response is shown.",
+    "热表报告故障，且未发送有效的主计量值。下面是收到的报文。",
+    "Der Zähler meldet einen Fehler und sendet kein gültiges Hauptregister. Sie sehen die Rohdaten.",
+  ],
   otherText: [
     "The response has another serial number, so it is not stored for this meter. The raw response is shown.",
     "应答中的表号不符，因此不记入该表。下面是收到的报文。",

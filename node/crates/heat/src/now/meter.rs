@@ -15,7 +15,8 @@ const SPAN_MIN: u64 = 5 * MINUTE;
 /// Registers further apart than this say less about the present than the last two, however close those are.
 const SPAN_RECENT: u64 = 75 * MINUTE;
 /// The registers of a reading with one of these flags may be wrong.
-const DOUBTED: Quality = Quality::METER_ERROR.with(Quality::IMPLAUSIBLE);
+const DOUBTED: Quality =
+    Quality::METER_ERROR.with(Quality::IMPLAUSIBLE).with(Quality::AMBIGUOUS_ENERGY).with(Quality::AMBIGUOUS_VOLUME);
 
 /// How often a meter is read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,8 +1,11 @@
 //! The advice of `hearth read` for a line or a meter that is silent.
 
+use std::io::ErrorKind;
+
 use discovery::advice;
 use protocol::MissReason;
 use protocol::api::peer::SilentMeter;
+use protocol::codes::advice::LineFailed;
 use protocol::codes::{Message, reason};
 use protocol::exchange::LineFault;
 use protocol::meter::{LineId, MeterId};
@@ -23,6 +26,22 @@ pub(super) fn of_meter(state: &State, meter: MeterId, reason: &str) -> Option<Me
         _ => return None,
     };
     Some(advice::of_read(line, &meter.address, meter.profile.as_deref(), fault))
+}
+
+/// For a polled line whose channel cannot be opened; `None` if its `code` tells too little.
+pub(super) fn of_channel(state: &State, line: LineId, code: &str, error: &str) -> Option<Message> {
+    let endpoint = &state.registry.lines.get(&line)?.spec.endpoint;
+    let kind = match code {
+        reason::ConnectionRefused::CODE => ErrorKind::ConnectionRefused,
+        reason::NoSuchDevice::CODE => ErrorKind::NotFound,
+        reason::PermissionDenied::CODE => ErrorKind::PermissionDenied,
+        reason::DeviceBusy::CODE => ErrorKind::ResourceBusy,
+        reason::Unreachable::CODE => ErrorKind::TimedOut,
+        reason::ChannelFailed::CODE => ErrorKind::Other,
+        _ => return None,
+    };
+    // Only its owner knows which other ports there are.
+    Some(advice::of_channel(endpoint, kind, error, Vec::new)).filter(|advice| advice.code != LineFailed::CODE)
 }
 
 /// For a line that is down with `code`; `None` unless it [is without answers](is_without_answers). `silent` are those of its meters that

@@ -103,9 +103,9 @@ fn a_silent_line_or_meter_has_the_advice_of_a_read() {
     let mut lines_by_host = LinesByHost::default();
     lines_by_host.follow(&state.registry.lines);
     let lines = vec![down(1, "no-answer"), down(2, "answers-garbled"), down(3, "no-answer"), up(5, &["meter-error"])];
-    let causes = causes(&state, &lines_by_host, &[reply(lines)], &[]);
+    let causes = causes(&state, &lines_by_host, &[reply(lines), reply(vec![down(6, "connection-refused")])], &[]);
     let advice = Vec::from_iter(causes.iter().map(|cause| cause.parameters["advice"].as_str()));
-    assert_eq!(advice, ["head-silent", "head-garbled", "silent-gateway", "meter-reports-error"]);
+    assert_eq!(advice, ["head-silent", "head-garbled", "silent-gateway", "connection-refused", "meter-reports-error"]);
 }
 
 #[test]

@@ -62,9 +62,13 @@ fn cause_text(state: &State, cause: &Cause, group: &SilentGroup<'_>) -> CauseTex
         }
         Cause::Line(line) => {
             let advice = advice::of_line(state, *line, reason, &group.listed);
+            let advice = advice.or_else(|| advice::of_channel(state, *line, reason, group.why));
             let line = line_name(state, *line);
             let remedy = match &advice {
-                Some(advice) => format!("{advice}; `hearth line trace {line}` shows what is sent and received"),
+                Some(advice) if advice::is_without_answers(reason) => {
+                    format!("{advice}; `hearth line trace {line}` shows what is sent and received")
+                }
+                Some(advice) => advice.text.clone(),
                 None => line_remedy(reason, group.why, &line),
             };
             let coded = with_advice(coded!(cause::LineSilent { line, reason, meters, lines, since }), advice);
