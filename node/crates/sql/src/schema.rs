@@ -65,8 +65,8 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (31, "fewer counts", include_str!("../../../../migrations/0031_fewer_counts.sql")),
     (32, "feed", include_str!("../../../../migrations/0032_feed.sql")),
     (33, "price lists", include_str!("../../../../migrations/0033_price_lists.sql")),
-    (34, "measured weather", include_str!("../../../../migrations/0034_measured_weather.sql")),
     (34, "ambiguous values", include_str!("../../../../migrations/0034_ambiguous_values.sql")),
+    (35, "measured weather", include_str!("../../../../migrations/0035_measured_weather.sql")),
 ];
 
 /// The feature level that each migration waits for: the lowest at which every node can work with its result.
