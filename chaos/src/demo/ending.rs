@@ -65,7 +65,9 @@ impl Demo {
         self.events.add("the nodes have stopped; the ledger is held against the tables");
         let tables = judge::database::read(&self.database.url()).await;
         self.database.stop().await?;
-        let tables = tables?;
+        let mut tables = tables?;
+        tables.rows.retain(|row| !self.controllers.has(&row.meter));
+        tables.missed.retain(|mark| !self.controllers.has(&mark.meter));
         let (radio, town) = (self.radio.take(), Arc::clone(&self.town));
         // On a thread of its own: a second signal must end the demo meanwhile.
         let judged = tokio::task::spawn_blocking(move || {

@@ -48,6 +48,7 @@ enum Key {
     Add,
     Database,
     Supply,
+    Leak,
     Valve,
     Quit,
 }
@@ -63,6 +64,7 @@ const fn key(code: KeyCode, modifiers: KeyModifiers) -> Option<Key> {
         KeyCode::Char('a') => Some(Key::Add),
         KeyCode::Char('d') => Some(Key::Database),
         KeyCode::Char('s') => Some(Key::Supply),
+        KeyCode::Char('p') => Some(Key::Leak),
         KeyCode::Char('v') => Some(Key::Valve),
         KeyCode::Char('q') => Some(Key::Quit),
         _ => None,
@@ -191,6 +193,7 @@ impl Screen {
             Key::Add => self.ask_for(Some(Operation::AddNode)),
             Key::Database => self.ask_for(None),
             Key::Supply => self.ask_for(Some(Operation::Supply { station: ANY.to_owned(), change: Change::Toggle })),
+            Key::Leak => self.ask_for(Some(Operation::Leak { station: ANY.to_owned() })),
             Key::Valve => self.move_next_valve(),
             Key::Quit => {}
         }

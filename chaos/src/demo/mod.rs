@@ -4,6 +4,7 @@
 //! ```text
 //!   chaos demo --+-- field               a town of 40 lines and 800 meters, a ledger of what they really said
 //!                +-- gateways            its radio district, and a record of what that sent
+//!                +-- controllers         a PLC in each station
 //!                +-- mariadbd            private, on a free port
 //!                +-- hearth serve x 3    own directories, own addresses
 //!                +-- screen | script     the same operations either way
@@ -13,6 +14,7 @@
 //! Everything it starts it also ends, on every way out.
 
 mod client;
+mod controllers;
 mod directory;
 mod ending;
 mod events;
@@ -78,6 +80,9 @@ pub struct Args {
     /// Further buildings whose meters, allocators and room sensors send by radio; else one for each 10 lines
     #[arg(long, value_parser = clap::value_parser!(u32).range(..=1_000))]
     radio_buildings: Option<u32>,
+    /// How many stations have a controller; else all
+    #[arg(long)]
+    controllers: Option<usize>,
     /// Seconds from reading to reading of one meter
     #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u32).range(1..))]
     interval_s: u32,
@@ -173,7 +178,16 @@ fn plan(args: &Args) -> Result<Plan> {
     let read = |file: &PathBuf| std::fs::read_to_string(file).with_context(|| format!("settings {}", file.display()));
     let settings = args.settings.as_ref().map(read).transpose()?.unwrap_or_default();
     let radio_buildings = args.radio_buildings.unwrap_or(lines / LINES_PER_RADIO_BUILDING) as usize;
-    Ok(Plan { hearth, nodes, field, radio_buildings, climate: args.climate, history_days: args.history_days, settings })
+    Ok(Plan {
+        hearth,
+        nodes,
+        field,
+        radio_buildings,
+        controllers: args.controllers.unwrap_or(usize::MAX),
+        climate: args.climate,
+        history_days: args.history_days,
+        settings,
+    })
 }
 
 /// Shows the demo, plays the script or waits; the inner result is how that went.

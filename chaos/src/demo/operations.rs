@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!   open:    database | (field, first node --> others join) --> lines and meters imported --> see `past`
-//!   perform: add, kill and restart nodes, stop and start the database, move a valve, let a supply fail
+//!   perform: add, kill and restart nodes, stop and start the database, move a valve, let a supply fail or a network leak
 //!   close:   see `ending`
 //! ```
 
@@ -20,6 +20,7 @@ use tokio::time::{sleep, timeout};
 use tokio_util::sync::{CancellationToken, DropGuard};
 
 use super::client::{Client, NodeProcesses};
+use super::controllers::{self, Controllers};
 use super::directory::Directory;
 use super::events::EventLog;
 use super::gateways::Gateways;
@@ -89,6 +90,11 @@ pub(super) enum Operation {
         station: String,
         change: supply::Change,
     },
+    /// The network of a station begins to leak, or is repaired.
+    Leak {
+        /// Its name, or [`ANY`].
+        station: String,
+    },
 }
 
 /// What a demo is made of.
@@ -101,6 +107,8 @@ pub(super) struct Plan {
     /// The simulated field; its directory and whom its units call are added here.
     pub(super) field: Numbers,
     pub(super) radio_buildings: usize,
+    /// How many stations have a controller, at most.
+    pub(super) controllers: usize,
     pub(super) climate: Climate,
     pub(super) history_days: u32,
     /// More settings for every node.
@@ -115,11 +123,12 @@ pub(super) struct Demo {
     /// None once the meters are silent.
     pub(super) field: Option<Field>,
     pub(super) spare: Field,
+    pub(super) controllers: Controllers,
     pub(super) town: Arc<Town>,
     pub(super) findings: Findings,
     /// What the radio district has sent.
     pub(super) radio: Rc<RefCell<Record>>,
-    /// Ends the loading of the past, and the gateways.
+    /// Ends the loading of the past, the gateways and the controllers.
     pub(super) stop_loading: CancellationToken,
     pub(super) database: MariaDb,
     pub(super) client: Client,
@@ -167,6 +176,9 @@ impl Demo {
         let began = Stamp::now();
         let town = Town::settle(generate::config(&numbers)?, plan.climate, began, plan.history_days, FAULTS_DAYS_AGO);
         let town = Arc::new(town.with_district(plan.radio_buildings));
+        if plan.controllers > 0 {
+            controllers::write_profile(directory.path())?;
+        }
         let mut cluster = Cluster::new(&plan.hearth, directory.path());
         let processes = NodeProcesses::default();
         let client = Client::new(processes.clone(), cluster.contexts());
@@ -193,6 +205,9 @@ impl Demo {
             },
         )?;
         let spare = spare::open(directory.path(), &events).await?;
+        let stop_loading = stop.child_token();
+        let controllers = Controllers::start(&town, plan.controllers, &stop_loading).await?;
+        controllers.register(&cluster, &client, numbers.interval_s, &events).await?;
         let valves = Valves::watch(&field, &town.config, client.clone(), events.clone());
         let past = Past {
             town: Arc::clone(&town),
@@ -202,7 +217,6 @@ impl Demo {
             client: client.clone(),
             events: events.clone(),
         };
-        let stop_loading = stop.child_token();
         let findings = past.start(view.clone(), stop_loading.clone());
         let gateways = Gateways {
             town: Arc::clone(&town),
@@ -220,6 +234,7 @@ impl Demo {
             processes,
             field,
             spare,
+            controllers,
             town,
             findings,
             radio,
@@ -270,6 +285,9 @@ impl Demo {
             }
             Operation::Supply { station, change } => {
                 supply::change(&self.town, Some(station.as_str()).filter(|name| *name != ANY), change, &self.events)
+            }
+            Operation::Leak { station } => {
+                self.controllers.toggle_leak(Some(station.as_str()).filter(|name| *name != ANY), &self.events)
             }
         };
         self.processes.update(self.cluster.nodes());

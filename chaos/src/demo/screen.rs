@@ -25,7 +25,7 @@ use super::view::ClusterView;
 const OLD: Duration = Duration::from_secs(2);
 /// The keys, as shown.
 const KEYS: &str =
-    " ↑↓ select  k kill  l kill leader  r restart all  a add node  d database  s supply  v valve  q quit";
+    " ↑↓ select  k kill  l kill leader  r restart all  a add node  d database  s supply  p pressure  v valve  q quit";
 
 /// What is drawn.
 #[derive(Debug)]

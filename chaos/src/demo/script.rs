@@ -53,6 +53,7 @@ Script, one step a line; empty lines and lines with # are passed over:
   stop database, start database
   valve METER close | open        and wait until the meter itself has done it; METER may be `any`
   supply STATION fail | restore   the station's water falls to 30 °C, or is hot again; STATION may be `any`
+  leak STATION                    its secondary pressure falls, or is back; STATION may be `any`
   pause DURATION                  15s, 2m ..
 Each await has a time limit; a step that fails ends the demo with exit code 1.
 
@@ -137,6 +138,7 @@ fn operation(words: &[&str]) -> Option<Operation> {
         ["start", "database"] => Some(Operation::StartDatabase),
         ["valve", meter, "close"] => Some(Operation::Valve { meter: (*meter).to_owned(), action: Action::ValveClose }),
         ["valve", meter, "open"] => Some(Operation::Valve { meter: (*meter).to_owned(), action: Action::ValveOpen }),
+        ["leak", station @ ..] if !station.is_empty() => Some(Operation::Leak { station: station.join(" ") }),
         ["supply", station @ .., "fail"] => {
             Some(Operation::Supply { station: station.join(" "), change: Change::Fail })
         }

@@ -5,7 +5,7 @@ use anyhow::{Context as _, Result, ensure};
 use super::events::EventLog;
 use crate::clock::{MICROS_PER_SECOND, Stamp};
 use crate::field::supply::FAILED_CELSIUS;
-use crate::town::Town;
+use crate::town::{Station, Town};
 
 /// What is done to a station's supply.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -18,9 +18,9 @@ pub(super) enum Change {
 
 /// Changes the supply of the station with this name; without a name, that of the first one.
 pub(super) fn change(town: &Town, station: Option<&str>, change: Change, events: &EventLog) -> Result<()> {
-    let found = town.stations().find(|(name, _)| station.is_none_or(|station| name == station));
-    let (name, supply) = found.with_context(|| {
-        let names = Vec::from_iter(town.stations().map(|(name, _)| name)).join(", ");
+    let found = town.stations().find(|it| station.is_none_or(|station| it.name == station));
+    let Station { name, supply, .. } = found.with_context(|| {
+        let names = Vec::from_iter(town.stations().map(|it| it.name)).join(", ");
         let station = station.unwrap_or_default();
         format!("the town has no station \"{station}\": use one of {names}")
     })?;

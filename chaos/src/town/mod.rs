@@ -31,6 +31,7 @@ use protocol::api::admin::{LineSpec, MeterSpec};
 use crate::clock::{MICROS_PER_SECOND, Stamp};
 use crate::field::calendar::Civil;
 use crate::field::config::Config;
+use crate::field::curve::Curve;
 use crate::field::import;
 use crate::field::supply::Supply;
 use crate::radio::Source;
@@ -61,6 +62,17 @@ pub struct Town {
     installed: f64,
     /// Those of the lines, and then those of the district.
     buildings: Vec<Vec<Site>>,
+}
+
+/// A substation.
+#[derive(Debug)]
+pub struct Station {
+    pub name: String,
+    /// Its place.
+    pub labels: HashMap<String, String>,
+    pub supply: Arc<Supply>,
+    /// °C
+    pub outdoor: Curve,
 }
 
 /// A fault that hearth should find.
@@ -112,10 +124,17 @@ impl Town {
         self
     }
 
-    /// The name and the supply of each station that has a meter.
-    pub fn stations(&self) -> impl Iterator<Item = (String, &Supply)> {
+    /// Each station that has a meter.
+    pub fn stations(&self) -> impl Iterator<Item = Station> {
         self.buildings.chunks(names::STATION_BUILDINGS).enumerate().filter_map(|(number, buildings)| {
-            Some((names::station(number), &*buildings.iter().flatten().next()?.load.supply))
+            let mut place = names::building(number * names::STATION_BUILDINGS);
+            place.retain(|(level, _)| ["region", "station"].contains(level));
+            Some(Station {
+                name: names::station(number),
+                labels: labels(place),
+                supply: Arc::clone(&buildings.iter().flatten().next()?.load.supply),
+                outdoor: self.weather.outdoor(),
+            })
         })
     }
 

@@ -86,7 +86,7 @@ fn a_failed_supply_chills_its_station_alone_and_registers_keep_the_loss() {
     let town = town(1, 8, 64);
     let home = town.buildings.get(1).and_then(|sites| sites.first()).expect("a home");
     let usual = used(home, NOW, NOW + 600);
-    let (_, harbour) = town.stations().next().expect("a station");
+    let harbour = town.stations().next().expect("a station").supply;
     harbour.switch(NOW as f64);
     harbour.switch((NOW + 600) as f64);
     let is_cold = |site: &Site, at: i64| site.load.moment(at as f64).1.iter().all(|celsius| *celsius < 31.0);

@@ -34,7 +34,7 @@ export class Demo {
     const how = script ? ["--nodes", "3", "--script", steps] : ["--nodes", "1", "--exit-after", LONGEST];
     const more = join(outer, "settings");
     writeFileSync(more, settings);
-    const args = ["demo", "--keep", join(outer, "demo"), "--settings", more, ...how, ...size];
+    const args = ["demo", "--keep", join(outer, "demo"), "--settings", more, ...how, ...size, ...(size.includes("--controllers") ? [] : ["--controllers", "0"])];
     const process = spawn(HEARTH, args, { env: Demo.environment(outer), stdio: ["ignore", "pipe", "inherit"] });
     const demo = new Demo(process, outer);
     await demo.prints("first reading stored");
