@@ -1,5 +1,6 @@
 // Words that the cluster uses within its sentences. A word that is not here stays as it is.
 import { said } from "../language/words";
+import { QUANTITIES } from "./generated/quantities";
 
 /** By the English word. */
 export type Glossary = Readonly<Record<string, readonly [chinese: string, german: string]>>;
@@ -8,6 +9,7 @@ export const lookUp = (glossary: Glossary, word: string): string | undefined =>
   Object.hasOwn(glossary, word) ? said([word, ...glossary[word]!]) : undefined;
 
 const TERMS: Glossary = {
+  ...Object.fromEntries(Object.entries(QUANTITIES).map(([name, { labels }]) => [name, [labels[1], labels[2]] as const])),
   // things
   meter: ["热表", "Zähler"],
   line: ["线路", "Linie"],
@@ -43,14 +45,6 @@ const TERMS: Glossary = {
   household: ["住户", "Wohnung"],
   below: ["低于", "unter"],
   above: ["高于", "über"],
-  supply_temp: ["供水温度", "Vorlauftemperatur"],
-  return_temp: ["回水温度", "Rücklauftemperatur"],
-  temp_difference: ["温差", "Spreizung"],
-  room_temp: ["室温", "Raumtemperatur"],
-  radiator_temp: ["散热器温度", "Heizkörpertemperatur"],
-  target_temp: ["设定温度", "Solltemperatur"],
-  humidity: ["湿度", "Luftfeuchte"],
-  valve_percent: ["阀门开度", "Ventilöffnung"],
   // roles
   viewer: ["查看员", "Betrachter"],
   clerk: ["计费员", "Sachbearbeiter"],
@@ -105,8 +99,6 @@ const TERMS: Glossary = {
   "settlement or cooling energy": ["结算热量或冷量", "Stichtags- oder Kälteenergie"],
   volume: ["累计流量", "Volumen"],
   "volume at the settlement day": ["结算日累计流量", "Volumen am Stichtag"],
-  power: ["功率", "Leistung"],
-  flow: ["流量", "Durchfluss"],
   volume_flow: ["流量", "Durchfluss"],
   flow_temperature: ["供水温度", "Vorlauftemperatur"],
   return_temperature: ["回水温度", "Rücklauftemperatur"],

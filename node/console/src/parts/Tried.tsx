@@ -6,6 +6,7 @@ import { missedName } from "../codes/missed";
 import { rowText } from "../codes/rows";
 import { words } from "../language/words";
 import { type Fact, Facts } from "./Facts";
+import { pointText } from "./points/values";
 import { Telegram } from "./Telegram";
 import { Values } from "./Values";
 
@@ -32,6 +33,7 @@ export function Tried({ tried, dialect }: { tried: TriedTelegram; dialect?: stri
         ]
       : undefined;
   const values = reading.values.map(({ quantity, value, unit }) => `${quantity} = ${value} ${unit}`);
+  values.push(...reading.points.map((point) => `${point.name} = ${point.millionths === undefined ? "–" : `${pointText(point, [reading])} ${point.unit}`}`));
   if (reading.valve) values.push(`valve = ${reading.valve}`);
   if (reading.meterTime) values.push(`meter_time = ${reading.meterTime}`);
   return (

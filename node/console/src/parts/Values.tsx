@@ -2,40 +2,31 @@
 import type { Reading } from "../api/generated/admin_pb";
 import { dayText } from "../format/calendar";
 import { decimal, number } from "../format/number";
-import { type Translated, words } from "../language/words";
-import { type Quantity, decimalsOf, measured, unitOf } from "./measured";
+import { words } from "../language/words";
+import { type Quantity, decimalsOf, isQuantity, measured, quantitiesOf, unitOf } from "./measured";
+import { quantityName } from "./quantityNames";
 
-/** In the order in which they are shown. */
-const w = words({
-  energy: ["Energy", "热量", "Energie"],
-  cooling_energy: ["Cooling energy", "冷量", "Kälteenergie"],
-  volume: ["Volume", "累计流量", "Volumen"],
-  allocator_units: ["Allocator units", "热分配计读数", "Verbrauchseinheiten"],
-  power: ["Power", "功率", "Leistung"],
-  flow: ["Flow", "流量", "Durchfluss"],
+/** Beside each other, these need no word for "temperature". */
+const short = words({
   supply_temp: ["Supply", "供水", "Vorlauf"],
   return_temp: ["Return", "回水", "Rücklauf"],
   temp_difference: ["Difference", "温差", "Spreizung"],
   room_temp: ["Room", "室温", "Raum"],
   target_temp: ["Set point", "设定温度", "Sollwert"],
   radiator_temp: ["Radiator", "散热器温度", "Heizkörper"],
-  humidity: ["Humidity", "相对湿度", "Luftfeuchte"],
-  valve_percent: ["Valve opening", "阀门开度", "Ventilöffnung"],
-  due_energy: ["Energy at due date", "结算日热量", "Energie am Stichtag"],
-  due_cooling_energy: ["Cooling at due date", "结算日冷量", "Kälte am Stichtag"],
-  due_volume: ["Volume at due date", "结算日累计流量", "Volumen am Stichtag"],
-  due_allocator_units: ["Units at due date", "结算日读数", "Einheiten am Stichtag"],
-} satisfies Record<Quantity, Translated<string>>);
+});
+
+const nameOf = (quantity: string): string => (Object.hasOwn(short, quantity) ? short[quantity as keyof typeof short] : quantityName(quantity));
 
 /** The detail of a command. That of a read is like `energy 540.6 kWh, volume 12.3 m3 (mbus-generic)`. */
 export const detailText = (detail: string): string =>
   detail.replace(/(?<=^|, )(\w+) (-?\d+(?:\.\d+)?) (kWh|m3|kW|°C)/g, (all, name: string, digits: string, unit: string) =>
-    Object.hasOwn(w, name) ? `${w[name as Quantity]} ${decimal(digits)}\u00a0${unit.replace("3", "³")}` : all,
+    isQuantity(name) ? `${nameOf(name)} ${decimal(digits)}\u00a0${unit.replace("3", "³")}` : all,
   );
 
 const also = words({ dueDate: ["Due date", "结算日", "Stichtag"] });
 
-const SHOWN = Object.keys(w) as Quantity[];
+const SHOWN = ["register", "present", "due"].flatMap((role) => quantitiesOf(role));
 /** So many readings tell how many decimals the meter gives. */
 const RECENT = 20;
 
@@ -50,7 +41,7 @@ function value(reading: Reading, quantity: Quantity): number | undefined {
 export function Values({ readings }: { readings: readonly Reading[] }) {
   const read = readings.filter((reading) => !reading.missed).slice(-RECENT);
   const last = read.at(-1);
-  if (!last) return null;
+  if (!last?.values.length) return null;
   const recent = (quantity: Quantity) => read.map((reading) => value(reading, quantity)).filter((value) => value !== undefined);
   return (
     <dl class="vals live">
@@ -59,7 +50,7 @@ export function Values({ readings }: { readings: readonly Reading[] }) {
         if (present === undefined) return null;
         return (
           <div key={quantity}>
-            <dt>{w[quantity]}</dt>
+            <dt>{nameOf(quantity)}</dt>
             <dd>
               {number(present, decimalsOf(recent(quantity)))}
               <span class="u">{unitOf(quantity)}</span>

@@ -1,35 +1,21 @@
 // Values of readings in the units in which people speak of them: 609692400000 J is 169,359 kWh, or 609.692 GJ.
 import type { Reading } from "../api/generated/admin_pb";
 import { JOULES, energyUnit } from "../api/plant";
+import { QUANTITIES } from "../codes/generated/quantities";
 import { number } from "../format/number";
 
-const UNITS = {
-  volume: ["m³", 1_000_000],
-  power: ["kW", 1_000_000],
-  flow: ["m³/h", 1_000_000],
-  supply_temp: ["°C", 1_000],
-  return_temp: ["°C", 1_000],
-  temp_difference: ["K", 1_000],
-  due_volume: ["m³", 1_000_000],
-  // They compare radiators, and have no physical unit.
-  allocator_units: ["", 1_000],
-  due_allocator_units: ["", 1_000],
-  room_temp: ["°C", 1_000],
-  radiator_temp: ["°C", 1_000],
-  target_temp: ["°C", 1_000],
-  humidity: ["%", 1_000],
-  valve_percent: ["%", 1],
-} as const;
+export type Quantity = keyof typeof QUANTITIES;
 
-const ENERGIES = ["energy", "cooling_energy", "due_energy", "due_cooling_energy"] as const;
-type Energy = (typeof ENERGIES)[number];
+export const isQuantity = (name: string): name is Quantity => Object.hasOwn(QUANTITIES, name);
 
-export type Quantity = keyof typeof UNITS | Energy;
+/** Those with one of these roles, in the order of their numbers. */
+export const quantitiesOf = (...roles: string[]): Quantity[] => Object.keys(QUANTITIES).filter(isQuantity).filter((name) => roles.includes(QUANTITIES[name].role));
 
-const isEnergy = (quantity: Quantity): quantity is Energy => ENERGIES.includes(quantity as Energy);
-
-const unit = (quantity: Quantity): readonly [name: string, size: number] =>
-  isEnergy(quantity) ? [energyUnit.value, JOULES[energyUnit.value]] : UNITS[quantity];
+/** Energies are in the plant's unit. */
+function unit(quantity: Quantity): readonly [name: string, size: number] {
+  const { unit, size } = QUANTITIES[quantity];
+  return unit === "kWh" ? [energyUnit.value, JOULES[energyUnit.value]] : [unit, size];
+}
 
 export const unitOf = (quantity: Quantity): string => unit(quantity)[0];
 

@@ -68,6 +68,9 @@ export const COUNTER_NAMES: Words = {
 };
 
 export const DOUBTS: Words = {
+  "ambiguous-energy": ["Energy ambiguous", "热量值不唯一", "Energie mehrdeutig"],
+  "ambiguous-value": ["Value ambiguous", "数值不唯一", "Wert mehrdeutig"],
+  "ambiguous-volume": ["Volume ambiguous", "累计流量不唯一", "Volumen mehrdeutig"],
   "backfilled": ["backfilled", "补抄", "nachgeholt"],
   "clock-off": ["Clock is off", "时钟偏差", "Uhr geht falsch"],
   "implausible": ["Value not plausible", "数值不合理", "Wert nicht plausibel"],

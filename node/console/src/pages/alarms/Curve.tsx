@@ -46,16 +46,18 @@ function withGaps(points: readonly AlarmCurvePoint[]): Point[] {
 }
 
 function Chart({ alarm, curve }: { alarm: Alarm; curve: AlarmCurve }) {
-  const { quantity, unit, limit, clearsAt, to, meters } = curve;
+  const { quantity, unit, limit, clearsAt, state, to, meters } = curve;
   const points = recent(curve, alarm.since);
   const from = Math.min(points[0]!.at, to - SHORTEST_MS);
+  const states = state ? ([w.notIn(state), state] as const) : undefined;
+  const shown = (value: number) => states?.[value] ?? amount(value, unit);
   const exact = (value: number) => `${decimal(String(value))} ${unit}`;
   const clears = clearsAt === limit ? [] : [{ value: clearsAt, text: w.clearsAt(exact(clearsAt)), isLimit: false }];
   const tip = (moment: number): Tip => {
     const { at, value, lowest, highest } = points.reduce((near, point) => (Math.abs(point.at - moment) < Math.abs(near.at - moment) ? point : near));
     const content = (
       <>
-        {exactly(at)} <b>{amount(value, unit)}</b> {lowest < highest && `(${amount(lowest, unit)} – ${amount(highest, unit)})`}
+        {exactly(at)} <b>{shown(value)}</b> {lowest < highest && !states && `(${amount(lowest, unit)} – ${amount(highest, unit)})`}
       </>
     );
     return { at, content };
@@ -64,18 +66,19 @@ function Chart({ alarm, curve }: { alarm: Alarm; curve: AlarmCurve }) {
   return (
     <>
       <LineChart
-        label={w.curve(quantityName(quantity), exact(limit))}
+        label={w.curve(quantityName(quantity), state || exact(limit))}
         from={from}
         to={to}
         lines={[{ look: 0, points: withGaps(points) }]}
         isFromZero={!TEMPERATURES.includes(unit)}
-        levels={[{ value: limit, text: w.limit(exact(limit)), isLimit: true }, ...clears]}
+        states={states}
+        levels={states ? [] : [{ value: limit, text: w.limit(exact(limit)), isLimit: true }, ...clears]}
         marked={[{ from: alarm.since, to: alarm.endedAt || to }]}
         times={(most) => times(from, to, most)}
         tip={tip}
       />
       <p class="small dim">
-        <b class="newest-value">{w.newest(amount(newest.value, unit), exactly(newest.at))}</b> {meters.length > 1 && w.ofMeters(meters.length)} {w.shaded}
+        <b class="newest-value">{w.newest(shown(newest.value), exactly(newest.at))}</b> {meters.length > 1 && w.ofMeters(meters.length)} {w.shaded}
       </p>
     </>
   );

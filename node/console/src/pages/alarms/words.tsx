@@ -60,6 +60,7 @@ export const w = words({
     `Die Linie ist der Median von ${counted(n, "Zähler", "Zählern")}, das Band ihre Spanne.`,
   ],
   shaded: ["The limit was broken in the shaded time.", "阴影为超出限值的时段。", "Im schattierten Zeitraum war der Grenzwert verletzt."],
+  notIn: (state: string) => [`not ${state}`, `非“${state}”`, `nicht ${state}`],
   noCurve: ["No valid value was read in this time.", "此期间没有读到有效数值。", "In dieser Zeit wurde kein gültiger Wert abgelesen."],
 
   // acknowledge

@@ -21,18 +21,12 @@ export const w = words({
 
   // values
   energy: ["Energy", "热量", "Energie"],
-  power: ["Power", "功率", "Leistung"],
-  flow: ["Flow", "流量", "Durchfluss"],
   temperature: ["Temperature", "温度", "Temperatur"],
+  pressure: ["Pressure", "压力", "Druck"],
   supplyEnd: ["supply", "供水", "Vorlauf"],
   returnEnd: ["return", "回水", "Rücklauf"],
-  allocatorUnits: ["Allocator units", "热分配计读数", "Verbrauchseinheiten"],
-  roomTemperature: ["Room temperature", "室温", "Raumtemperatur"],
   roomEnd: ["room", "室温", "Raum"],
   targetEnd: ["set", "设定", "Soll"],
-  radiatorTemperature: ["Radiator temperature", "散热器温度", "Heizkörpertemperatur"],
-  humidity: ["Humidity", "相对湿度", "Luftfeuchte"],
-  valveOpening: ["Valve opening", "阀门开度", "Ventilöffnung"],
 
   // radio
   reception: ["Reception", "无线接收", "Empfang"],

@@ -74,7 +74,7 @@ function Row({ sender, hasSources, onRegister, onKey }: Omit<Props, "senders"> &
       </td>
       <td class="grows">
         <Outcome of={sender} />
-        {sender.otherSource && <div class="tiny">{w.ofSource(sender.otherSource)}</div>}
+        {sender.otherSource && <div class="tiny">{w.ofOtherSource(sender.otherSource)}</div>}
         <div class="tiny faint">{ago(sender.lastHeard)}</div>
       </td>
       <td class="num">

@@ -84,7 +84,7 @@ export const w = words({
   ],
   toDelivery: ["Set up delivery", "设置数据接入", "Anlieferung einrichten"],
   toLines: ["Check the line", "查看线路", "Linie prüfen"],
-  ofSource: (source: string) => [
+  ofOtherSource: (source: string) => [
     `Not stored: this line needs source=${source}`,
     `未保存：本线路需要选项 source=${source}`,
     `Nicht gespeichert: Diese Linie braucht source=${source}`,

@@ -1,6 +1,6 @@
 // All readings of a span as a CSV file. Its columns are those of `hearth reading export`.
 import { api } from "../../api/client";
-import type { ExportRow } from "../../api/generated/admin_pb";
+import type { ExportRow, Point } from "../../api/generated/admin_pb";
 import { COLUMNS, FLAGS } from "../../codes/generated/exportColumns";
 import { civilText } from "../../format/zoned";
 import { csvText } from "../../parts/csvFile";
@@ -26,6 +26,9 @@ const utc = (ms: number): string => (ms ? new Date(ms).toISOString() : "");
 
 const flags = (quality: number | undefined): string => FLAGS.filter((name, bit) => name && ((quality ?? 0) >>> bit) & 1).join("+");
 
+/** `S1=10.52 °C`, `pump=running`, or `S2=` without a value. */
+const pointText = ({ name, millionths, unit, state }: Point): string => `${name}=${state || scaled(millionths, 6)}${millionths !== undefined && unit ? ` ${unit}` : ""}`;
+
 function cell(row: ExportRow, [, format, field]: (typeof COLUMNS)[number], zone: string): Cell {
   switch (format) {
     case "utc":
@@ -34,16 +37,16 @@ function cell(row: ExportRow, [, format, field]: (typeof COLUMNS)[number], zone:
       return civilText(row[field], zone);
     case "kwh":
       return kwh(row[field]);
-    case "millionths":
-      return scaled(row[field], 6);
-    case "thousandths":
-      return scaled(row[field], 3);
+    case "points":
+      return row[field].map(pointText).join(";");
     case "flags":
       return flags(row[field]);
     case "text":
     case "whole":
     case "id":
       return row[field] ?? "";
+    default:
+      return scaled(row[field], format);
   }
 }
 

@@ -8,7 +8,7 @@ import { PlacePicker } from "../../parts/PlacePicker";
 import { quantityName } from "../../parts/quantityNames";
 import { SEVERITIES, severityName } from "../../parts/severity";
 import { ValueInput } from "../../parts/ValueInput";
-import { type Draft, requestOf, TICKED } from "./draft";
+import { type Draft, requestOf, stateOf, TICKED } from "./draft";
 import { Trial } from "./Trial";
 import { w } from "./words";
 
@@ -33,14 +33,14 @@ interface Tried {
 export function EditRule({ title, about, draft, isNew, quantities, onClose }: Props) {
   const [form, field] = useForm(draft);
   const [tried, setTried] = useState<Tried>();
-  const request = requestOf(form);
+  const { unit = "", states = [] } = quantities.find(({ name }) => name === form.quantity) ?? {};
+  const request = requestOf(form, states);
   const trial = tried?.request === JSON.stringify(request) ? tried.reply : undefined;
   const act = async (reason: string) => {
     if (trial) return api.alarms.setRule(request, because(reason));
     setTried({ request: JSON.stringify(request), reply: await api.alarms.setRule({ ...request, dryRun: true }) });
     return STAY;
   };
-  const unit = quantities.find(({ name }) => name === form.quantity)?.unit ?? "";
   const named = (keys: readonly ("below" | "above" | "s" | "min" | "h")[]) => keys.map((key) => [key, w[key]] as const);
   return (
     <Ask title={title} sub={about} leave={w.cancel} act={trial ? w.save : w.tryIt} onAct={act} onClose={onClose}>
@@ -48,9 +48,15 @@ export function EditRule({ title, about, draft, isNew, quantities, onClose }: Pr
         <Input label={w.name} required disabled={!isNew} {...field("name")} />
         <Select label={w.severity} among={SEVERITIES.map((severity) => [severity, severityName(severity)])} {...field("severity")} />
         <Select label={w.quantity} among={quantities.map(({ name }) => [name, quantityName(name)])} {...field("quantity")} />
-        <Select label={w.side} among={named(["below", "above"])} {...field("side")} />
-        <ValueInput label={w.limit(unit)} kind="decimal" required {...field("limit")} />
-        <ValueInput label={w.clearsAt(unit)} kind="decimal" hint={w.clearsHint} {...field("clearsAt")} />
+        {states.length > 0 ? (
+          <Select label={w.state} among={states} {...field("state")} value={stateOf(form, states)} />
+        ) : (
+          <>
+            <Select label={w.side} among={named(["below", "above"])} {...field("side")} />
+            <ValueInput label={w.limit(unit)} kind="decimal" required {...field("limit")} />
+            <ValueInput label={w.clearsAt(unit)} kind="decimal" hint={w.clearsHint} {...field("clearsAt")} />
+          </>
+        )}
         <ValueInput label={w.duration} kind="decimal" required min="0" max="999999" {...field("duration")} />
         <Select label={w.timeUnit} among={named(["s", "min", "h"])} {...field("timeUnit")} />
       </div>

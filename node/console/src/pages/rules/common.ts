@@ -38,6 +38,15 @@ export const COMMON: readonly CommonRule[] = [
     draft: { ...EMPTY, name: "low-delta-t", quantity: "temp_difference", duration: "2", timeUnit: "h", whileFlowing: TICKED },
   },
   {
+    title: ["Low pressure", "压力低", "Druck zu niedrig"],
+    about: [
+      "The network leaks, or a pump has failed. This needs a controller or a meter with a pressure sensor. A controller's own points are among the quantities.",
+      "管网泄漏或水泵故障。需要带压力传感器的控制器或热表。控制器自己的测点也在测量值中。",
+      "Das Netz ist undicht, oder eine Pumpe ist ausgefallen. Dafür braucht es einen Regler oder Zähler mit Drucksensor. Die Messpunkte eines Reglers stehen unter den Größen.",
+    ],
+    draft: { ...EMPTY, name: "low-supply-pressure", quantity: "supply_pressure", duration: "5", severity: "critical" },
+  },
+  {
     title: ["Cold room in the season", "供暖季室温低", "Kalter Raum in der Heizperiode"],
     about: [
       "A home is colder than you owe it. This needs room sensors, and a heating season under Schedules.",

@@ -15,6 +15,8 @@ export interface Draft {
   side: "below" | "above";
   limit: string;
   clearsAt: string;
+  /** Of a point with two states: the one that breaks the rule. */
+  state: string;
   duration: string;
   timeUnit: TimeUnit;
   severity: string;
@@ -33,6 +35,7 @@ export const EMPTY: Draft = {
   side: "below",
   limit: "",
   clearsAt: "",
+  state: "",
   duration: "30",
   timeUnit: "min",
   severity: "warning",
@@ -47,7 +50,7 @@ export function durationOf(ms: number): Pick<Draft, "duration" | "timeUnit"> {
 }
 
 export function draftOf(rule: AlarmRule): Draft {
-  const { name, selector, quantity, severity } = rule;
+  const { name, selector, quantity, severity, state } = rule;
   const limit = rule.below || rule.above;
   return {
     ...EMPTY,
@@ -56,6 +59,7 @@ export function draftOf(rule: AlarmRule): Draft {
     selector,
     quantity,
     severity,
+    state,
     side: rule.below ? "below" : "above",
     limit,
     // Such a rule goes on clearing at its limit when that is changed.
@@ -65,12 +69,15 @@ export function draftOf(rule: AlarmRule): Draft {
   };
 }
 
-export const requestOf = (draft: Draft) => ({
+/** The state that the form shows as chosen, of a point with these `states`. */
+export const stateOf = (draft: Draft, states: readonly string[]): string => (states.includes(draft.state) ? draft.state : (states[0] ?? ""));
+
+/** `states` are those of its quantity. */
+export const requestOf = (draft: Draft, states: readonly string[] = []) => ({
   name: draft.name.trim(),
   selector: [draft.selector.trim(), draft.label.trim()].filter(Boolean).join(","),
   quantity: draft.quantity,
-  [draft.side]: draft.limit,
-  clearsAt: draft.clearsAt,
+  ...(states.length > 0 ? { state: stateOf(draft, states) } : { [draft.side]: draft.limit, clearsAt: draft.clearsAt }),
   durationMs: Math.round(Number(draft.duration) * TIME_UNITS[draft.timeUnit]),
   severity: draft.severity,
   inSeason: Boolean(draft.inSeason),

@@ -40,6 +40,10 @@ interface Props extends Span {
   label: string;
   lines: readonly Line[];
   isFromZero: boolean;
+  /** px */
+  height?: number;
+  /** The words for 0 and 1, where the lines have no other values. They stand in place of the scale. */
+  states?: readonly [string, string];
   levels?: readonly Level[];
   marked?: readonly Span[];
   /** What stands under the chart, if there is room for so many times. */
@@ -49,7 +53,8 @@ interface Props extends Span {
 
 const HEIGHT = 340;
 const TOP = 12;
-const BOTTOM = HEIGHT - 28;
+/** Room for the times. */
+const BELOW = 28;
 const RIGHT = 12;
 const GRID_GAPS = 5;
 const DECIMALS_MAX = 5;
@@ -57,21 +62,25 @@ const DECIMALS_MAX = 5;
 const LETTER = 7;
 const TIME_WIDTH = 72;
 
-export function LineChart({ label, from, to, lines, isFromZero, levels = [], marked = [], times, tip }: Props) {
+/** In Latin letters. A Chinese character is as wide as two. */
+const widthOf = (text: string): number => text.replace(/\p{Script=Han}/gu, "__").length;
+
+export function LineChart({ label, from, to, lines, isFromZero, height = HEIGHT, states, levels = [], marked = [], times, tip }: Props) {
   const values = [...lines.flatMap(({ points }) => points.flatMap(({ value, range }) => range ?? value ?? [])), ...levels.map(({ value }) => value)];
   const least = values.reduce((least, value) => Math.min(least, value), values[0] ?? 0);
   const most = values.reduce((most, value) => Math.max(most, value), least);
-  const grid = gridLines([least, most], isFromZero, GRID_GAPS);
-  const gridText = (value: number) => number(value, decimalsOf(grid, DECIMALS_MAX));
-  const left = 10 + LETTER * Math.max(...grid.map((value) => gridText(value).length));
-  const y = (value: number) => BOTTOM - ((BOTTOM - TOP) * (value - grid[0]!)) / (grid.at(-1)! - grid[0]!);
+  const bottom = height - BELOW;
+  const grid = states ? [0, 1] : gridLines([least, most], isFromZero, GRID_GAPS);
+  const gridText = (value: number) => states?.[value] ?? number(value, decimalsOf(grid, DECIMALS_MAX));
+  const left = 10 + LETTER * Math.max(...grid.map((value) => widthOf(gridText(value))));
+  const y = (value: number) => bottom - ((bottom - TOP) * (value - grid[0]!)) / (grid.at(-1)! - grid[0]!);
   const draw = (width: number) => {
     const inner = width - left - RIGHT;
     const x = (moment: number) => left + (inner * (Math.min(to, Math.max(from, moment)) - from)) / (to - from);
     return (
       <>
         {marked.map((span) => (
-          <rect key={span.from} class="gap" x={x(span.from)} y={TOP} width={Math.max(2, x(span.to) - x(span.from))} height={BOTTOM - TOP} />
+          <rect key={span.from} class="gap" x={x(span.from)} y={TOP} width={Math.max(2, x(span.to) - x(span.from))} height={bottom - TOP} />
         ))}
         {grid.map((value) => (
           <g key={value}>
@@ -83,8 +92,8 @@ export function LineChart({ label, from, to, lines, isFromZero, levels = [], mar
         ))}
         {times(Math.max(2, Math.floor(inner / TIME_WIDTH))).map(({ at, text }) => (
           <g key={at}>
-            <path class="ax0" d={`M${Math.round(x(at)) + 0.5} ${BOTTOM}v5`} />
-            <text x={Math.min(x(at), width - (LETTER * text.length) / 2)} y={BOTTOM + 20} text-anchor="middle">
+            <path class="ax0" d={`M${Math.round(x(at)) + 0.5} ${bottom}v5`} />
+            <text x={Math.min(x(at), width - (LETTER * text.length) / 2)} y={bottom + 20} text-anchor="middle">
               {text}
             </text>
           </g>
@@ -105,7 +114,7 @@ export function LineChart({ label, from, to, lines, isFromZero, levels = [], mar
   };
   return (
     <div class="line-chart live">
-      <Drawing height={HEIGHT} label={label}>
+      <Drawing height={height} label={label}>
         {draw}
       </Drawing>
       <Pointer from={from} to={to} left={left} tip={tip} />
@@ -140,7 +149,7 @@ function Pointer({ from, to, left, tip }: Pick<Props, "from" | "to" | "tip"> & {
   const leave = (event: PointerEvent) => event.pointerType === "mouse" && point(undefined);
   const said = share === undefined ? undefined : tip(from + share * (to - from));
   const place = said ? (said.at - from) / (to - from) : 0;
-  const style = { inset: `${TOP}px ${RIGHT}px ${HEIGHT - BOTTOM}px ${left}px` };
+  const style = { inset: `${TOP}px ${RIGHT}px ${BELOW}px ${left}px` };
   return (
     <div class="pointer" style={style} onPointerMove={move} onPointerDown={move} onPointerLeave={leave} onPointerCancel={() => point(undefined)}>
       {said && (

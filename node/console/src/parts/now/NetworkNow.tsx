@@ -14,6 +14,7 @@ import { ago, atSecond, when } from "../../format/time";
 import { Greyed } from "../Greyed";
 import { Mark, Say } from "../Mark";
 import { placeName, placesOf, placeText } from "../placeNames";
+import { Controller } from "../points/Controller";
 import { Curve } from "./Curve";
 import { EXAMPLE } from "./example";
 import { PresentValues } from "./PresentValues";
@@ -75,6 +76,9 @@ function State({ place, now }: { place: string; now: GetHeatNowReply }) {
           ))}
         </ul>
       )}
+      {now.controllers.map((controller) => (
+        <Controller key={controller.meter} of={controller} />
+      ))}
       <Curve place={place} />
       <Tiles now={now} />
     </>

@@ -58,6 +58,7 @@ function All({ readings, isOfDays, used, isOfHours, from, to, width }: ChartsPro
   const right = width > WIDE ? 96 : 52;
   const inner = width - LEFT - right;
   const x = (moment: number) => LEFT + (inner * (moment - from)) / (to - from);
+  const drawn = plots(readings);
   const missed = gaps(readings, to);
   const move = (event: PointerEvent) => {
     const left = event.clientX - (event.currentTarget as HTMLElement).getBoundingClientRect().left - LEFT;
@@ -68,7 +69,7 @@ function All({ readings, isOfDays, used, isOfHours, from, to, width }: ChartsPro
     <div onPointerMove={move} onPointerDown={move} onPointerLeave={() => point(undefined)}>
       <div class="plots" role="img" aria-label={w.chartLabel(missed.length)}>
         <Energy used={used} isOfHours={isOfHours} frame={frame} />
-        {plots(readings).map((plot) => (
+        {drawn.map((plot) => (
           <Lines key={plot.title} plot={plot} readings={readings} frame={frame} />
         ))}
         {missed.map((gap) => (
@@ -82,7 +83,7 @@ function All({ readings, isOfDays, used, isOfHours, from, to, width }: ChartsPro
           </span>
         ))}
       </div>
-      {pointed !== undefined && <Tip readings={readings} isOfDays={isOfDays} days={isOfHours ? undefined : used} moment={pointed} x={x} width={width} />}
+      {pointed !== undefined && <Tip readings={readings} plots={drawn} isOfDays={isOfDays} days={isOfHours ? undefined : used} moment={pointed} x={x} width={width} />}
     </div>
   );
 }

@@ -8,10 +8,12 @@ import { type Quantity, decimalsOf, measured, unitOf } from "../../../parts/meas
 import { number } from "../../../format/number";
 import { dayName } from "../../../parts/dayName";
 import { w } from "../words";
+import type { Plot } from "./curves";
 import type { Used } from "./used";
 
 interface Props {
   readings: readonly Reading[];
+  plots: readonly Plot[];
   /** Whether the readings are the means of days. */
   isOfDays: boolean;
   /** What was used on each day. */
@@ -22,8 +24,6 @@ interface Props {
 }
 
 const HALF = 150;
-/** In the order of their charts. */
-const OF_ROOMS = ["allocator_units", "room_temp", "target_temp", "radiator_temp", "humidity", "valve_percent"] as const;
 
 function near(readings: readonly Reading[], moment: number): Reading | undefined {
   let best: Reading | undefined;
@@ -43,19 +43,19 @@ function usedText({ from, amount, status = "measured" }: Used): string {
   return status === "measured" ? text : `${text} (${statusName(status)})`;
 }
 
-function readText(reading: Reading, isOfDays: boolean): string {
-  const water = [said(reading, "supply_temp"), said(reading, "return_temp")].filter(Boolean).join(" → ");
-  const values = [said(reading, "power"), said(reading, "flow"), water, ...OF_ROOMS.map((quantity) => said(reading, quantity))].filter(Boolean).join("   ");
+function readText(reading: Reading, plots: readonly Plot[], isOfDays: boolean): string {
+  const ofPlot = ({ curves }: Plot) => curves.map(({ quantity }) => said(reading, quantity)).filter(Boolean).join(" → ");
+  const values = plots.map(ofPlot).filter(Boolean).join("   ");
   const time = isOfDays ? dayName(bookedAt(reading)) : when(bookedAt(reading));
   const text = reading.missed ? (isOfDays ? w.gapDays(1) : w.missedAs(missedName(reading.missed))) : values;
   return text && `${time}   ${text}`;
 }
 
-export function Tip({ readings, isOfDays, days, moment, x, width }: Props) {
+export function Tip({ readings, plots, isOfDays, days, moment, x, width }: Props) {
   const used = days?.find(({ from, to }) => moment >= from && moment < to);
   // An imported or estimated day has no reading.
   const reading = near(used ? readings.filter(({ slot }) => slot >= used.from && slot < used.to) : readings, moment);
-  const lines = [reading && readText(reading, isOfDays), used && usedText(used)].filter(Boolean);
+  const lines = [reading && readText(reading, plots, isOfDays), used && usedText(used)].filter(Boolean);
   if (!lines.length) return null;
   const left = Math.round(x(reading ? bookedAt(reading) : moment));
   return (

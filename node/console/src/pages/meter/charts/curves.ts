@@ -2,7 +2,8 @@
 import { bookedAt } from "../bookedAt";
 import type { Reading } from "../../../api/generated/admin_pb";
 import { breaks } from "../../../parts/lines/breaks";
-import { type Quantity, measured, unitOf } from "../../../parts/measured";
+import { type Quantity, measured, quantitiesOf, unitOf } from "../../../parts/measured";
+import { quantityName } from "../../../parts/quantityNames";
 import { w } from "../words";
 
 export interface Curve {
@@ -22,11 +23,11 @@ export interface Plot {
 
 export function plots(readings: readonly Reading[]): Plot[] {
   const has = (quantity: Quantity) => readings.some((reading) => measured(reading, quantity) !== undefined);
-  const amount = (title: string, quantity: Quantity): Plot => ({
-    title,
+  const amount = (quantity: Quantity): Plot => ({
+    title: quantityName(quantity),
     unit: unitOf(quantity),
     curves: [{ quantity, colour: "--heat", name: "" }],
-    fromZero: true,
+    fromZero: unitOf(quantity) !== "°C",
   });
   const water: Curve[] = [
     { quantity: "supply_temp", colour: "--supply", name: w.supplyEnd },
@@ -36,16 +37,21 @@ export function plots(readings: readonly Reading[]): Plot[] {
     { quantity: "room_temp", colour: "--supply", name: w.roomEnd },
     { quantity: "target_temp", colour: "--return", name: w.targetEnd },
   ];
-  const all = [
-    amount(w.allocatorUnits, "allocator_units"),
-    amount(w.power, "power"),
-    amount(w.flow, "flow"),
-    { title: w.temperature, unit: "°C", curves: water, fromZero: false },
-    { title: w.roomTemperature, unit: "°C", curves: room, fromZero: false },
-    { ...amount(w.radiatorTemperature, "radiator_temp"), fromZero: false },
-    amount(w.humidity, "humidity"),
-    amount(w.valveOpening, "valve_percent"),
+  const pressure: Curve[] = [
+    { quantity: "supply_pressure", colour: "--supply", name: w.supplyEnd },
+    { quantity: "return_pressure", colour: "--return", name: w.returnEnd },
   ];
+  const arranged = [
+    amount("allocator_units"),
+    amount("power"),
+    amount("flow"),
+    { title: w.temperature, unit: "°C", curves: water, fromZero: false },
+    { title: w.pressure, unit: unitOf("supply_pressure"), curves: pressure, fromZero: false },
+    { title: quantityName("room_temp"), unit: "°C", curves: room, fromZero: false },
+  ];
+  // The band between supply and return shows their difference.
+  const isDrawn = (quantity: Quantity) => quantity === "temp_difference" || arranged.some(({ curves }) => curves.some((curve) => curve.quantity === quantity));
+  const all = [...arranged, ...quantitiesOf("present").filter((quantity) => !isDrawn(quantity)).map(amount)];
   return all
     .map((plot) => ({ ...plot, curves: plot.curves.filter((curve) => has(curve.quantity)) }))
     .filter((plot) => plot.curves.length > 0);
