@@ -453,3 +453,24 @@ async fn the_products_dialogues_read_a_slave_of_pymodbus_over_tcp_through_a_gate
         drop(slave);
     }
 }
+
+#[tokio::test]
+#[ignore = "needs foreign programs: make interop"]
+async fn the_points_of_a_controller_are_read_from_pymodbus_though_it_refuses_the_optional_ones() {
+    if !is_here("pymodbus") {
+        return;
+    }
+    // From the relays of an ECL 310 to its sixth input.
+    let mut registers = vec![0_u16; 10_206 - 4_005];
+    registers[1] = 1;
+    registers[10_200 - 4_005..].copy_from_slice(&[(-725_i16).cast_unsigned(), 19_200, 6_140, 19_200, 19_200, 19_200]);
+    for (kind, framing) in [("tcp", Framing::Tcp), ("rtu-over-tcp", Framing::Rtu), ("serial", Framing::Rtu)] {
+        let (_slave, place) = slave(kind, 18, 4_005, &registers).await;
+        let scheme = if kind == "serial" { "serial" } else { "tcp" };
+        let mut master = Master::on(&format!("{scheme}://{place}")).await;
+        let target = target(Dialect::Modbus, "18", Some("modbus-danfoss-ecl310"));
+        let read = reading(master.ask(&target, Action::ReadNow, framing).await);
+        let measured = Vec::from_iter(read.points.iter().filter(|it| it.millionths.is_some()).map(ToString::to_string));
+        assert_eq!(measured.join(";"), "S1=-7.25 °C;S3=61.4 °C;R1=off;R2=on;R3=off;R4=off;R5=off;R6=off", "{kind}");
+    }
+}

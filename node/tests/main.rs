@@ -17,6 +17,7 @@ mod cluster;
 mod codes;
 mod command_history;
 mod connect;
+mod controllers;
 mod database_recovery;
 mod decode;
 mod dialin;

@@ -6,7 +6,7 @@
 //! ```
 //!
 //! Every difference is told, with what was expected and what came. A profile without any golden telegram is not sound, unless it
-//! is a generic one.
+//! is a generic one or a controller's.
 
 use std::time::Duration;
 
@@ -15,7 +15,7 @@ use crate::difference::differs;
 use crate::exchange::{Answer, Exchange, MeterDialogue, Step, Target, Timing};
 use crate::golden::Golden;
 use crate::meter::{Action, Address, Dialect, PointValue, Reading, ValveState};
-use crate::profile::{Catalogue, Entry, LorawanEntry, ProfileFault};
+use crate::profile::{Catalogue, Entry, LorawanEntry, Model, ProfileFault};
 
 /// The most steps of one dialogue.
 const MOST_STEPS: usize = 10_000;
@@ -67,9 +67,11 @@ pub fn check(catalogue: &Catalogue, entry: &Entry) -> Vec<Vec<Difference>> {
     entry.about.golden.iter().map(|golden| differences(catalogue, entry, golden)).collect()
 }
 
-/// Whether `entry` has golden telegrams, or needs none.
+/// Whether `entry` has golden telegrams, or needs none. That of a controller needs none: nothing is billed or moved by it.
 pub fn is_covered(entry: &Entry) -> bool {
-    entry.is_generic() || !entry.about.golden.is_empty()
+    let is_of_controller = matches!(&entry.model, Model::Modbus(profile)
+        if profile.valve.is_none() && profile.columns.iter().all(|column| column.quantity.is_accessory()));
+    entry.is_generic() || is_of_controller || !entry.about.golden.is_empty()
 }
 
 fn differences(catalogue: &Catalogue, entry: &Entry, golden: &Golden) -> Vec<Difference> {

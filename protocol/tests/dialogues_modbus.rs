@@ -85,7 +85,7 @@ fn a_valve_is_closed_by_a_write_and_seen_closed_by_the_next_read() {
 #[test]
 fn an_exception_is_a_refusal_with_its_code_in_words() {
     let (answer, spoken) = perform(Action::ReadNow, 2, |request| slave(&mut Bank::default(), request));
-    let text = "modbus exception 02: illegal data address".to_owned();
+    let text = "modbus exception 02: illegal data address, for holding 4".to_owned();
     assert_eq!((answer, spoken), (Answer::Refused(Refusal { code: 2, text }), 1));
 }
 

@@ -19,6 +19,7 @@ mod late_mbus;
 mod late_replies;
 mod lorawan;
 mod optical;
+mod points;
 mod profiles;
 mod properties;
 mod properties_cjt188;

@@ -85,7 +85,7 @@ async fn figures_count_each_kilowatt_hour_once_within_the_area_and_follow_every_
     assert_eq!(kwh(&heat(&all, "line=nowhere").await), "1900 N=1600 S=300");
     let foreign = api::GetHeatRequest { meter: "a1".to_owned(), ..Default::default() };
     assert_eq!(south.get_heat(foreign).await.expect_err("not theirs").code(), Code::NotFound);
-    let in_gj = api::HeatSettings { unit: "GJ".to_owned() };
+    let in_gj = api::HeatSettings { unit: "GJ".to_owned(), ..Default::default() };
     assert_eq!(south.set_heat_settings(in_gj.clone()).await.expect_err("for the plant").code(), Code::PermissionDenied);
 
     town.import("billing import households", "station,building,household,area\nS,2,1,50\nS,2,2,100\n");

@@ -11,6 +11,7 @@
 //!   heard                   any text as a source's messages: what is taken has a sound frame and times that can be written;
 //!                           any bytes as a receiver's: its events do not depend on how they are cut
 //!   optical                 any bytes as KMP and EN 61107: a read ends after a few requests, and gives what its stored bytes give
+//!   points                  any keys of a named point on any registers: it is refused, or has a value or none
 //! ```
 //!
 //! A target panics where one of these does not hold, and never otherwise.
@@ -19,6 +20,7 @@ mod dialin;
 mod heard;
 mod lorawan;
 mod optical;
+mod points;
 mod readings;
 mod telnet;
 mod wmbus;
@@ -30,6 +32,7 @@ pub use dialin::dialin;
 pub use heard::heard;
 pub use lorawan::lorawan;
 pub use optical::optical;
+pub use points::points;
 use protocol::bytes::Cursor;
 use protocol::cjt188;
 use protocol::exchange::{Answer, Exchange, MeterDialogue, Step, Target, Timing};
@@ -52,7 +55,7 @@ pub use wmbus::wmbus;
 pub type Try = fn(&[u8]);
 
 /// Every target by its name.
-pub const TARGETS: [(&str, Try); 11] = [
+pub const TARGETS: [(&str, Try); 12] = [
     ("mbus", mbus),
     ("cjt188", cjt188),
     ("modbus", modbus),
@@ -64,6 +67,7 @@ pub const TARGETS: [(&str, Try); 11] = [
     ("lorawan", lorawan),
     ("heard", heard),
     ("optical", optical),
+    ("points", points),
 ];
 
 /// The longest input looked at, in bytes: as much as a scanner holds.

@@ -4,6 +4,7 @@
 mod dated;
 mod equal;
 mod error_words;
+mod pressures;
 mod ways;
 
 use protocol::decoded::Values;

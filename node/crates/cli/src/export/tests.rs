@@ -112,7 +112,8 @@ const HEADER: &str = "meter|line|slot [UTC]|kind|read_at [UTC]|energy [kWh]|cool
     |meter_time|valve|quality|quality_words|missed|region|station|community|building|unit|household|labels\
     |allocator_units|room_temp [degC]|radiator_temp [degC]|humidity [%]|due_energy [kWh]|due_cooling_energy [kWh]|due_volume [m3]\
     |due_allocator_units|target_temp [degC]|valve_position [%]|due_date|identity|meter_id\
-    |supply_temp_volume [m3*degC]|return_temp_volume [m3*degC]";
+    |supply_temp_volume [m3*degC]|return_temp_volume [m3*degC]\
+    |points|supply_pressure [bar]|return_pressure [bar]|outdoor_temp [degC]";
 
 #[test]
 fn csv_has_every_digit() {
@@ -126,10 +127,10 @@ fn csv_has_every_digit() {
             HEADER,
             "flat, \"one\"\nleft|'=cellar|2026-11-23T09:00:00.000Z|scheduled|2026-11-23T09:00:01.234Z|1250|0|12.345678|-0.0015\
          |1|65.12|-0.005|65.125|3600|7200|255|2026-11-23T10:00:01|open|1|rounded||north|S1|阳光花园|3|2|401|riser=east\
-         |102.5|21.3|||1||||||2025-12-31|0042|1||",
+         |102.5|21.3|||1||||||2025-12-31|0042|1||||||",
             "#9|Кот & 热|1970-01-01T00:00:00.000Z||9999-12-30T00:00:00.000Z|2562047788015.2155019||-9223372036854.775808||||||\
-         -9223372036854775808||9223372036854775807|||4294967295|EVERY|||||||||||||||||||||0||",
-            "m2|l|2026-11-23T09:00:00.000Z||1970-01-01T00:00:00.000Z||||||||||||||||no-answer: three, attempts||||||||||||||||||||0||",
+         -9223372036854775808||9223372036854775807|||4294967295|EVERY|||||||||||||||||||||0||||||",
+            "m2|l|2026-11-23T09:00:00.000Z||1970-01-01T00:00:00.000Z||||||||||||||||no-answer: three, attempts||||||||||||||||||||0||||||",
         ]
     );
 }
@@ -162,21 +163,21 @@ fn xlsx_has_numbers_and_text_where_a_spreadsheet_would_round_them() {
     let day = |at: u64| at as f64 / 86_400_000.0 + 25_569.0;
     let full = format!(
         "'flat, \"one\"\nleft|'=cellar|{}|'scheduled|{}|1250|0|12.345678|-0.0015|1|65.12|-0.005|65.125|3600|7200|255|\
-         '2026-11-23T10:00:01|'open|1|'rounded||'north|'S1|'阳光花园|'3|'2|'401|'riser=east|102.5|21.3|||1||||||'2025-12-31|'0042|1||",
+         '2026-11-23T10:00:01|'open|1|'rounded||'north|'S1|'阳光花园|'3|'2|'401|'riser=east|102.5|21.3|||1||||||'2025-12-31|'0042|1||||||",
         day(NINE),
         day(NINE + 1_234)
     );
     assert_eq!(read[1], full);
     let extreme = format!(
         "'#9|'Кот & 热|25569||{}|'2562047788015.2155019||'-9223372036854.775808||||||'-9223372036854775808||\
-         '9223372036854775807|||4294967295|'{}|||||||||||||||||||||0||",
+         '9223372036854775807|||4294967295|'{}|||||||||||||||||||||0||||||",
         day(253_402_128_000_000),
         every_mark()
     );
     assert_eq!(read[2], extreme);
     assert_eq!(
         read[3],
-        format!("'m2|'l|{}||25569||||||||||||||||'no-answer: three, attempts||||||||||||||||||||0||", day(NINE))
+        format!("'m2|'l|{}||25569||||||||||||||||'no-answer: three, attempts||||||||||||||||||||0||||||", day(NINE))
     );
     assert_eq!(read.len(), 4);
 }
@@ -241,7 +242,7 @@ fn parquet_has_the_stored_integers_and_null_for_absent_values() {
         assert_eq!(field(row, "slot_local"), Field::TimestampMillis(stored.slot as i64));
         assert_eq!(field(row, "read_at_local"), Field::TimestampMillis(stored.read_at as i64));
         assert_eq!((field(row, "building"), field(row, "labels")), (words(&stored.building), words(&stored.labels)));
-        assert_eq!(row.len(), 45);
+        assert_eq!(row.len(), 49);
     }
 }
 
@@ -272,7 +273,7 @@ fn an_export_of_nothing_has_its_header_in_every_format() {
     assert_eq!(sheet(&path("xlsx"), 0).len(), 1);
     let reader = SerializedFileReader::new(File::open(path("parquet")).expect("a file")).expect("parquet");
     let schema = reader.metadata().file_metadata().schema_descr();
-    assert_eq!((schema.num_columns(), reader.metadata().num_row_groups()), (45, 0));
+    assert_eq!((schema.num_columns(), reader.metadata().num_row_groups()), (49, 0));
 }
 
 #[test]

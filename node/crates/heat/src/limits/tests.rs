@@ -5,7 +5,7 @@ use proptest::test_runner::RngSeed;
 use protocol::labels::PLACES;
 
 use super::*;
-use crate::present::{PresentValues, Quantity};
+use crate::present::PresentValues;
 use crate::{HOUR, MINUTE};
 
 type Reading = super::Reading<'static>;
@@ -37,10 +37,10 @@ fn alarms(limit: &Limit, readings: &[(u64, Reading)]) -> Vec<(u64, u64, Option<u
 /// The manual's sentences, by searching the whole series. It shares no code with the rule.
 fn oracle(limit: &Limit, readings: &[(u64, Reading)]) -> Vec<(u64, u64, Option<u64>)> {
     let sign = if limit.side == Side::Above { 1 } else { -1 };
-    let value = |it: &Reading| it.values.supply.filter(|value| ![0, 99_980].contains(value) && *value <= 250_000);
+    let value = |it: &Reading| it.values.present.supply.filter(|value| ![0, 99_980].contains(value) && *value <= 250_000);
     let is_off = |it: &Reading| limit.only_in_season && !it.is_in_season;
     let ends = |it: &Reading| is_off(it) || value(it).is_some_and(|value| sign * value <= sign * limit.clears_at);
-    let flows = |it: &Reading| it.values.flow.map(|flow| flow > 5_000).or(it.has_volume_risen);
+    let flows = |it: &Reading| it.values.present.flow.map(|flow| flow > 5_000).or(it.has_volume_risen);
     let tells = |it: &Reading| ends(it) || value(it).is_some() && (!limit.only_while_flowing || flows(it).is_some());
     let breaks = |it: &Reading| {
         !is_off(it)
