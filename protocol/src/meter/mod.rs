@@ -12,6 +12,7 @@ mod point;
 mod quality;
 mod quantities;
 mod reading;
+mod sensor;
 mod shape;
 mod typescript;
 
@@ -29,6 +30,7 @@ pub use point::{MOST_POINTS, POINT_ONE, PointDescription, PointValue};
 pub use quality::Quality;
 pub use quantities::{Declaration, ExtraQuantity, Quantity, Role};
 pub use reading::{Frozen, Kept, Measurement, Reading, SetDay, ValveState};
+pub use sensor::{is_of_broken_sensor, sound_temperature};
 pub use shape::Shape;
 pub use typescript::quantities_file;
 

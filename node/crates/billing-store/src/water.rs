@@ -8,7 +8,7 @@ use mysql::archive::{ArchiveQuery, archived};
 use mysql::extra;
 use mysql::meter_sets::list;
 use mysql_async::Row;
-use protocol::meter::{ExtraQuantity, Quality};
+use protocol::meter::{ExtraQuantity, Quality, sound_temperature};
 use sql::connection::{DatabaseError, as_ms, cell};
 
 use crate::store::BillingStore;
@@ -61,6 +61,11 @@ impl Polled {
             series.insert(sample.at, WaterSample { supply, back, ..sample });
         }
         if quality & DOUBTS.0 == 0 {
+            let sample = WaterSample {
+                supply: sound_temperature(sample.supply),
+                back: sound_temperature(sample.back),
+                ..sample
+            };
             samples.entry((meter, TemperatureBasis::Readings)).or_default().insert(sample.at, sample);
         }
     }

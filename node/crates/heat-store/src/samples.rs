@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use archive::Reading;
 use heat::Sample;
 use mysql_async::Row;
-use protocol::meter::Quality;
+use protocol::meter::{Quality, sound_temperature};
 use sql::connection::{DatabaseError, as_ms, cell};
 
 use crate::store::HeatStore;
@@ -29,8 +29,8 @@ fn sample(row: &Row) -> Option<Keyed> {
         energy: cell(row, "energy_joule")?,
         volume: cell(row, "volume_millilitre")?,
         flow: cell(row, "flow_millilitre_per_hour")?,
-        supply: cell(row, "supply_milli_celsius")?,
-        return_: cell(row, "return_milli_celsius")?,
+        supply: sound_temperature(cell(row, "supply_milli_celsius")?),
+        return_: sound_temperature(cell(row, "return_milli_celsius")?),
         is_closed: cell::<Option<u8>>(row, "valve")? == Some(CLOSED),
     };
     let sample = unambiguous(sample, Quality(cell(row, "quality")?));
@@ -41,6 +41,7 @@ fn archived_sample(reading: &Reading) -> Keyed {
     let (meter, slot, _) = reading.key();
     let at = late::archived(reading);
     let [energy, _, volume, _, flow, supply, return_, ..] = quantities(reading);
+    let [supply, return_] = [supply, return_].map(sound_temperature);
     let is_closed = reading.unsigned("valve") == u64::from(CLOSED);
     let sample = Sample { at, energy, volume, flow, supply, return_, is_closed };
     ((meter, slot), unambiguous(sample, Quality(reading.unsigned("quality") as u32)))

@@ -6,8 +6,6 @@ use protocol::meter::{self, Declaration, ExtraQuantity, Quality};
 
 use crate::rooms::RoomDay;
 
-/// What meters send in place of a water temperature when the sensor is shorted or cut off, m°C.
-const BROKEN_SENSOR: [i64; 2] = [0, 99_980];
 /// The flags of a reading that may have lost a value which its meter has.
 const MAY_LACK_VALUE: Quality =
     Quality::INVALID_VALUE.with(Quality::OUT_OF_RANGE).with(Quality::INCOMPLETE).with(Quality::METER_ERROR);
@@ -89,9 +87,7 @@ impl PresentValues {
     /// The value of `quantity`, unless it is absent, impossible or a broken sensor's. A meter calculates ΔT and power from its two
     /// temperatures, so they are invalid with either. The flag `meter-error` voids nothing: a cold supply can be its cause.
     pub fn valid(&self, quantity: Quantity) -> Option<i64> {
-        let is_broken = |temperature: Option<i64>| {
-            temperature.is_some_and(|it| BROKEN_SENSOR.contains(&it) || !Quantity::SupplyTemp.range().contains(&it))
-        };
+        let is_broken = |temperature: Option<i64>| temperature.is_some_and(meter::is_of_broken_sensor);
         let has_broken_sensor = match quantity {
             Quantity::SupplyTemp | Quantity::ReturnTemp | Quantity::RadiatorTemp => is_broken(self.sent(quantity)),
             Quantity::TempDifference | Quantity::Power => is_broken(self.supply) || is_broken(self.return_),

@@ -14,7 +14,7 @@ use lists::reading_export::columns::utc_text;
 use mqtt::Message;
 use protocol::amount::Dimension;
 use protocol::api::admin::{ExportRow, Point};
-use protocol::meter::{Declaration, ExtraQuantity, POINT_ONE, Quality, Role};
+use protocol::meter::{Declaration, ExtraQuantity, POINT_ONE, Quality, Role, is_of_broken_sensor};
 use raft_store::state::plant::Selector;
 use serde_json::{Map, Value, json};
 
@@ -143,7 +143,7 @@ fn follows(before: Option<&ExportRow>, row: &ExportRow) -> bool {
 fn state(row: &ExportRow) -> Value {
     let mut fields = Map::new();
     for (quantity, value) in sensors(row) {
-        let is_known = quantity.role != Role::Register || value > 0;
+        let is_known = (quantity.role != Role::Register || value > 0) && !rests_on_broken_sensor(quantity.name, row);
         let shown = value as f64 / f64::from(quantity.measure.shown.size);
         fields.insert(quantity.export_name().to_owned(), is_known.then_some(shown).into());
     }
@@ -154,6 +154,18 @@ fn state(row: &ExportRow) -> Value {
     }
     fields.insert("read_at".to_owned(), utc_text(row.read_at).into());
     fields.into()
+}
+
+/// Whether the quantity of this name is a broken sensor's temperature, or is calculated from one.
+fn rests_on_broken_sensor(name: &str, row: &ExportRow) -> bool {
+    let [supply, back] =
+        [row.supply_milli_celsius, row.return_milli_celsius].map(|it| it.is_some_and(is_of_broken_sensor));
+    match name {
+        "supply_temp" => supply,
+        "return_temp" => back,
+        "temp_difference" | "power" => supply || back,
+        _ => false,
+    }
 }
 
 fn configuration(id: &str, state_topic: &str, row: &ExportRow) -> Value {
@@ -230,6 +242,15 @@ mod tests {
             assert!(!follows(Some(&before), &unfit), "{unfit:?}");
         }
         assert_eq!(state(&row(12, 0, sound)).get("energy"), Some(&Value::Null));
+    }
+
+    #[test]
+    fn the_temperature_of_a_broken_sensor_is_unknown() {
+        let sent = row(10, 900, Quality::default());
+        let state =
+            state(&ExportRow { supply_milli_celsius: Some(26_200), return_milli_celsius: Some(99_980), ..sent });
+        let values = ["energy", "supply_temp", "return_temp"].map(|key| state.get(key).and_then(Value::as_f64));
+        assert_eq!(values, [Some(900.0), Some(26.2), None]);
     }
 
     #[test]

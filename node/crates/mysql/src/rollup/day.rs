@@ -1,13 +1,15 @@
 //! One day of one meter, from its readings: a row of `reading_day`.
 //!
 //! Counters are the first and the last the meter gave, in the order of slots, never a sum. A mean is the exact sum over
-//! the count, rounded half away from zero. What no reading had is NULL.
+//! the count, rounded half away from zero. What no reading had is NULL. A broken sensor's temperature is left out, with the
+//! difference and the power that the meter has calculated from it.
 
 use std::collections::BTreeMap;
 
 use billing::Counter;
 use jiff::civil::Date;
 use mysql_async::{Row, Value};
+use protocol::meter::{is_of_broken_sensor, sound_temperature};
 use sql::connection::{NamedRow, OnDuplicate, Table, as_ms, cell, moment};
 use sql::row;
 
@@ -46,17 +48,21 @@ impl ReadingSample {
 
     /// The meter and its sample.
     pub fn from_row(row: &Row) -> Option<(u64, Self)> {
+        let supply: Option<i64> = cell(row, "supply_milli_celsius")?;
+        let back: Option<i64> = cell(row, "return_milli_celsius")?;
+        let has_broken_sensor = [supply, back].into_iter().flatten().any(is_of_broken_sensor);
+        let calculated = |value: Option<i64>| value.filter(|_| !has_broken_sensor);
         let sample = Self {
             slot: cell(row, "slot_ms")?,
             booked_at: crate::rollup::late::booked(row)?,
             counters: [cell(row, "energy_joule")?, cell(row, "cooling_energy_joule")?, cell(row, "volume_millilitre")?],
             averaged: [
-                cell(row, "supply_milli_celsius")?,
-                cell(row, "return_milli_celsius")?,
-                cell(row, "difference_millikelvin")?,
+                sound_temperature(supply),
+                sound_temperature(back),
+                calculated(cell(row, "difference_millikelvin")?),
                 cell(row, "flow_millilitre_per_hour")?,
             ],
-            power: cell(row, "power_milliwatt")?,
+            power: calculated(cell(row, "power_milliwatt")?),
             quality: cell(row, "quality")?,
             identity: cell(row, "identity")?,
             others: Sample::of(row)?,
