@@ -102,7 +102,7 @@ function Known({ meter, isRadio, onChange }: Found & { onChange: () => void }) {
           )}
         </section>
         <aside>
-          <ValvePanel readings={known} commands={commands} onCancel={again} />
+          <ValvePanel readings={known} commands={commands} dialect={meter.spec?.dialect} onCancel={again} />
           {isRadio && <RadioPanel meter={name} source={meter.spec?.line ?? ""} />}
           {(!isRadio || commands.length > 0) && <CommandPanel meter={name} commands={commands} />}
           <HomeAccounts labels={meter.labels} class="panel small" />

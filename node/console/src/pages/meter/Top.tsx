@@ -18,8 +18,10 @@ import { measured, newest } from "../../parts/measured";
 import { Placed } from "../../parts/Placed";
 import { placesAround } from "../../parts/placeNames";
 import { homeFacts, tenancyText } from "../../parts/household";
-import { isOpen, valve, valveCommands } from "./valve";
+import { isOpen, isUntold, valve, valveCommands } from "./valve";
 import { w } from "./words";
+
+type ValveAction = "valve-open" | "valve-close";
 
 const REGISTERS = ["energy", "cooling_energy", "volume", "allocator_units"] as const;
 
@@ -34,18 +36,21 @@ interface Props {
 }
 
 export function Top({ meter, isRadio, tenancy, readings, commands, onSubmit }: Props) {
-  const [isAsking, ask] = useState(false);
+  const [asked, ask] = useState<ValveAction>();
   const [isEntering, enter] = useState(false);
   const [failure, setFailure] = useState<Failure>();
   const name = meter.spec?.name ?? "";
-  const stands = valve(readings ?? [], commands);
-  const canMove = stands && (!isRadio || meter.spec?.dialect === "lorawan");
+  const dialect = meter.spec?.dialect;
+  const stands = valve(readings ?? [], commands, dialect);
+  const isUnknown = isUntold(readings ?? [], commands, dialect);
+  const canMove = (stands || isUnknown) && (!isRadio || dialect === "lorawan");
   const last = readings?.findLast((reading) => !reading.missed);
   // A room sensor has no register. Of a meter that was never read, nobody knows.
   const counter = REGISTERS.find((register) => !last || measured(last, register) !== undefined);
-  const isClosed = stands?.state === "closed";
+  const reverse = stands?.state === "closed" ? "valve-open" : "valve-close";
   const isReading = commands.some((command) => command.action === "read-now" && isOpen(command));
   const isMoving = valveCommands(commands).some(isOpen);
+  const moves: ValveAction[] = isUnknown && !isMoving ? ["valve-open", "valve-close"] : [reverse];
   const submit = async (action: string, key: string, reason = "") => {
     await api.commands.submit({ meter: name, action, key }, because(reason));
     setFailure(undefined);
@@ -62,11 +67,12 @@ export function Top({ meter, isRadio, tenancy, readings, commands, onSubmit }: P
                 {isReading ? w.reading : w.readNow}
               </Act>
             )}
-            {canMove && (
-              <Act call={Commands.method.submit} onClick={() => isMoving || ask(true)}>
-                {isMoving ? w.moving : isClosed ? w.openValve : w.closeValve}
-              </Act>
-            )}
+            {canMove &&
+              moves.map((action, place) => (
+                <Act key={place} call={Commands.method.submit} onClick={() => isMoving || ask(action)}>
+                  {isMoving ? w.moving : action === "valve-open" ? w.openValve : w.closeValve}
+                </Act>
+              ))}
             {counter && (
               <Act call={Billing.method.editReadings} onClick={() => enter(true)}>
                 {readingWords.enter}
@@ -82,7 +88,7 @@ export function Top({ meter, isRadio, tenancy, readings, commands, onSubmit }: P
         </p>
       )}
       {isEntering && <EnterReading meter={name} counter={counter === "allocator_units" ? counter : undefined} onClose={() => enter(false)} />}
-      {isAsking && <Move name={name} isRadio={isRadio} facts={homeFacts(meter.labels, tenancy)} isClosed={isClosed} readings={readings ?? []} onAct={submit} onClose={() => ask(false)} />}
+      {asked && <Move name={name} isRadio={isRadio} facts={homeFacts(meter.labels, tenancy)} isClosed={asked === "valve-open"} isUnknown={isUnknown} readings={readings ?? []} onAct={submit} onClose={() => ask(undefined)} />}
     </>
   );
 }
@@ -93,6 +99,8 @@ interface MoveProps {
   /** Whose heat it is. */
   facts: readonly (Fact | undefined)[];
   isClosed: boolean;
+  /** The device does not tell where its valve stands. */
+  isUnknown: boolean;
   readings: readonly Reading[];
   onAct: (action: string, key: string, reason: string) => Promise<void>;
   onClose: () => void;
@@ -102,9 +110,10 @@ function Move({ name, isRadio, facts, onAct, onClose, ...now }: MoveProps) {
   // Whoever tries again after an error asks for the same thing.
   const [key] = useState(() => crypto.randomUUID());
   // A reading that comes now must not change what the button does, nor move it from under the hand.
-  const [{ isClosed, readings }] = useState(now);
+  const [{ isClosed, isUnknown, readings }] = useState(now);
   const last = scheduled(readings);
   const power = last && measured(last, "power");
+  const leave = isClosed ? w.leaveClosed : w.leaveOpen;
   const byRadio = isClosed ? w.openByRadio : w.closeByRadio;
   const byWire = isClosed ? w.openText : w.closeText(power ? `${newest([power])} kW` : undefined);
   return (
@@ -112,7 +121,7 @@ function Move({ name, isRadio, facts, onAct, onClose, ...now }: MoveProps) {
       title={isClosed ? w.openTitle(name) : w.closeTitle(name)}
       sub={isRadio ? byRadio : byWire}
       facts={facts}
-      leave={isClosed ? w.leaveClosed : w.leaveOpen}
+      leave={isUnknown ? w.cancel : leave}
       act={isClosed ? w.open : w.close}
       isRisky={!isClosed}
       onAct={(reason) => onAct(isClosed ? "valve-open" : "valve-close", key, reason)}

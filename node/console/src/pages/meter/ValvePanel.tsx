@@ -17,11 +17,12 @@ const TOLD_MS = 15 * 60_000;
 interface Props {
   readings: readonly Reading[];
   commands: readonly Command[];
+  dialect?: string;
   onCancel: () => void;
 }
 
-export function ValvePanel({ readings, commands, onCancel }: Props) {
-  const stands = valve(readings, commands);
+export function ValvePanel({ readings, commands, dialect, onCancel }: Props) {
+  const stands = valve(readings, commands, dialect);
   const [command] = valveCommands(commands);
   if (!stands && !command) return null;
   const state = stands ? stateText(stands.state) : "–";

@@ -29,6 +29,13 @@ test("each slot is what became of it", () => {
 const command = (state: string, at: number, detail = "") =>
   message(CommandSchema, { action: "valve-close", state, detail, history: [{ at, state }] });
 
+test("a CJ/T 188 device whose last answer has no position is not shown where it once stood", () => {
+  const readings = [read(1, { valve: "open" }), read(2, {}), read(3, { missed: "no-answer" })];
+  expect(valve(readings, [command("verified", 0, "open")], "cjt188")).toBeUndefined();
+  expect(valve(readings, [command("verified", 4 * HOUR, "closed")], "cjt188")?.state).toBe("closed");
+  expect(valve(readings, [], "lorawan")?.state).toBe("open");
+});
+
 test("a valve is where it was seen last, whatever it was told since", () => {
   const open = [read(1, { valve: "open" })];
   expect(valve(open, [command("running", 2 * HOUR)])?.state).toBe("open");

@@ -23,8 +23,16 @@ function stateIn(reading: Reading): string {
   return percent === 0 ? "closed" : "open";
 }
 
-/** undefined: the meter has never spoken of one. */
-export function valve(readings: readonly Reading[], commands: readonly Command[]): Valve | undefined {
+/** Every answer of a CJ/T 188 device has the position, unless its valve is moving or it does not tell. Older ones prove nothing then. */
+export const isUntold = (readings: readonly Reading[], commands: readonly Command[], dialect?: string): boolean => {
+  const last = readings.findLast((reading) => !reading.missed && !reading.doubts.includes("backfilled"));
+  if (dialect !== "cjt188" || !last || stateIn(last)) return false;
+  return !valveCommands(commands).some((command) => command.state === "verified" && endOf(command) > last.readAt);
+};
+
+/** undefined: the meter has never spoken of one, or no longer does. */
+export function valve(readings: readonly Reading[], commands: readonly Command[], dialect?: string): Valve | undefined {
+  if (isUntold(readings, commands, dialect)) return undefined;
   const reading = readings.findLast(stateIn);
   const command = valveCommands(commands).find((command) => command.state === "verified");
   const read = reading && { state: stateIn(reading), seenAt: reading.readAt };
