@@ -160,6 +160,7 @@ pub fn values(reading: &Reading) -> Values {
             ValveState::Open => ValveIs::Open,
             ValveState::Closed => ValveIs::Closed,
             ValveState::Fault => ValveIs::Fault,
+            ValveState::Moving => unreachable!("no simulated meter is read by a profile with this state"),
         }),
     }
 }

@@ -80,6 +80,7 @@ fn row(meter: &str, reading: &Reading) -> Row {
         ValveState::Open => 1,
         ValveState::Closed => 2,
         ValveState::Fault => 3,
+        ValveState::Moving => unreachable!("no simulated meter is read by a profile with this state"),
     });
     let values = Values {
         energy_joule: reading.value(Quantity::Energy),

@@ -229,7 +229,7 @@ impl Node {
     async fn start(mut config: Config, urgent: Handle) -> Result<Self, DaemonError> {
         let address = config.node.listen;
         mysql::check(&config.mysql)?;
-        let profiles = profiles::load(config.node.profiles.as_deref())?;
+        let profiles = profiles::load_at_start(config.node.profiles.as_deref())?;
         let openid = OpenId::new(&config.access.openid).map_err(DaemonError::OpenId)?;
         let identity = Identity::load(&config.node.data_dir)?;
         let credentials = Credentials::load(&config.node.data_dir)?;

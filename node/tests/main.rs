@@ -12,6 +12,7 @@ mod backup;
 mod bad_input;
 mod billing;
 mod certificates;
+mod chinese_valves;
 mod cloud;
 mod cluster;
 mod codes;

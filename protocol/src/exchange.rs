@@ -30,6 +30,15 @@ pub struct Target {
     pub catalogue: Catalogue,
 }
 
+impl Target {
+    /// Whether the meter's profile says that no reading shows the effect of `action`, so that reading it back is in vain.
+    pub fn hides_effect(&self, action: &Action) -> bool {
+        let Address::Cjt188(address) = self.address else { return false };
+        let profiles = self.catalogue.cjt188(self.profile.as_deref());
+        profiles.is_some_and(|profiles| profiles.pick(|profile| profile.knows(address, None)).hides_effect(action))
+    }
+}
+
 /// One exchange with one meter.
 #[derive(Debug, Clone)]
 pub struct Exchange {

@@ -32,6 +32,7 @@ pub mod meter;
 pub mod miss_reason;
 pub mod modbus;
 mod named;
+mod offsets;
 pub mod optical;
 mod pending;
 mod probe;

@@ -50,7 +50,7 @@ pub(crate) fn quantity<'de, D: Deserializer<'de>>(from: D) -> Result<Quantity, D
 }
 
 pub(crate) fn valve<'de, D: Deserializer<'de>>(from: D) -> Result<ValveState, D::Error> {
-    let all = [ValveState::Open, ValveState::Closed, ValveState::Fault];
+    let all = [ValveState::Open, ValveState::Closed, ValveState::Fault, ValveState::Moving];
     word(from, "valve state", &all, ValveState::name)
 }
 

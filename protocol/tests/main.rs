@@ -35,4 +35,5 @@ mod services_mbus;
 mod slaves_mbus;
 mod telnet;
 mod unread;
+mod valves;
 mod wmbus;

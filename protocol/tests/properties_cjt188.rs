@@ -69,7 +69,7 @@ fn answer<B: Body>(body: &B, di: [u8; 2], layout: Layout) -> Frame {
 }
 
 const fn named(layout: Layout) -> Rules<'static> {
-    Rules { layout: Some(layout), slots: &[] }
+    Rules::of_layout(Some(layout))
 }
 
 proptest! {
@@ -132,7 +132,7 @@ proptest! {
         let data = [&di[..], &[1], &rest].concat();
         let frame = Frame { meter_type: 0x20, address: ADDRESS, control, data };
         for layout in Layout::ALL.into_iter().map(Some).chain([None]) {
-            let rules = Rules { layout, slots: &[] };
+            let rules = Rules::of_layout(layout);
             let _ = payload::prices(&frame, rules);
             let _ = Past::read_as(&frame, rules);
             let Ok(current) = Current::read_as(&frame, rules) else { continue };

@@ -2,6 +2,7 @@
 //!
 //! ```text
 //!   mbus  cjt188  modbus    any bytes as a stream: what is sound goes out as it came in, its data read or are refused
+//!   cjt188_profile          any reply by any offsets: a position is given only where the profile names one
 //!   resync                  the same bytes split differently give the same frames, and every byte is accounted for
 //!   exchange                a meter that answers anything: every dialogue ends, and a reading has sound frames only
 //!   dialin                  a unit that says anything, also into its meters' answers
@@ -16,6 +17,7 @@
 //!
 //! A target panics where one of these does not hold, and never otherwise.
 
+mod cjt188_profile;
 mod dialin;
 mod heard;
 mod lorawan;
@@ -28,6 +30,7 @@ mod wmbus;
 use std::sync::LazyLock;
 use std::time::Duration;
 
+pub use cjt188_profile::cjt188_profile;
 pub use dialin::dialin;
 pub use heard::heard;
 pub use lorawan::lorawan;
@@ -55,9 +58,10 @@ pub use wmbus::wmbus;
 pub type Try = fn(&[u8]);
 
 /// Every target by its name.
-pub const TARGETS: [(&str, Try); 12] = [
+pub const TARGETS: [(&str, Try); 13] = [
     ("mbus", mbus),
     ("cjt188", cjt188),
+    ("cjt188_profile", cjt188_profile),
     ("modbus", modbus),
     ("resync", resync),
     ("exchange", exchange),
@@ -154,7 +158,7 @@ fn cjt188_data(frame: &cjt188::frame::Frame) {
     use cjt188::payload::{self, Current, Data, Past, Rules};
     use cjt188::slave::{Counts, Slave};
     for layout in [None, Some(Layout::A), Some(Layout::B), Some(Layout::C), Some(Layout::D), Some(Layout::E)] {
-        let rules = Rules { layout, slots: &[] };
+        let rules = Rules::of_layout(layout);
         let _ = payload::prices(frame, rules);
         let _ = Past::read_as(frame, rules);
         let counts = match Current::read_as(frame, rules).map(|current| (current.data, current.layout)) {

@@ -1,7 +1,11 @@
 //! Which request a CJ/T 188 reply belongs to: its SER says so, unless the meter always sends the same.
+//!
+//! Where a profile fixes the SER, only the order tells: a reply belongs to the oldest request that it fits. So while requests of
+//! earlier dialogues are unanswered, as many replies are dropped, and the request is repeated for each.
 
 use std::ops::Range;
 
+use super::command::ReplyHeader;
 use super::frame::Frame;
 use crate::pending::Queue;
 
@@ -12,6 +16,24 @@ pub(super) const CONSTANT_SERS: [u8; 3] = [0x00, FIRST_SER, 0x12];
 /// Where a dialogue begins while earlier requests are pending. None of these is a constant.
 const SPARE_SERS: Range<u8> = 0x20..0xE0;
 
+/// The most requests with a fixed SER that are remembered of one meter's earlier dialogues.
+pub(super) const MOST_UNNUMBERED: u8 = 8;
+
+/// A request with a fixed SER.
+#[derive(Debug, Clone)]
+pub(super) struct Unnumbered {
+    pub(super) request: Frame,
+    pub(super) reply: ReplyHeader,
+    /// Whether its reply tells of a moment, and does not just acknowledge.
+    pub(super) is_read: bool,
+}
+
+impl Unnumbered {
+    pub(super) fn is_answered_by(&self, frame: &Frame) -> bool {
+        frame.address == self.request.address && self.reply.body(frame).is_some()
+    }
+}
+
 /// What the meters of one line may still deliver.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct PendingReplies {
@@ -19,12 +41,45 @@ pub(crate) struct PendingReplies {
     requests: Queue<([u8; 7], u8)>,
     /// The last reply and its SER, which may come again.
     last_reply: Queue<(Frame, u8)>,
+    unnumbered: Queue<Unnumbered>,
 }
 
 impl PendingReplies {
     pub(crate) fn age(&mut self, now_ms: u64) {
         self.requests.age(now_ms);
         self.last_reply.age(now_ms);
+        self.unnumbered.age(now_ms);
+    }
+
+    pub(super) fn sent_unnumbered(&mut self, sent: Unnumbered) {
+        let address = sent.request.address;
+        let is_to_it = |earlier: &Unnumbered| earlier.request.address == address;
+        let stale = self.unnumbered.iter().filter(|it| it.is_stale() && is_to_it(&it.request)).count();
+        for _ in MOST_UNNUMBERED.into()..stale {
+            self.unnumbered.settle(is_to_it, |_| false);
+        }
+        self.unnumbered.push(sent);
+    }
+
+    /// Whether the reply to a request of an earlier dialogue could be taken for that to `own`. The acknowledgement of the same
+    /// command would do as well.
+    pub(super) fn has_rival(&self, own: &Unnumbered) -> bool {
+        let is_rival = |earlier: &Unnumbered| {
+            let is_alike = earlier.request.address == own.request.address && earlier.reply == own.reply;
+            is_alike && (own.is_read || earlier.request != own.request)
+        };
+        self.unnumbered.iter().any(|sent| sent.is_stale() && is_rival(&sent.request))
+    }
+
+    /// Settles a reply; returns whether a request with a fixed SER waited for it.
+    pub(super) fn settle_unnumbered(&mut self, frame: &Frame) -> bool {
+        let is_to_sender = |sent: &Unnumbered| sent.request.address == frame.address;
+        self.unnumbered.settle(|sent| sent.is_answered_by(frame), is_to_sender).is_some()
+    }
+
+    /// No further reply is expected from the sender of `frame`.
+    pub(super) fn forget_unnumbered(&mut self, frame: &Frame) {
+        self.unnumbered.forget(|sent| sent.request.address == frame.address);
     }
 
     /// A SER that no reply has which `address` may still deliver.

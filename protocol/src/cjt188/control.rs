@@ -25,10 +25,16 @@ pub const WRITE_ADDRESS: u8 = 0x15;
 /// Write the base count: what the mechanical register shows.
 pub const WRITE_BASE: u8 = 0x16;
 
+/// Move the valve of a Haitong meter. The standard reserves this function.
+const HAITONG_VALVE: u8 = 0x17;
+
 /// Whether anyone sends this function: one of the standard, or a maker's.
 pub const fn is_known(control: u8) -> bool {
     let function = control & FUNCTION;
-    matches!(function, READ | READ_ADDRESS | WRITE | READ_KEY_VERSION | WRITE_ADDRESS | WRITE_BASE | MAKERS..)
+    matches!(
+        function,
+        READ | READ_ADDRESS | WRITE | READ_KEY_VERSION | WRITE_ADDRESS | WRITE_BASE | HAITONG_VALVE | MAKERS..
+    )
 }
 
 /// What a frame with this control field asks or answers, in words.
@@ -40,7 +46,7 @@ pub const fn word(control: u8) -> &'static str {
         READ_KEY_VERSION => "read key version",
         WRITE_ADDRESS => "write address",
         WRITE_BASE => "write base count",
-        MAKERS.. => "maker's own function",
+        HAITONG_VALVE | MAKERS.. => "maker's own function",
         _ => "reserved function",
     }
 }

@@ -6,16 +6,19 @@
 //! ```
 //!
 //! An answer counts only from the address asked, with our SER, or with 00, 01 or 12h, which some meters always send; its T is not
-//! looked at. 84 says that a valve's move was accepted, not that the valve has moved.
+//! looked at. 84 says that a valve's move was accepted, not that the valve has moved. A profile may give other requests and replies.
+
+use std::sync::Arc;
 
 use super::attribution::{FIRST_SER, PendingReplies};
+use super::command::{Command, Reply};
 use super::frame::{ANYONE, Frame};
 use super::identifier::{Order, di};
 use super::payload::{PayloadFault, Plain};
 use super::profile::Profile;
 use super::reply::{CLOSE, OPEN};
 use super::status::Status;
-use super::transaction::{Heard, Request, Transaction, Turn};
+use super::transaction::{Heard, OwnRequest, Request, Transaction, Turn};
 use super::{control, reading};
 use crate::bytes::Cursor;
 use crate::choice::Choice;
@@ -28,6 +31,8 @@ pub struct Dialogue {
     stage: Stage,
     action: Action,
     profiles: Choice<Profile>,
+    /// The profile that the request is made by.
+    asked_by: Arc<Profile>,
     /// Why the last reply could not be read.
     unread: Option<PayloadFault>,
     /// The line's pending requests while no transaction has them.
@@ -49,7 +54,14 @@ impl Dialogue {
             Some(request) => Stage::Asking(Box::new(Transaction::new(request, target.timing))),
             None => Stage::Over(refused(format!("profile \"{}\" cannot be asked to {action}", profile.name))),
         };
-        Self { stage, action, profiles: profiles.clone(), unread: None, pending: PendingReplies::default() }
+        Self {
+            stage,
+            action,
+            profiles: profiles.clone(),
+            asked_by: Arc::clone(profile),
+            unread: None,
+            pending: PendingReplies::default(),
+        }
     }
 
     /// Exchanges its pending requests for those of the line.
@@ -109,14 +121,26 @@ impl Dialogue {
     /// How it ends; `None` where another reply may be better.
     fn answer(&mut self, heard: Heard) -> Option<Answer> {
         match heard {
-            Heard::Reply(frame, _) if self.action == Action::ReadNow => self.read(&frame),
-            Heard::Reply(_, plain) => Some(Answer::Accepted { valve: valve(&plain) }),
+            Heard::Reply(frame, plain) => self.reply(&frame, &plain),
             Heard::Refused(refusal) => Some(Answer::Refused(refusal)),
             Heard::Lost(LineFault::Undecodable) => {
                 Some(self.unread.map_or(Answer::Lost(LineFault::Undecodable), |fault| refused(fault.to_string())))
             }
             Heard::Lost(fault) => Some(Answer::Lost(fault)),
         }
+    }
+
+    fn reply(&mut self, frame: &Frame, plain: &Plain) -> Option<Answer> {
+        let own = own_command(&self.asked_by, &self.action);
+        if let Some(Err(fault)) = own.as_ref().map(|(_, reply)| reply.check(&plain.rest)) {
+            self.unread = Some(fault);
+            return None;
+        }
+        if self.action == Action::ReadNow {
+            return self.read(frame);
+        }
+        let has_position = own.is_none() && self.asked_by.rules().has_valve_in_status();
+        Some(Answer::Accepted { valve: valve(plain).filter(|_| has_position) })
     }
 
     fn read(&mut self, frame: &Frame) -> Option<Answer> {
@@ -148,33 +172,54 @@ pub(super) const fn refused(text: String) -> Answer {
     Answer::Refused(Refusal { code: 0, text })
 }
 
-/// What asks for it; `None` where this dialogue has no such request.
-fn request(profile: &Profile, address: [u8; 7], action: &Action) -> Option<Request> {
+/// What asks for it; `None` where the profile has no such request.
+pub(super) fn request(profile: &Profile, address: [u8; 7], action: &Action) -> Option<Request> {
+    if let Some((command, reply)) = own_command(profile, action) {
+        let percent = if let Action::ValvePercent(percent) = action { Some(*percent) } else { None };
+        let own = OwnRequest { ser: command.ser, reply: reply.header(command), is_read: *action == Action::ReadNow };
+        return Some(Request {
+            control: command.control,
+            order: Order::HighFirst,
+            has_one_order: true,
+            tail: command.tail(percent),
+            own: Some(own),
+            ..standard(profile, address, command.code(), command.di)
+        });
+    }
+    let valve = |order| {
+        let request = standard(profile, address, di::VALVE, profile.valve_di?);
+        Some(Request { control: control::WRITE, tail: vec![order], ..request })
+    };
     match action {
-        Action::ReadNow => Some(read_request(profile, address)),
-        Action::ValveOpen => Some(asking(profile, address, control::WRITE, di::VALVE, Some(OPEN))),
-        Action::ValveClose => Some(asking(profile, address, control::WRITE, di::VALVE, Some(CLOSE))),
+        Action::ReadNow => Some(standard(profile, address, di::CURRENT, profile.read_di?)),
+        Action::ValveOpen => valve(OPEN),
+        Action::ValveClose => valve(CLOSE),
         _ => None,
     }
 }
 
-pub(super) fn read_request(profile: &Profile, address: [u8; 7]) -> Request {
-    asking(profile, address, control::READ, di::CURRENT, None)
+/// The command and the reply that the profile gives for `action`, if it does.
+fn own_command<'p>(profile: &'p Profile, action: &Action) -> Option<(&'p Command, Reply)> {
+    match action {
+        Action::ReadNow => profile.read.as_ref().map(|read| (&read.request, read.reply.clone())),
+        _ => Some((profile.command(action)?, profile.valve.as_ref()?.reply())),
+    }
 }
 
-fn asking(profile: &Profile, address: [u8; 7], control: u8, code: u16, tail: Option<u8>) -> Request {
-    let tried = if code == di::VALVE { profile.valve_di } else { profile.read_di };
+/// The standard's read of `code`, whose bytes are first tried as in `wire`.
+fn standard(profile: &Profile, address: [u8; 7], code: u16, wire: [u8; 2]) -> Request {
     Request {
         meter_type: profile.meter_type,
         address,
         or_from: None,
-        control,
+        control: control::READ,
         code,
-        order: profile.di_order.unwrap_or(Order::of(tried, code)),
+        order: profile.di_order.unwrap_or(Order::of(wire, code)),
         has_one_order: profile.di_order.is_some(),
         layout: profile.layout,
-        tail: tail.into_iter().collect(),
+        tail: Vec::new(),
         first_ser: FIRST_SER,
+        own: None,
     }
 }
 

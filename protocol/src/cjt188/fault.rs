@@ -26,6 +26,17 @@ pub enum PayloadFault {
     /// They make no sense in the layout a profile names.
     #[error("not in layout {0}, which the profile names: {1}")]
     NotAsNamed(&'static str, BodyFault),
+    /// A reply has another length than its profile names.
+    #[error("{length} bytes behind DI and SER, where the profile's reply.length is {wanted}: is it this model?")]
+    NotNamedLength {
+        /// The bytes that came.
+        length: usize,
+        /// Those of the profile.
+        wanted: u8,
+    },
+    /// The byte at this offset of a reply is not as its profile says.
+    #[error("byte {0} behind DI and SER is not as the profile's reply.when says")]
+    Unmet(u8),
     /// They make sense in more than one.
     #[error("layout ambiguous: {0}")]
     Ambiguous(&'static str),

@@ -83,6 +83,11 @@ impl Scanner {
     pub const fn new() -> Self {
         Self::with(probe)
     }
+
+    /// An empty scanner that also takes the functions which the standard reserves, since a profile may name one.
+    pub(super) const fn of_any_function() -> Self {
+        Self::with(probe_any_function)
+    }
 }
 
 impl Default for Scanner {
@@ -107,7 +112,14 @@ pub(crate) fn parse(front: &[u8]) -> Result<(Frame, usize), FrontFault> {
     Ok((Frame { meter_type, address, control, data }, span))
 }
 
-fn probe(front: &[u8], _suspect: bool) -> Probe<Frame> {
+fn probe(front: &[u8], suspect: bool) -> Probe<Frame> {
+    match front {
+        [START, _, _, _, _, _, _, _, _, control, _, ..] if !control::is_known(*control) => Probe::Noise,
+        _ => probe_any_function(front, suspect),
+    }
+}
+
+fn probe_any_function(front: &[u8], _suspect: bool) -> Probe<Frame> {
     match front {
         [PREAMBLE, ..] => return Probe::Padding,
         [START, START | PREAMBLE, ..] => return Probe::Noise,
@@ -125,7 +137,7 @@ fn probe(front: &[u8], _suspect: bool) -> Probe<Frame> {
 
 /// Whether anybody sends this control byte: a request never has the error bit.
 const fn is_sent(control: u8) -> bool {
-    control & (control::FROM_METER | control::ERROR) != control::ERROR && control::is_known(control)
+    control & (control::FROM_METER | control::ERROR) != control::ERROR
 }
 
 #[cfg(test)]

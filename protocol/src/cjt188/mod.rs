@@ -2,6 +2,7 @@
 //!
 //! ```text
 //!   bytes -> frame -> payload: recognise (layout) -> heat | water | binary | total -> reading
+//!                  -> readout, position: a maker's own data, by offsets          -> reading
 //!   bytes <- frame <- reply, slave                                the simulated meter's way
 //!                     transaction <- exchange (Dialogue) -> Answer
 //!                                 <- service (ServiceDialogue) -> Outcome
@@ -11,6 +12,8 @@
 pub(crate) mod attribution;
 pub mod binary;
 pub mod body;
+mod command;
+mod consistency;
 pub mod control;
 pub mod digits;
 pub mod exchange;
@@ -22,9 +25,11 @@ pub mod layout;
 pub mod months;
 pub mod past;
 pub mod payload;
+pub mod position;
 pub mod profile;
 pub mod push;
 pub(crate) mod reading;
+pub mod readout;
 mod recognise;
 pub mod reply;
 pub mod service;
@@ -35,3 +40,4 @@ pub mod status;
 mod testing;
 pub mod transaction;
 pub mod unit;
+pub mod valve;

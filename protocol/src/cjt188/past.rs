@@ -27,7 +27,7 @@ use crate::amount::Dimension;
 use crate::choice::Choice;
 use crate::dialogue::{Answer, LineFault, Reach, Step, Timing};
 use crate::gather::Gathering;
-use crate::meter::{CivilTime, Frozen, Quantity, Reading};
+use crate::meter::{Action, CivilTime, Frozen, Quantity, Reading};
 
 /// One dialogue.
 #[derive(Debug, Clone)]
@@ -66,13 +66,11 @@ impl Dialogue {
     pub fn new(target: &Reach, profiles: &Choice<Profile>, wanted: CivilTime) -> Self {
         let address = super::exchange::address(target);
         let profile = profiles.pick(|profile| profile.knows(address, None));
-        let stage = match profile.months {
-            None => Stage::Over(keeps_none(profile)),
-            Some(_) => {
-                let request = super::exchange::read_request(profile, profile.turned(address));
-                Stage::Now(Box::new(Transaction::new(request, target.timing)))
-            }
-        };
+        let stage =
+            match profile.months.and(super::exchange::request(profile, profile.turned(address), &Action::ReadNow)) {
+                None => Stage::Over(keeps_none(profile)),
+                Some(request) => Stage::Now(Box::new(Transaction::new(request, target.timing))),
+            };
         Self { wanted, timing: target.timing, profiles: profiles.clone(), stage, unread: None }
     }
 
@@ -208,12 +206,13 @@ impl Dialogue {
             layout: Some(seen.layout),
             tail: Vec::new(),
             first_ser,
+            own: None,
         };
         Transaction::new(request, self.timing)
     }
 
     fn told(&self, frame: &Frame, seen: &Seen) -> Answer {
-        let rules = Rules { layout: Some(seen.layout), slots: &[] };
+        let rules = Rules::of_layout(Some(seen.layout));
         let frozen = Past::read_as(frame, rules).map_err(|fault| fault.to_string());
         match frozen.and_then(|past| frozen_at(self.wanted, &past.total, seen)) {
             Ok(frozen) => {

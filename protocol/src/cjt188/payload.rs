@@ -13,11 +13,13 @@ use super::body::{self, Heat, Prices, Shown, Total, Water};
 use super::frame::Frame;
 use super::identifier::{self, Lead, di};
 use super::layout::{Layout, remove_offset};
+use super::position::Position;
+use super::readout::Readout;
 use super::recognise;
 use super::status::Status;
 use super::unit::UnitCode;
 use crate::amount::Dimension;
-use crate::meter::CivilTime;
+use crate::meter::{CivilTime, ValveState};
 
 pub use super::fault::PayloadFault;
 
@@ -33,6 +35,28 @@ pub struct Rules<'a> {
     pub layout: Option<Layout>,
     /// What layout D holds.
     pub slots: &'a [Slot],
+    /// Where the position of the valve stands; `None`: in the status.
+    pub position: Option<&'a Position>,
+    /// The read whose reply has a maker's own data.
+    pub own_data: Option<&'a Readout>,
+}
+
+impl Rules<'_> {
+    /// Those that name at most a layout.
+    pub const fn of_layout(layout: Option<Layout>) -> Self {
+        Self { layout, slots: &[], position: None, own_data: None }
+    }
+
+    /// Whether the status has the position of the valve.
+    pub(crate) fn has_valve_in_status(&self) -> bool {
+        self.position.is_none_or(|position| matches!(position, Position::Status))
+    }
+
+    /// The state of the valve in a reply with current data, which have this `status`.
+    pub(crate) fn valve(&self, frame: &Frame, status: Status) -> Option<ValveState> {
+        let body = Plain::of(frame, di::CURRENT, self.layout).map(|plain| plain.rest).unwrap_or_default();
+        self.position.unwrap_or(&Position::Status).state(&body, Some(status))
+    }
 }
 
 /// Current data.

@@ -5,6 +5,7 @@
 //!   layout = "A"            absent: recognised from each answer     di_order = "low_first"   absent: learnt
 //!   [[column]] quantity, field, decimals                            [[slot]] field, coding   with layout D
 //!   [months] settles, first, day                                    absent: months are not asked for
+//!   [read], [valve]                                                 absent: the requests of the standard
 //! ```
 
 use std::fmt;
@@ -12,12 +13,16 @@ use std::fmt;
 use serde::{Deserialize, Deserializer, de};
 
 use super::binary::Slot;
+use super::command::Command;
 use super::identifier::Order;
 use super::layout::Layout;
 use super::months::Months;
 use super::payload::Rules;
+use super::position::Position;
+use super::readout::Readout;
+use super::valve::Valve;
 use crate::amount::Dimension;
-use crate::meter::Quantity;
+use crate::meter::{Action, Quantity};
 use crate::named::{self, columns, quantity};
 
 pub use super::field::HeatField;
@@ -33,11 +38,15 @@ pub struct Profile {
     pub recognise: Option<Recognise>,
     /// T of the requests; what T the answer has is not looked at.
     pub meter_type: u8,
-    /// The wire order of the DI of a read that is tried first.
-    pub read_di: [u8; 2],
-    /// The wire order of the DI of a valve command that is tried first.
-    pub valve_di: [u8; 2],
-    /// The order of every DI, where the model has but one.
+    /// The wire order of the DI of the standard's read that is tried first.
+    pub read_di: Option<[u8; 2]>,
+    /// The wire order of the DI of the standard's valve command that is tried first; absent: that is not sent.
+    pub valve_di: Option<[u8; 2]>,
+    /// The model's own read, in place of `read_di`.
+    pub read: Option<Readout>,
+    /// The model's own valve commands, and where it tells the position.
+    pub valve: Option<Valve>,
+    /// The order of every DI of the standard, where the model has but one.
     #[serde(default)]
     pub di_order: Option<Order>,
     /// Whether the meter has its address on the wire with the most significant byte first.
@@ -53,7 +62,7 @@ pub struct Profile {
     #[serde(default)]
     pub months: Option<Months>,
     /// Which field of the current data is which quantity; a field the meter's data do not have is no quantity.
-    #[serde(rename = "column", deserialize_with = "columns")]
+    #[serde(rename = "column", default, deserialize_with = "columns")]
     pub columns: Vec<Column>,
     /// The registers that are left out on purpose.
     #[serde(rename = "skip", default)]
@@ -166,8 +175,36 @@ impl Profile {
     }
 
     /// How answers are to be read.
-    pub(super) fn rules(&self) -> Rules<'_> {
-        Rules { layout: self.layout, slots: &self.slots }
+    pub(crate) fn rules(&self) -> Rules<'_> {
+        Rules { layout: self.layout, slots: &self.slots, position: Some(self.position()), own_data: self.own_data() }
+    }
+
+    /// Its read, if the reply has a maker's own data and not the standard's current data.
+    pub(super) fn own_data(&self) -> Option<&Readout> {
+        self.read.as_ref().filter(|_| self.columns.is_empty())
+    }
+
+    /// Where the reply to a read tells the position of the valve.
+    pub(super) fn position(&self) -> &Position {
+        match &self.valve {
+            Some(valve) => &valve.position,
+            None if self.valve_di.is_some() && self.own_data().is_none() => &Position::Status,
+            None => &Position::Untold,
+        }
+    }
+
+    /// The model's own command for `action`, if it has one.
+    pub(super) fn command(&self, action: &Action) -> Option<&Command> {
+        self.valve.as_ref()?.command(action)
+    }
+
+    /// Whether it is known that no reading shows the effect of `action`.
+    pub(crate) fn hides_effect(&self, action: &Action) -> bool {
+        match action {
+            Action::ValveOpen | Action::ValveClose => matches!(self.position(), Position::Untold),
+            Action::ValvePercent(_) => !self.own_data().is_some_and(Readout::tells_percent),
+            _ => false,
+        }
     }
 
     /// The address as a frame has it, for the one people write, and the other way round.
@@ -176,17 +213,6 @@ impl Profile {
             address.reverse();
         }
         address
-    }
-
-    /// Why no meter can be read by it.
-    pub fn fault(&self) -> Option<String> {
-        let is_binary = self.layout == Some(Layout::D);
-        let slot = self.slots.iter().find_map(Slot::fault).map(str::to_owned);
-        match (is_binary, self.slots.is_empty()) {
-            (true, true) => Some("layout D without slots: name what each place holds".to_owned()),
-            (false, false) => Some("slots without layout D: only D needs them".to_owned()),
-            _ => slot,
-        }
     }
 }
 

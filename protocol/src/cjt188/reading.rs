@@ -15,6 +15,7 @@ use super::field::HeatField;
 use super::frame::{Frame, Scanner};
 use super::payload::{Current, Data, PayloadFault};
 use super::profile::Profile;
+use super::readout::Readout;
 use crate::amount::{Amount, Unit};
 use crate::choice::Choice;
 use crate::decoded::Decoded;
@@ -36,12 +37,27 @@ pub(super) const HEAT_AND_COLD: u8 = 0x22;
 /// The reading in a reply with current data, by the profile that fits.
 pub(super) fn of_frame(frame: &Frame, profiles: &Choice<Profile>) -> Result<Decoded, PayloadFault> {
     let profile = profiles.pick(|profile| profile.knows_seen(frame.address, Some(frame.meter_type)));
+    if let Some(read) = profile.own_data() {
+        return read.body(frame).map(|body| of_own_data(read, body, profile, frame));
+    }
     Current::read_as(frame, profile.rules()).map(|current| assemble(&current.data, profile, frame))
+}
+
+fn of_own_data(read: &Readout, body: &[u8], profile: &Profile, frame: &Frame) -> Decoded {
+    let mut decoded = read.values(&profile.name, body);
+    let reading = &mut decoded.reading;
+    reading.identity = Address::Cjt188(profile.turned(frame.address)).to_string();
+    reading.raw = frame.encode_after(0);
+    reading.valve = profile.position().state(body, None);
+    if reading.valve == Some(ValveState::Fault) {
+        reading.quality = reading.quality.with(Quality::METER_ERROR);
+    }
+    decoded
 }
 
 /// The same of a stored reply.
 pub(crate) fn of_stored(raw: &[u8], profiles: &Choice<Profile>) -> Result<Decoded, String> {
-    let frame = Scanner::new().frames_in(raw).into_iter().find(Frame::is_from_meter);
+    let frame = Scanner::of_any_function().frames_in(raw).into_iter().find(Frame::is_from_meter);
     of_frame(&frame.ok_or("no CJ/T 188 reply")?, profiles).map_err(|fault| fault.to_string())
 }
 
@@ -55,11 +71,12 @@ pub(super) fn assemble(data: &Data, profile: &Profile, frame: &Frame) -> Decoded
         }
     }
     let (clock, status) = (data.clock(), data.status());
+    let valve = profile.rules().valve(frame, status);
     let has_clock = !matches!(data, Data::Volume(..));
     let unread = unread(data, profile, frame.meter_type);
     let doubts = [
         (status.is_battery_low(), Quality::LOW_BATTERY),
-        (status.valve() == Some(ValveState::Fault), Quality::METER_ERROR),
+        (valve == Some(ValveState::Fault), Quality::METER_ERROR),
         (has_clock && clock.is_none_or(|clock| !(FIRST_YEAR..=LAST_YEAR).contains(&clock.year)), Quality::CLOCK_OFF),
         (!is_plausible(data), Quality::IMPLAUSIBLE),
         (!unread.is_empty(), Quality::UNREAD_REGISTER),
@@ -75,10 +92,9 @@ pub(super) fn assemble(data: &Data, profile: &Profile, frame: &Frame) -> Decoded
     let lacks_main_register = main_register::is_missing(expected, reads, &measurements);
     let identity = Address::Cjt188(profile.turned(frame.address)).to_string();
     let raw = frame.encode_after(0);
-    let (profile, valve) = (profile.name.clone(), status.valve());
     let reading = Reading {
         identity,
-        profile,
+        profile: profile.name.clone(),
         measurements,
         extras: Vec::new(),
         points: Vec::new(),

@@ -169,9 +169,9 @@ impl ServiceDialogue {
     }
 
     fn request(&self, control: u8, code: u16, way: Way, tail: Vec<u8>, first_ser: u8) -> Request {
-        let tried = self.profile.as_deref().map(|profile| match code {
-            di::VALVE => Order::of(profile.valve_di, code),
-            _ => Order::of(profile.read_di, di::CURRENT),
+        let tried = self.profile.as_deref().and_then(|profile| match code {
+            di::VALVE => profile.valve_di.map(|wire| Order::of(wire, code)),
+            _ => profile.read_di.map(|wire| Order::of(wire, di::CURRENT)),
         });
         // Most published requests have 1F 90 and A0 17.
         let usual = if code == di::VALVE { Order::HighFirst } else { Order::LowFirst };
@@ -190,6 +190,7 @@ impl ServiceDialogue {
             layout: way.layout,
             tail,
             first_ser,
+            own: None,
         }
     }
 
@@ -269,7 +270,7 @@ impl ServiceDialogue {
 
     /// What the reply says; `None` where it is not one to this.
     fn outcome(&self, frame: &Frame, plain: &Plain, way: Way) -> Option<Outcome> {
-        let rules = Rules { layout: way.layout, slots: &[] };
+        let rules = Rules::of_layout(way.layout);
         let told = |fault: PayloadFault| refused(fault.to_string());
         Some(match self.service {
             Service::ReadAddress => {

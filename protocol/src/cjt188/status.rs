@@ -17,6 +17,7 @@ impl Status {
             ValveState::Open => Self([0b00, 0]),
             ValveState::Closed => Self([0b01, 0]),
             ValveState::Fault => Self([0b11, 0]),
+            ValveState::Moving => Self([0b10, 0]),
         }
     }
 

@@ -7,11 +7,12 @@
 //! ```
 //!
 //! T of the answer is not looked at. One's own echo is stepped over, and after a reply that does not fit the right one is still
-//! waited for.
+//! waited for. Where a profile fixes the SER, a reply is attributed by its order.
 
 use std::time::Duration;
 
-use super::attribution::{CONSTANT_SERS, FIRST_SER, PendingReplies};
+use super::attribution::{CONSTANT_SERS, FIRST_SER, MOST_UNNUMBERED, PendingReplies, Unnumbered};
+use super::command::ReplyHeader;
 use super::control;
 use super::frame::{self, ANYONE, Frame, FrameFault, Scanner};
 use super::identifier::Order;
@@ -50,6 +51,33 @@ pub(super) struct Request {
     pub(super) tail: Vec<u8>,
     /// SER of the first request.
     pub(super) first_ser: u8,
+    /// How it departs from the standard, where a profile gives it.
+    pub(super) own: Option<OwnRequest>,
+}
+
+/// What a profile says of a request beyond its bytes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct OwnRequest {
+    /// The SER of each repeat; `None`: it is counted.
+    pub(super) ser: Option<u8>,
+    pub(super) reply: ReplyHeader,
+    /// Whether its reply tells of a moment, and does not just acknowledge.
+    pub(super) is_read: bool,
+}
+
+impl Request {
+    fn fixed_ser(&self) -> Option<u8> {
+        self.own?.ser
+    }
+
+    fn reply(&self) -> ReplyHeader {
+        self.own.map_or(ReplyHeader { control: self.control | control::FROM_METER, code: self.code }, |own| own.reply)
+    }
+
+    fn scanner(&self) -> Scanner {
+        let is_known = control::is_known(self.control) && control::is_known(self.reply().control);
+        if is_known { Scanner::new() } else { Scanner::of_any_function() }
+    }
 }
 
 /// What came back.
@@ -78,6 +106,8 @@ pub(super) struct Transaction {
     phase: Phase,
     /// Requests sent so far.
     sent: u8,
+    /// Replies like the one waited for that may be those of earlier dialogues. None of them costs a repeat.
+    doubted: u8,
     /// Bytes heard since the last.
     heard: usize,
     scanner: Scanner,
@@ -91,7 +121,18 @@ impl Transaction {
     pub(super) fn new(request: Request, timing: Timing) -> Self {
         let (phase, worst) = (Phase::Speak, LineFault::Silent);
         let (pending, is_first) = (PendingReplies::default(), request.first_ser == FIRST_SER);
-        Self { request, timing, phase, sent: 0, heard: 0, scanner: Scanner::new(), worst, pending, is_first }
+        Self {
+            request,
+            timing,
+            phase,
+            sent: 0,
+            doubted: 0,
+            heard: 0,
+            scanner: Scanner::new(),
+            worst,
+            pending,
+            is_first,
+        }
     }
 
     /// Exchanges its pending requests for those of the line. Before the first request they decide its SER.
@@ -107,8 +148,11 @@ impl Transaction {
         match &self.phase {
             Phase::Speak => {
                 self.sent = self.sent.saturating_add(1);
-                self.pending.sent(self.request.address, self.next_ser().wrapping_sub(1));
-                self.scanner = Scanner::new();
+                match self.unnumbered() {
+                    Some(request) => self.pending.sent_unnumbered(request),
+                    None => self.pending.sent(self.request.address, self.next_ser().wrapping_sub(1)),
+                }
+                self.scanner = self.request.scanner();
                 (self.phase, self.heard) = (Phase::Listen, 0);
                 Turn::Send(self.frame().encode())
             }
@@ -157,7 +201,7 @@ impl Transaction {
         if self.phase != Phase::Listen {
             return;
         }
-        let may_repeat = self.sent <= self.timing.repeats;
+        let may_repeat = self.sent <= self.timing.repeats.saturating_add(self.doubted.min(MOST_UNNUMBERED));
         self.phase = if may_repeat { Phase::Speak } else { Phase::Over(Heard::Lost(self.worst)) };
     }
 
@@ -187,24 +231,53 @@ impl Transaction {
     }
 
     fn handle_reply(&mut self, frame: Frame) {
-        let Request { address, or_from, control, code, layout, .. } = &self.request;
-        let plain = Plain::of(&frame, *code, *layout);
-        if plain.as_ref().is_some_and(|plain| self.pending.is_late(&frame, plain.lead.ser)) {
+        let reply = self.request.reply();
+        let plain = Plain::of(&frame, reply.code, self.request.layout);
+        if self.is_late(&frame, plain.as_ref()) {
             return self.note(LineFault::Late);
         }
+        let Request { address, or_from, control, .. } = &self.request;
         if *address != ANYONE && frame.address != *address && Some(frame.address) != *or_from {
             return self.note(LineFault::WrongMeter);
         }
-        if frame.control & control::FUNCTION != *control {
-            return self.note(LineFault::Garbled);
-        }
-        if frame.is_refusal() {
+        if frame.is_refusal() && frame.control & control::FUNCTION == *control {
             return self.handle_refusal(&frame.data);
         }
+        if frame.control != reply.control {
+            return self.note(LineFault::Garbled);
+        }
         match plain {
-            Some(plain) if self.is_ours(plain.lead.ser) => self.phase = Phase::Over(Heard::Reply(frame, plain)),
+            Some(plain) if self.request.fixed_ser().is_some() || self.is_ours(plain.lead.ser) => {
+                self.phase = Phase::Over(Heard::Reply(frame, plain));
+            }
             _ => self.note(LineFault::Undecodable),
         }
+    }
+
+    /// Settles a reply; returns whether an earlier dialogue may have asked for it.
+    fn is_late(&mut self, frame: &Frame, plain: Option<&Plain>) -> bool {
+        let own = self.unnumbered();
+        let Some(own) = own.as_ref().filter(|own| own.is_answered_by(frame)) else {
+            let is_numbered = own.is_none();
+            return self.pending.settle_unnumbered(frame)
+                || is_numbered && plain.is_some_and(|plain| self.pending.is_late(frame, plain.lead.ser));
+        };
+        let is_doubted = self.pending.has_rival(own);
+        self.pending.settle_unnumbered(frame);
+        if is_doubted {
+            self.doubted = self.doubted.saturating_add(1);
+        } else if own.is_read && self.doubted.saturating_add(1) >= self.sent {
+            // Each request has had a reply in its time: those of the earlier dialogues were lost, and not delayed. Otherwise a device
+            // that is read often would never be rid of them. Those of commands are overtaken by the next reading.
+            self.pending.forget_unnumbered(frame);
+        }
+        is_doubted
+    }
+
+    /// The request, if its SER is fixed.
+    fn unnumbered(&self) -> Option<Unnumbered> {
+        let own = self.request.own.filter(|own| own.ser.is_some())?;
+        Some(Unnumbered { request: self.frame(), reply: own.reply, is_read: own.is_read })
     }
 
     fn handle_refusal(&mut self, data: &[u8]) {
@@ -236,14 +309,14 @@ impl Transaction {
         let Request { meter_type, address, control, code, order, has_one_order, tail, .. } = &self.request;
         let is_turned = !has_one_order && self.sent.is_multiple_of(2);
         let order = if is_turned { order.other() } else { *order };
-        let ser = self.next_ser().wrapping_sub(1);
+        let ser = self.request.fixed_ser().unwrap_or(self.next_ser().wrapping_sub(1));
         let data = [&order.wire(*code), &[ser][..], tail].concat();
         Frame { meter_type: *meter_type, address: *address, control: *control, data }
     }
 
     fn is_ours(&self, ser: u8) -> bool {
         let is_constant = CONSTANT_SERS.contains(&ser) && (ser != FIRST_SER || self.is_first);
-        ser.wrapping_sub(self.request.first_ser) < self.sent || is_constant
+        ser.wrapping_sub(self.request.first_ser) < self.sent || is_constant || self.request.fixed_ser() == Some(ser)
     }
 
     fn answer_time(&self) -> Duration {

@@ -3,9 +3,9 @@
 use serde::Deserialize;
 
 use super::Refusal;
-use super::condition::{self, State};
-use super::field::{self, Field};
 use crate::found::Found;
+use crate::offsets::condition::{self, State};
+use crate::offsets::field::{self, Field};
 
 /// The most items of a layout.
 const MOST_ITEMS: usize = 256;

@@ -2,8 +2,6 @@
 
 use serde::Deserialize;
 
-use super::condition::{self, Condition, State};
-use super::field::{self, Field};
 use super::items::{self, Item};
 use super::records::{self, Records};
 use super::uplink::{Context, Uplink};
@@ -15,7 +13,9 @@ use crate::mbus::error_word::ErrorBits;
 use crate::mbus::header::{Header, Status};
 use crate::mbus::profile::{Column, DueValues, Profile};
 use crate::mbus::unread::Skip;
-use crate::meter::SetDay;
+use crate::meter::{Quantity, SetDay};
+use crate::offsets::condition::{self, Condition, State};
+use crate::offsets::field::{self, Field};
 
 /// One kind of uplink of a model.
 #[derive(Debug, Clone, Deserialize)]
@@ -121,6 +121,22 @@ impl Layout {
         self.when.iter().find_map(Condition::fault).or_else(of_body).or_else(of_status)
     }
 
+    /// A key that suits its body, and still has no effect.
+    pub(super) fn ignored_key(&self) -> Option<String> {
+        let has_error_word =
+            self.body.has_records() || self.all_fields().any(|field| field.is_of(Quantity::ErrorFlags));
+        if self.errors.is_some() && !has_error_word {
+            return Some("errors has no meaning without a field of error_flags: write one, or remove it".to_owned());
+        }
+        let longest = *self.lengths.iter().max()?;
+        let unmet = self.when.iter().find_map(|condition| condition.fault_within(longest))?;
+        Some(format!("when: {unmet}"))
+    }
+
+    fn all_fields(&self) -> impl Iterator<Item = &Field> {
+        self.fields.iter().chain(self.items.iter().flat_map(|item| &item.fields))
+    }
+
     fn key_without_meaning(&self) -> Option<&'static str> {
         let has_records = self.body.has_records();
         let has_fields = matches!(self.body, Body::Fields | Body::Items);
@@ -187,9 +203,8 @@ impl Layout {
         if self.body == Body::Items {
             items::read(&self.items, body, self.start.into(), &mut found)?;
         }
-        let fields = self.fields.iter().chain(self.items.iter().flat_map(|item| &item.fields));
-        let values = found.finish(profile, |quantity| fields.clone().any(|field| field.is_of(quantity)));
-        Ok(condition::with_error_word(values, self.errors.unwrap_or_default()))
+        let values = found.finish(profile, |quantity| self.all_fields().any(|field| field.is_of(quantity)));
+        Ok(condition::with_error_word(values, self.errors))
     }
 
     fn read_records(&self, profile: &str, context: &Context<'_>, records: Records) -> Result<Uplink, Refusal> {

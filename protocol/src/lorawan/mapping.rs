@@ -3,14 +3,13 @@
 use serde::Deserialize;
 
 use super::Refusal;
-use super::condition::with_error_word;
-use super::field::target;
 use crate::amount::{Dimension, Fixed, Unit};
 use crate::found::{Found, Target};
 use crate::json_text;
-use crate::mbus::error_word::ErrorBits;
 use crate::modbus::register::Named;
 use crate::named::MOST_COLUMNS;
+use crate::offsets::condition::with_error_word;
+use crate::offsets::field::target;
 use crate::scale::Scale;
 use crate::wmbus::Values;
 
@@ -78,5 +77,5 @@ pub(super) fn read(mappings: &[Mapping], profile: &str, json: &str) -> Result<Va
         }
     }
     let reads = |quantity| mappings.iter().any(|mapping| mapping.quantity == Target::Meter(quantity));
-    Ok(with_error_word(found.finish(profile, reads), ErrorBits::default()))
+    Ok(with_error_word(found.finish(profile, reads), None))
 }

@@ -12,10 +12,8 @@
 //! A payload names neither its device nor its layout, so the profile is never detected. What fits no layout is refused whole.
 
 mod axioma;
-mod condition;
 mod elvaco;
 mod elvaco_json;
-mod field;
 mod gwf;
 mod items;
 mod layout;
@@ -70,6 +68,12 @@ impl Profile {
         let fault = (1..).zip(&layouts).find_map(|(nth, layout)| Some(format!("layout {nth}: {}", layout.fault()?)));
         let fault = fault.or_else(|| mapping::fault(&mappings)).or_else(|| valve.as_ref()?.fault());
         fault.map_or(Ok(Self { name, layouts, mappings, valve }), Err)
+    }
+
+    /// The keys that have no effect, each with its remedy.
+    pub(crate) fn ignored_keys(&self) -> Vec<String> {
+        let of_layout = |(nth, layout): (usize, &Layout)| Some(format!("layout {nth}: {}", layout.ignored_key()?));
+        (1..).zip(&self.layouts).filter_map(of_layout).collect()
     }
 
     /// Its name, unique.

@@ -31,6 +31,8 @@ pub enum ValveState {
     Closed,
     /// The meter reports the valve as faulty.
     Fault,
+    /// On its way from one end to the other.
+    Moving,
 }
 
 impl ValveState {
@@ -40,6 +42,7 @@ impl ValveState {
             Self::Open => "open",
             Self::Closed => "closed",
             Self::Fault => "fault",
+            Self::Moving => "moving",
         }
     }
 }

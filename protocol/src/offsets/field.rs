@@ -8,7 +8,8 @@ use std::num::NonZeroU32;
 
 use serde::{Deserialize, Deserializer};
 
-use super::condition::Condition;
+use super::coding::Coding;
+use super::condition::{Condition, beyond};
 use crate::amount::Fixed;
 use crate::found::{Found, Target};
 use crate::meter::Quantity;
@@ -17,13 +18,13 @@ use crate::named::{MOST_COLUMNS, word};
 /// One number of a payload or of an item.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct Field {
+pub(crate) struct Field {
     #[serde(deserialize_with = "target")]
     quantity: Target,
     #[serde(default)]
-    at: u8,
+    pub(crate) at: u8,
     #[serde(rename = "type")]
-    coding: Coding,
+    pub(crate) coding: Coding,
     mask: Option<u32>,
     factor: Option<i64>,
     divisor: Option<NonZeroU32>,
@@ -33,58 +34,16 @@ pub(super) struct Field {
     step: Option<NonZeroU32>,
     /// Unless it holds, the device marks the value as invalid.
     valid: Option<Condition>,
+    /// The number by which the device says that it has no such sensor.
+    absent: Option<i64>,
 }
 
-pub(super) fn target<'de, D: Deserializer<'de>>(from: D) -> Result<Target, D::Error> {
+pub(crate) fn target<'de, D: Deserializer<'de>>(from: D) -> Result<Target, D::Error> {
     word(from, "quantity", &Target::all(), Target::name)
 }
 
-/// An integer without or with sign, its bits, and its byte order.
-#[derive(Debug, Clone, Copy, Deserialize)]
-#[serde(rename_all = "lowercase")]
-enum Coding {
-    U8,
-    I8,
-    U16Be,
-    I16Be,
-    U16Le,
-    I16Le,
-    U24Be,
-    U24Le,
-    U32Be,
-    I32Be,
-    U32Le,
-    I32Le,
-}
-
-impl Coding {
-    const fn length(self) -> usize {
-        match self {
-            Self::U8 | Self::I8 => 1,
-            Self::U16Be | Self::I16Be | Self::U16Le | Self::I16Le => 2,
-            Self::U24Be | Self::U24Le => 3,
-            Self::U32Be | Self::I32Be | Self::U32Le | Self::I32Le => 4,
-        }
-    }
-
-    const fn is_signed(self) -> bool {
-        matches!(self, Self::I8 | Self::I16Be | Self::I16Le | Self::I32Be | Self::I32Le)
-    }
-
-    fn number(self, bytes: &[u8]) -> Option<i64> {
-        let bytes = bytes.get(..self.length())?.iter();
-        let push = |number: i64, byte: &u8| number << 8 | i64::from(*byte);
-        let number = match self {
-            Self::U16Le | Self::I16Le | Self::U24Le | Self::U32Le | Self::I32Le => bytes.rev().fold(0, push),
-            _ => bytes.fold(0, push),
-        };
-        let spare = 64 - 8 * self.length();
-        Some(if self.is_signed() { number << spare >> spare } else { number })
-    }
-}
-
 /// Why `fields` cannot be read from `length` bytes.
-pub(super) fn fault(fields: &[Field], length: u8) -> Option<String> {
+pub(crate) fn fault(fields: &[Field], length: u8) -> Option<String> {
     if fields.len() > MOST_COLUMNS {
         return Some(format!("{} fields: write at most {MOST_COLUMNS}", fields.len()));
     }
@@ -93,8 +52,12 @@ pub(super) fn fault(fields: &[Field], length: u8) -> Option<String> {
         let last = field.valid.as_ref().map_or(last, |valid| last.max(valid.at.into()));
         let text = if fields.iter().take(before).any(|earlier| earlier.quantity == field.quantity) {
             "a quantity stands once: remove one of the two".to_owned()
-        } else if last >= length.into() {
-            format!("it needs byte {last}, but the length is {length}: correct at, which counts from 0")
+        } else if let Some(text) = beyond(last, length) {
+            text
+        } else if let Some(text) = field.coding.absent_fault(field.absent) {
+            text
+        } else if field.mask.is_some() && field.coding.is_decimal() {
+            "a mask has no meaning for decimal digits: remove it".to_owned()
         } else if field.factor == Some(0) || field.mask == Some(0) {
             "a factor or mask of 0 leaves no value: correct it".to_owned()
         } else if field.mask.is_some() && field.coding.is_signed() {
@@ -108,18 +71,25 @@ pub(super) fn fault(fields: &[Field], length: u8) -> Option<String> {
 
 impl Field {
     /// Adds its value in `bytes`.
-    pub(super) fn read(&self, bytes: &[u8], found: &mut Found) {
-        found.add(self.quantity, self.value(bytes));
+    pub(crate) fn read(&self, bytes: &[u8], found: &mut Found) {
+        if self.absent.is_none() || self.absent != self.coding.number(bytes, self.at) {
+            found.add(self.quantity, self.value(bytes));
+        }
     }
 
     /// Notes that it is ambiguous, if it has different values in `one` and `other`.
-    pub(super) fn compare(&self, one: &[u8], other: &[u8], found: &mut Found) {
+    pub(crate) fn compare(&self, one: &[u8], other: &[u8], found: &mut Found) {
         if self.value(one) != self.value(other) {
             found.note_ambiguous(self.quantity);
         }
     }
 
-    pub(super) fn is_of(&self, quantity: Quantity) -> bool {
+    /// The name of its quantity.
+    pub(crate) const fn name(&self) -> &'static str {
+        self.quantity.name()
+    }
+
+    pub(crate) fn is_of(&self, quantity: Quantity) -> bool {
         self.quantity == Target::Meter(quantity)
     }
 
@@ -128,7 +98,7 @@ impl Field {
         if self.valid.as_ref().is_some_and(|valid| !valid.holds(bytes)) {
             return None;
         }
-        let number = self.coding.number(bytes.get(usize::from(self.at)..)?)? & self.mask.map_or(-1, i64::from);
+        let number = self.coding.number(bytes, self.at)? & self.mask.map_or(-1, i64::from);
         let [divisor, step] = [self.divisor, self.step].map(|given| given.map_or(1, |given| i128::from(given.get())));
         let top = i128::from(number) * i128::from(self.factor.unwrap_or(1)) + i128::from(self.offset) * divisor;
         let bottom = divisor * step;

@@ -8,7 +8,10 @@ macro_rules! files {
 
 /// Each file by its name.
 pub(super) const FILES: &[(&str, &str)] = files![
+    "cjt188-ddf2.toml",
+    "cjt188-ddf2-seconds.toml",
     "cjt188-generic.toml",
+    "cjt188-haitong.toml",
     "cjt188-maker-1111.toml",
     "cjt188-maker-4259.toml",
     "cjt188-sanext-mono-cu.toml",

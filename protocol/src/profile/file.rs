@@ -87,7 +87,8 @@ impl Model {
     pub fn points(&self) -> Vec<&PointDescription> {
         match self {
             Self::Modbus(profile) => profile.points.iter().map(|point| &point.description).collect(),
-            Self::Mbus(_) | Self::Cjt188(_) => Vec::new(),
+            Self::Cjt188(profile) => profile.read.iter().flat_map(cjt188::readout::Readout::points).collect(),
+            Self::Mbus(_) => Vec::new(),
         }
     }
 
@@ -107,7 +108,11 @@ impl Model {
                 Self::Mbus(Arc::new(profile))
             }
             Dialect::Cjt188 => {
+                let names_values = ["column", "read"].iter().any(|key| own.get_ref().get(*key).is_some());
                 let profile: cjt188::profile::Profile = parse(own)?;
+                if !names_values {
+                    return Err(de::Error::custom("neither [[column]] nor [read]: write what is to be read"));
+                }
                 profile.fault().map_or(Ok(()), |fault| Err(de::Error::custom(fault)))?;
                 Self::Cjt188(Arc::new(profile))
             }
@@ -180,6 +185,14 @@ fn located(path: &str, text: &str, error: &toml::de::Error) -> ProfileFault {
         return ProfileFault::new(path, Some(line), message);
     }
     at_line(path, text, error, &message)
+}
+
+/// A `message` that begins with a key, with the line of that key if only one line begins so.
+pub(super) fn at_key(path: &str, text: &str, message: String) -> ProfileFault {
+    let key = message.split(' ').next().unwrap_or_default();
+    let mut lines = (1..).zip(text.lines()).filter(|(_, line)| line.trim_start().starts_with(key));
+    let line = lines.next().filter(|_| lines.next().is_none()).map(|(number, _)| number);
+    ProfileFault::new(path, line, message)
 }
 
 /// The `message` of an error, with its line and what stands there.

@@ -270,7 +270,7 @@ mod tests {
     fn the_numbers_of_a_maker_s_binary_layout_are_named_where_a_profile_tells_it() {
         use crate::cjt188::layout::Layout;
         let energy = |layout| {
-            let explained = explained(&bytes(HEAT), None, Rules { layout, slots: &[] });
+            let explained = explained(&bytes(HEAT), None, Rules::of_layout(layout));
             explained.parts.into_iter().find(|part| part.offset == 19).map(|part| part.what)
         };
         assert_eq!(energy(None).as_deref(), Some("energy, BCD low byte first"));

@@ -40,8 +40,13 @@ fn fields(frame: &Frame, rules: Rules<'_>) -> Result<Fields, Fault> {
     }
     let code = Lead::of(frame).map(|(lead, _)| identifier::resolve(lead.di).0);
     let is_read = frame.control == control::FROM_METER | control::READ;
+    match rules.own_data.map(|read| read.body(frame)) {
+        Some(Ok(body)) => return Ok(own_data(frame, body, rules)),
+        Some(Err(PayloadFault::OtherData(_) | PayloadFault::NoLead)) | None => {}
+        Some(Err(fault)) => return Err(unread(fault)),
+    }
     match code {
-        _ if !is_read => Ok(other(frame)),
+        _ if !is_read => Ok(other(frame, rules)),
         Some(di::PRICES) => {
             let prices = payload::prices(frame, rules).map_err(unread)?;
             let seen = Json::maybe(rules.layout, |layout| Json::text(layout.name()));
@@ -51,8 +56,8 @@ fn fields(frame: &Frame, rules: Rules<'_>) -> Result<Fields, Fault> {
             Past::read_as(frame, rules).map(|past| month(frame, &past)).map_err(unread)
         }
         _ => match Current::read_as(frame, rules) {
-            Ok(current) => Ok(current_data(frame, &current)),
-            Err(PayloadFault::OtherData(_) | PayloadFault::NoLead) => Ok(other(frame)),
+            Ok(current) => Ok(current_data(frame, &current, rules)),
+            Err(PayloadFault::OtherData(_) | PayloadFault::NoLead) => Ok(other(frame, rules)),
             Err(fault) => Err(unread(fault)),
         },
     }
@@ -112,20 +117,31 @@ pub fn what(frame: &Frame, code: Option<u16>) -> String {
     format!("{side}, {}: {subject}", control::word(frame.control))
 }
 
-fn current_data(frame: &Frame, current: &Current) -> Fields {
+fn current_data(frame: &Frame, current: &Current, rules: Rules<'_>) -> Fields {
     let mut fields = lead(frame, Json::text(current.layout.name()), Some((di::CURRENT, current.ser)));
     fields.push(("quantities", quantities(&current.data)));
     fields.push(("meter_time", Json::maybe(current.data.clock(), |clock| Json::text(clock.to_string()))));
-    fields.extend(status(current.data.status()));
+    fields.extend(status(current.data.status(), rules.valve(frame, current.data.status())));
     fields
 }
 
-fn status(status: Status) -> Fields {
-    vec![
-        ("valve", Json::maybe(status.valve().map(ValveState::name), Json::text)),
-        ("battery_low", Json::Bool(status.is_battery_low())),
-        ("status", Json::text(hex(&status.0))),
-    ]
+/// A maker's own data, whose values are those that its profile stores.
+fn own_data(frame: &Frame, body: &[u8], rules: Rules<'_>) -> Fields {
+    let state = rules.position.and_then(|position| position.state(body, None));
+    [lead(frame, Json::Null, None), vec![("data", Json::text(hex(body))), valve(state)]].concat()
+}
+
+fn valve(state: Option<ValveState>) -> (&'static str, Json) {
+    ("valve", Json::maybe(state.map(ValveState::name), Json::text))
+}
+
+/// Whether `frame` is the standard's answer to a write, which has the status. Other acknowledgements only look so.
+pub(super) const fn answers_write(frame: &Frame) -> bool {
+    frame.is_from_meter() && matches!(frame.control & control::FUNCTION, control::WRITE | control::WRITE_BASE)
+}
+
+fn status(status: Status, state: Option<ValveState>) -> Fields {
+    vec![valve(state), ("battery_low", Json::Bool(status.is_battery_low())), ("status", Json::text(hex(&status.0)))]
 }
 
 fn month(frame: &Frame, past: &Past) -> Fields {
@@ -142,7 +158,7 @@ fn total(Total(held): Total) -> (&'static str, Json) {
 }
 
 /// Telegrams that are no readings: settings, requests, what is a maker's own.
-fn other(frame: &Frame) -> Fields {
+fn other(frame: &Frame, rules: Rules<'_>) -> Fields {
     let mut fields = lead(frame, Json::Null, None);
     let (lead_in, rest) = match Lead::of(frame) {
         Some((lead_in, rest)) => (identifier::resolve(lead_in.di).0, rest),
@@ -153,7 +169,10 @@ fn other(frame: &Frame) -> Fields {
     match (lead_in, rest) {
         (_, []) => {}
         (di::VALVE, [order]) if !is_answer => fields.push(("order", Json::text(valve_order(*order)))),
-        (di::VALVE | di::SET_BASE, [first, second]) if is_answer => fields.extend(status(Status([*first, *second]))),
+        (di::VALVE | di::SET_BASE, [first, second]) if answers_write(frame) => {
+            let sent = Status([*first, *second]);
+            fields.extend(status(sent, sent.valve().filter(|_| rules.has_valve_in_status())));
+        }
         (di::SETTLEMENT_DAY | di::READING_DAY | di::SET_SETTLEMENT_DAY | di::SET_READING_DAY, [day]) => {
             fields.push(("day", Json::maybe(bcd_byte(*day), Json::number)));
         }

@@ -319,7 +319,7 @@ mod tests {
             let frame = crate::cjt188::frame::Frame { meter_type: 0x20, address: [0x11; 7], control, data };
             let bytes = frame.encode();
             for layout in [None, Some(Layout::A), Some(Layout::C)] {
-                let parts = parts(&bytes, Some(Dialect::Cjt188), Rules { layout, slots: &[] }, 0);
+                let parts = parts(&bytes, Some(Dialect::Cjt188), Rules::of_layout(layout), 0);
                 let again: Vec<u8> = parts.iter().flat_map(|part| part.bytes.clone()).collect();
                 prop_assert_eq!(&again, &bytes);
             }

@@ -68,7 +68,7 @@ pub fn next_telegram(bytes: &[u8], dialect: Option<Dialect>) -> Option<usize> {
 /// How the profile says that CJ/T 188 data are to be read.
 pub fn rules(profile: &Entry) -> Rules<'_> {
     match &profile.model {
-        Model::Cjt188(profile) => Rules { layout: profile.layout, slots: &profile.slots },
+        Model::Cjt188(profile) => profile.rules(),
         Model::Mbus(_) | Model::Modbus(_) => Rules::default(),
     }
 }

@@ -27,12 +27,17 @@ impl Source {
     }
 }
 
-/// The telegrams in a file of the corpus.
-pub(crate) fn telegrams(name: &str) -> Vec<Value> {
+/// A file of the corpus.
+pub(crate) fn corpus(name: &str) -> Value {
     let folder = std::env::var_os("HEARTH_FRAMES").expect("HEARTH_FRAMES names the corpus: run `make conformance`");
     let path = Path::new(&folder).join(name);
     let text = std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
-    let parsed: Value = serde_json::from_str(&text).expect("the telegrams are JSON");
+    serde_json::from_str(&text).expect("the telegrams are JSON")
+}
+
+/// The telegrams in a file of the corpus.
+pub(crate) fn telegrams(name: &str) -> Vec<Value> {
+    let parsed = corpus(name);
     let list = parsed.get("telegrams").unwrap_or(&parsed).as_array().filter(|list| !list.is_empty());
     list.expect("a list of telegrams").clone()
 }

@@ -365,7 +365,7 @@ fn in_hex(bytes: &[u8]) -> String {
 }
 
 /// The outcome of a read-now: a few values, and the profile they were read by, as in `energy 540.6 kWh, volume 12.3 m3
-/// (mbus-generic)`.
+/// (mbus-generic)`. A device without these has its valve and its first points in their place.
 pub(super) fn reading_in_words(reading: &Reading) -> String {
     let shown = [
         (Quantity::Energy, 3_600_000, "kWh"),
@@ -378,7 +378,11 @@ pub(super) fn reading_in_words(reading: &Reading) -> String {
         let value = reading.value(quantity)?;
         Some(format!("{} {} {name}", quantity.name(), decimal(value, unit)))
     });
-    let values: Vec<_> = values.collect();
+    let mut values: Vec<_> = values.collect();
+    if values.is_empty() {
+        values.extend(reading.valve.map(|valve| format!("valve {}", valve.name())));
+        values.extend(reading.points.iter().take(shown.len()).map(ToString::to_string));
+    }
     let values = if values.is_empty() { "read".to_owned() } else { values.join(", ") };
     format!("{values} ({})", reading.profile)
 }

@@ -27,10 +27,10 @@ pub fn spooled_values(values: &Values) -> SpooledReading {
     spooled(&values.decoded.reading)
 }
 
-/// 0 where the meter names no valve.
+/// 0 where the meter names no valve, or no position of it.
 const fn valve_number(valve: Option<ValveState>) -> u32 {
     match valve {
-        None => 0,
+        None | Some(ValveState::Moving) => 0,
         Some(ValveState::Open) => 1,
         Some(ValveState::Closed) => 2,
         Some(ValveState::Fault) => 3,

@@ -1,6 +1,6 @@
 //! What each byte of a CJ/T 188 telegram is: every byte is in exactly one part, in order.
 
-use super::super::cjt188::valve_order;
+use super::super::cjt188::{answers_write, valve_order};
 use super::{Cutter, end};
 use crate::cjt188::body::{Body, Heat, Prices, Total, Water};
 use crate::cjt188::control;
@@ -8,6 +8,8 @@ use crate::cjt188::frame::Frame;
 use crate::cjt188::identifier::{self, Lead, di};
 use crate::cjt188::layout::{Layout, Part};
 use crate::cjt188::payload::{Current, Data, Past, Rules};
+use crate::cjt188::position::Position;
+use crate::cjt188::readout::Readout;
 use crate::coded;
 use crate::codes::Message;
 use crate::meter::Address;
@@ -53,7 +55,8 @@ fn refusal(length: usize, cutter: &mut Cutter<'_>) {
 
 fn data(frame: &Frame, lead: Lead, rest: &[u8], rules: Rules<'_>, cutter: &mut Cutter<'_>) {
     let (code, _) = identifier::resolve(lead.di);
-    let is_read = frame.control == control::FROM_METER | control::READ;
+    let own = rules.own_data.filter(|read| read.body(frame).is_ok());
+    let is_read = own.is_none() && frame.control == control::FROM_METER | control::READ;
     let current = Current::read_as(frame, rules).ok().filter(|_| is_read);
     let past = Past::read_as(frame, rules).ok().filter(|_| is_read);
     let meant = if current.is_some() { di::CURRENT } else { code };
@@ -64,32 +67,58 @@ fn data(frame: &Frame, lead: Lead, rest: &[u8], rules: Rules<'_>, cutter: &mut C
     };
     cutter.cut(2, coded!(telegram::DataIdentifier { number: format!("{meant:04X}"), meaning }));
     cutter.cut(1, serial);
+    if let Some(read) = own {
+        return own_data(read, rest.len(), rules.position, cutter);
+    }
     match (current, past) {
         (Some(Current { data: Data::Heat(_) | Data::Binary(_), layout, .. }), _) => {
-            parts::<Heat>(&HEAT, layout, cutter);
+            parts::<Heat>(&HEAT, layout, rules, cutter);
         }
-        (Some(Current { data: Data::Water(_), layout, .. }), _) => parts::<Water>(&WATER, layout, cutter),
+        (Some(Current { data: Data::Water(_), layout, .. }), _) => parts::<Water>(&WATER, layout, rules, cutter),
         (Some(Current { data: Data::Volume(..), layout, .. }), _) => {
             match rest.len() {
-                7 => parts::<Total>(&WATER, layout, cutter),
+                7 => parts::<Total>(&WATER, layout, rules, cutter),
                 _ => cutter.cut(4, digits(WATER[0], layout)),
             }
-            cutter.cut(2, coded!(telegram::ValveStatus));
+            cutter.cut(2, status(rules));
         }
         (_, Some(past)) => {
-            parts::<Total>(&[&format!("total {} month(s) back", past.month)], past.layout, cutter);
+            parts::<Total>(&[&format!("total {} month(s) back", past.month)], past.layout, rules, cutter);
         }
-        _ => setting(code, frame.is_from_meter(), rest, rules.layout, cutter),
+        _ => setting(code, frame, rest, rules, cutter),
     }
 }
 
+/// The `length` bytes of a maker's own data. Of values that overlap, the first is named.
+fn own_data(read: &Readout, length: usize, position: Option<&Position>, cutter: &mut Cutter<'_>) {
+    let mut spans = Vec::from_iter(read.spans());
+    if let Some(Position::Byte(byte)) = position {
+        spans.push((byte.at, 1, "valve"));
+    }
+    spans.sort_by_key(|(at, ..)| *at);
+    let mut done = 0;
+    for (at, bytes, quantity) in spans {
+        let Some(gap) = usize::from(at).checked_sub(done) else { continue };
+        cutter.cut(gap, coded!(telegram::OwnData));
+        cutter.cut(bytes, coded!(telegram::CodedByProfile { quantity }));
+        done += gap + bytes;
+    }
+    cutter.cut(length.saturating_sub(done), coded!(telegram::OwnData));
+}
+
+fn status(rules: Rules<'_>) -> Message {
+    if rules.has_valve_in_status() { coded!(telegram::ValveStatus) } else { coded!(telegram::Status) }
+}
+
 /// Data whose parts have no layout of their own to be recognised by.
-fn setting(code: u16, is_answer: bool, rest: &[u8], layout: Option<Layout>, cutter: &mut Cutter<'_>) {
+fn setting(code: u16, frame: &Frame, rest: &[u8], rules: Rules<'_>, cutter: &mut Cutter<'_>) {
+    let is_answer = frame.is_from_meter();
+    let layout = rules.layout;
     match (code, rest) {
         (di::VALVE, [order]) if !is_answer => {
             cutter.cut(1, coded!(telegram::ValveOrder { order: valve_order(*order) }));
         }
-        (di::VALVE | di::SET_BASE, [_, _]) if is_answer => cutter.cut(2, coded!(telegram::ValveStatus)),
+        (di::VALVE | di::SET_BASE, [_, _]) if answers_write(frame) => cutter.cut(2, status(rules)),
         (di::SETTLEMENT_DAY | di::READING_DAY | di::SET_SETTLEMENT_DAY | di::SET_READING_DAY, [_]) => {
             cutter.cut(1, coded!(telegram::DayOfMonth));
         }
@@ -99,7 +128,7 @@ fn setting(code: u16, is_answer: bool, rest: &[u8], layout: Option<Layout>, cutt
         }
         (di::SET_CLOCK, [_, _, _, _, _, _, _]) => cutter.cut(7, coded!(telegram::Clock { coding: "BCD" })),
         (di::PRICES, _) if is_answer && layout.is_some() => {
-            parts::<Prices>(&PRICES, layout.unwrap_or(Layout::A), cutter);
+            parts::<Prices>(&PRICES, layout.unwrap_or(Layout::A), rules, cutter);
         }
         _ if identifier::name(code).is_none() => cutter.cut(rest.len(), coded!(telegram::OwnData)),
         _ => {}
@@ -142,13 +171,13 @@ fn digits(quantity: &str, layout: Layout) -> Message {
 }
 
 /// The parts of data in a layout; `names` are those of the values and numbers in their order.
-fn parts<B: Body>(names: &[&str], layout: Layout, cutter: &mut Cutter<'_>) {
+fn parts<B: Body>(names: &[&str], layout: Layout, rules: Rules<'_>, cutter: &mut Cutter<'_>) {
     let clock = if layout == Layout::D { Layout::A } else { layout };
     let mut names = names.iter();
     for part in B::SHAPE {
         match part {
             Part::Clock => cutter.cut(7, coded!(telegram::Clock { coding: byte_order(clock) })),
-            Part::Status => cutter.cut(2, coded!(telegram::ValveStatus)),
+            Part::Status => cutter.cut(2, status(rules)),
             Part::Short => cutter.cut(3, digits(names.next().unwrap_or(&"number"), layout)),
             Part::Value => {
                 let name = names.next().unwrap_or(&"value");

@@ -20,7 +20,7 @@ use protocol::mbus::payload::{Payload, application_error};
 use protocol::mbus::record::{Place, Record};
 use protocol::mbus::selection::Selection;
 use protocol::mbus::value::Value;
-use protocol::meter::{Address, ValveState};
+use protocol::meter::Address;
 use protocol::modbus::frame::Frame as Modbus;
 use protocol::modbus::payload::{Reply, Request, exception};
 use protocol::telegram::json::Json;
@@ -184,9 +184,10 @@ fn current(frame: &Cjt188, of: u16) -> String {
         Ok(current) => {
             let Json::Object(quantities) = quantities(&current.data) else { return String::new() };
             let told = quantities.iter().skip(1).take(VALUES);
-            let valve = current.data.status().valve().map(ValveState::name).map(|valve| format!("valve {valve}"));
+            // Only a profile can say whether the status has the position of a valve.
+            let status = format!("status {}", hex(&current.data.status().0));
             let values = told.map(|(name, shown)| format!("{name} {}", protocol::telegram::cjt188::amount_text(shown)));
-            values.chain(valve).collect::<Vec<_>>().join(", ")
+            values.chain([status]).collect::<Vec<_>>().join(", ")
         }
         Err(fault) if of == di::CURRENT => fault.to_string(),
         Err(_) => format!("{of:04X}, {}", hex(&frame.data)),

@@ -212,6 +212,7 @@ impl LineTask {
         };
         let purpose = Purpose::Command { command, meter };
         let is_read = action == Action::ReadNow;
+        let is_effect_hidden = target.hides_effect(&action);
         let request = MeterRequest { meter, target, purpose, deadline: Some(deadline) };
         self.commands.sending(command);
         let result = match action {
@@ -238,6 +239,7 @@ impl LineTask {
                     StoreResult::LineEnded => {}
                 }
             }
+            Ok((Answer::Accepted { .. }, _)) if is_effect_hidden => self.commands.end(command, Outcome::Acknowledged),
             Ok((answer, _)) => self.commands.action_answered(command, answer),
             Err(Interrupted::LineDown(_)) => self.commands.action_failed(command, &TaskFailure::LineDown),
             Err(Interrupted::Denied { asked, .. }) => {

@@ -349,6 +349,7 @@ pub(super) fn mbus_reading(address: u8, sim: &mut SimMeter) -> Option<Vec<u8>> {
         ValveState::Open => ValveCode::Open,
         ValveState::Closed => ValveCode::Closed,
         ValveState::Fault => ValveCode::Fault,
+        ValveState::Moving => unreachable!("its valves have no such state"),
     };
     let reply = ReplyBuilder::new(&header);
     let reply = match sim.shows_history {
