@@ -204,6 +204,25 @@ describe("on the live screen", () => {
     await walk.typeUntil("ended");
     await reads(page, ".alarm-state", walk.named("Ended"));
     expect(walk.blocksLeft).toBe(0);
+  }, 300_000);
+
+  test("a leak raises the demo's rule on low pressure, and the station's page shows the controller's points", async () => {
+    const { demo } = visitor;
+    const page = await visitor.newPage();
+    await page.goto(demo.link);
+    await page.waitForSelector(".top");
+    await page.goto(`${demo.address}/plant?place=${encodeURIComponent("region=north,station=Harbour")}`);
+    await reads(page, ".point-tiles", "make-up pumpstopped");
+    demo.press("p");
+    await reads(page, ".point-tiles", "make-up pumprunning");
+    await reads(page, ".now-alarms", "below 2 bar (rule low-pressure)");
+    await press(page, "secondary pressure", ".point-tiles");
+    await reads(page, ".points .h3", "secondary pressure bar");
+    await isUsable(page);
+    await fitsPhone(page);
+    await press(page, "plc-harbour", ".controller");
+    await reads(page, ".plots", "Pressure bar");
+    await reads(page, ".point-tiles", "circulation pumprunning");
     await page.close();
     await demo.stop();
     await demo.prints("\nas promised");

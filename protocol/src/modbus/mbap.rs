@@ -13,7 +13,8 @@ use crate::scanner::{self, Probe};
 /// The most bytes a frame has.
 pub const LONGEST: usize = 260;
 const MOST_AFTER_LENGTH: usize = 254;
-const HEADER: usize = 6;
+/// The bytes before the unit.
+pub(crate) const HEADER: usize = 6;
 
 /// One frame.
 #[derive(Debug, Clone, PartialEq, Eq)]

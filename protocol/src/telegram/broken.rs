@@ -31,6 +31,9 @@ pub struct Explained {
 
 /// Explains `bytes`. A request is no fault. Noise is one where there is no telegram.
 pub fn explained(bytes: &[u8], dialect: Option<Dialect>, rules: Rules<'_>) -> Explained {
+    if let Some(parts) = (dialect == Some(Dialect::Modbus)).then(|| explain::tcp_parts(bytes)).flatten() {
+        return Explained { parts, fault: None };
+    }
     let mut explainer = Explainer::new(dialect, rules);
     // No sound telegram begins between here and there.
     let mut next = 0;
@@ -275,6 +278,16 @@ mod tests {
         };
         assert_eq!(energy(None).as_deref(), Some("energy, BCD low byte first"));
         assert_eq!(energy(Some(Layout::D)).as_deref(), Some("energy, coded as the profile says"));
+    }
+
+    #[test]
+    fn replies_of_modbus_tcp_have_no_crc_to_be_wrong() {
+        let reply =
+            |transaction, pdu: &[u8]| crate::modbus::mbap::Frame { transaction, unit: 1, pdu: pdu.to_vec() }.encode();
+        let replies = [reply(7, &[3, 4, 0, 1, 0, 2]), reply(8, &[0x83, 2])].concat();
+        let explained = explained(&replies, Some(Dialect::Modbus), Rules::default());
+        let lengths = Vec::from_iter(explained.parts.iter().map(|part| part.bytes.len()));
+        assert!(explained.fault.is_none() && lengths == [6, 1, 1, 1, 2, 2, 6, 1, 1, 1], "{explained:?}");
     }
 
     #[test]

@@ -12,6 +12,8 @@ mod cjt188;
 mod modbus;
 mod optical;
 
+pub(super) use modbus::tcp_parts;
+
 use super::json::Json;
 use super::mbus::is_fixed;
 use super::{front, hex, words};

@@ -39,17 +39,8 @@ fn plain(value: &Json) -> String {
     }
 }
 
-pub const fn table(table: Table) -> &'static str {
-    match table {
-        Table::Coils => "coils",
-        Table::Inputs => "inputs",
-        Table::Holding => "holding",
-        Table::InputRegisters => "input-registers",
-    }
-}
-
 fn of_request(request: &Request) -> Fields {
-    let place = |of: Table, address: &u16| vec![("table", Json::text(table(of))), ("address", Json::number(address))];
+    let place = |of: Table, address: &u16| vec![("table", Json::text(of.name())), ("address", Json::number(address))];
     let with = |mut fields: Fields, name, value| {
         fields.push((name, value));
         fields
@@ -69,11 +60,11 @@ fn of_reply(reply: &Reply) -> Fields {
     match reply {
         Reply::Bits(of, bytes) => {
             let on = bytes.iter().flat_map(|byte| (0..8).map(move |place| byte >> place & 1 == 1));
-            vec![("table", Json::text(table(*of))), ("bits", bits(on))]
+            vec![("table", Json::text(of.name())), ("bits", bits(on))]
         }
         Reply::Registers(of, values) => {
             let raw: Vec<u8> = values.iter().flat_map(|value| value.to_be_bytes()).collect();
-            vec![("table", Json::text(table(*of))), ("registers", registers(values)), ("raw", Json::text(hex(&raw)))]
+            vec![("table", Json::text(of.name())), ("registers", registers(values)), ("raw", Json::text(hex(&raw)))]
         }
         // What the second word of a write is depends on the function: a value or a count.
         Reply::Wrote(function, address, second) => {

@@ -9,6 +9,7 @@ import { energyUnit } from "../../api/plant";
 import { now, plantZone } from "../../format/clock";
 import { when } from "../../format/time";
 import { Choice } from "../../parts/Choice";
+import { Points } from "../../parts/points/Points";
 import type { ChartsProps } from "./charts/Charts";
 import { Consumption } from "./Consumption";
 import { dailyMeans, dailyUse, hourlyUse } from "./long";
@@ -79,6 +80,7 @@ export function Curves({ meter, readings, span, usual }: Props) {
         />
         <span class="small faint wide">{w.fromTo(when(from), when(to), plantZone.value)}</span>
       </div>
+      {last && <Points last={last} readings={readings?.filter(({ slot }) => slot >= from) ?? []} isOld={last !== readings?.at(-1)} />}
       {isLost && <p class="sub">{w.noCurves}</p>}
       {!steps && failure && <p class="sub">{failure.text}</p>}
       {Charts && shown ? <Charts readings={shown} isOfDays={isLong} used={used} isOfHours={span === "day"} from={from} to={to} /> : <div class="curves" />}

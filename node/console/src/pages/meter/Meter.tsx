@@ -5,12 +5,10 @@ import { useAnswer } from "../../api/answer";
 import { api } from "../../api/client";
 import type { Reading } from "../../api/generated/admin_pb";
 import { asked } from "../../browser/address";
-import { now } from "../../format/clock";
 import { Answered } from "../../parts/Answered";
 import { BuildingFindings, HeatSummary, TopFindings } from "../../parts/heat/Summaries";
 import { HomeAccounts } from "../../parts/HomeAccounts";
 import { useTenancy } from "../../parts/household";
-import { Points } from "../../parts/points/Points";
 import { About } from "./About";
 import { dueSince, type Found, meterOf, newestReading } from "./calls";
 import { CommandPanel } from "./CommandPanel";
@@ -33,7 +31,6 @@ const COMMANDS_EVERY_MS = 10_000;
 /** While one runs, each of its steps is to be seen. */
 const RUNNING_EVERY_MS = 1_000;
 const COMMANDS = 8;
-const DAY_MS = 86_400_000;
 /** Always the same, so that nothing is worked out again. */
 const NONE: never[] = [];
 
@@ -79,7 +76,6 @@ function Known({ meter, isRadio, onChange }: Found & { onChange: () => void }) {
     again();
     due.again();
   };
-  const last = known.findLast((reading) => !reading.missed);
   const isLost = !readings.value && readings.failure;
   return (
     <>
@@ -93,7 +89,6 @@ function Known({ meter, isRadio, onChange }: Found & { onChange: () => void }) {
           <BuildingFindings labels={meter.labels} />
           {!isLost && (
             <>
-              {last && <Points last={last} readings={known.filter(({ slot }) => slot >= now() - DAYS[span] * DAY_MS)} isOld={last !== known.at(-1)} />}
               {due.value || due.failure ? <Curves meter={name} readings={readings.value} span={span} usual={usual} /> : <div class="curves" />}
               <HeatSummary meter={name} />
               <Slots due={due.value?.since.slots ?? NONE} readings={readings.value ?? NONE} />

@@ -76,11 +76,11 @@ function State({ place, now }: { place: string; now: GetHeatNowReply }) {
           ))}
         </ul>
       )}
+      <Curve place={place} />
+      <Tiles now={now} />
       {now.controllers.map((controller) => (
         <Controller key={controller.meter} of={controller} />
       ))}
-      <Curve place={place} />
-      <Tiles now={now} />
     </>
   );
 }

@@ -37,7 +37,8 @@ fn alarms(limit: &Limit, readings: &[(u64, Reading)]) -> Vec<(u64, u64, Option<u
 /// The manual's sentences, by searching the whole series. It shares no code with the rule.
 fn oracle(limit: &Limit, readings: &[(u64, Reading)]) -> Vec<(u64, u64, Option<u64>)> {
     let sign = if limit.side == Side::Above { 1 } else { -1 };
-    let value = |it: &Reading| it.values.present.supply.filter(|value| ![0, 99_980].contains(value) && *value <= 250_000);
+    let value =
+        |it: &Reading| it.values.present.supply.filter(|value| ![0, 99_980].contains(value) && *value <= 250_000);
     let is_off = |it: &Reading| limit.only_in_season && !it.is_in_season;
     let ends = |it: &Reading| is_off(it) || value(it).is_some_and(|value| sign * value <= sign * limit.clears_at);
     let flows = |it: &Reading| it.values.present.flow.map(|flow| flow > 5_000).or(it.has_volume_risen);
