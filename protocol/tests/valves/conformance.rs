@@ -3,7 +3,7 @@
 use protocol::cjt188::frame::Frame;
 use protocol::detect;
 use protocol::exchange::{Answer, Exchange, Target};
-use protocol::meter::{Action, Address, Dialect, Quantity, Reading, ValveState, sound_temperature};
+use protocol::meter::{Action, Address, Dialect, PointValue, Quantity, Reading, ValveState, sound_temperature};
 use protocol::profile::Catalogue;
 use serde_json::Value;
 
@@ -46,7 +46,7 @@ fn assert_values(answer: Answer, values: &Value) -> Reading {
         let expected = values.get(key).map(|value| millionths(&value.to_string()) * per_unit / 1_000_000);
         assert_eq!(reading.value(quantity).map(i128::from), expected, "{key} of {values}");
     }
-    assert_eq!(reading.points.first().map(|point| point.text()), values.get("counter_inferred").map(Value::to_string));
+    assert_eq!(reading.points.first().map(PointValue::text), values.get("counter_inferred").map(Value::to_string));
     assert_eq!(reading.quality.words(), [""; 0]);
     assert!(!reading.lacks_main_register);
     reading
