@@ -1,5 +1,8 @@
 //! Meters behind an optical head: `hearth read`, `hearth decode` and polled lines, at the simulator's two models.
 
+use std::path::Path;
+use std::process::Output;
+
 use serde_json::{Value, json};
 
 use crate::harness::{Node, complaint, eventually, run};
@@ -13,6 +16,16 @@ const PATIENT: &str = "extra_answer_ms=5000";
 fn head(kind: &str, dialect: &str, options: &str) -> Field {
     let meter = format!("name = 'm', dialect = '{dialect}', address = '65432109', optical = {{ {options} }}");
     Field::start(kind, &format!("echo = true\nmeter = [{{ {meter} }}]"))
+}
+
+/// A node that polls without delay, and what runs a command on it.
+async fn started(dir: &Path, settings: &str) -> (Node, impl Fn(&str) -> Output + use<>) {
+    let mut node = Node::new(dir, "n1", &format!("{settings}[polling]\nspread_percent = 0\n"));
+    node.init();
+    node.start();
+    node.ready().await;
+    let address = node.address();
+    (node, move |words: &str| run(&words.split(' ').chain(["--at", &address]).collect::<Vec<_>>()))
 }
 
 #[test]
@@ -53,12 +66,7 @@ fn a_readout_is_decoded_from_the_text_of_a_log() {
 #[tokio::test]
 async fn a_polled_head_gets_the_advice_of_a_read_and_a_wake_up_the_daily_default() {
     let dir = tempfile::tempdir().expect("a scratch directory");
-    let mut node = Node::new(dir.path(), "n1", "[polling]\nspread_percent = 0\n");
-    node.init();
-    node.start();
-    node.ready().await;
-    let address = node.address();
-    let hearth = |words: &str| run(&words.split(' ').chain(["--at", &address]).collect::<Vec<_>>());
+    let (node, hearth) = started(dir.path(), "").await;
 
     // It hears no KMP.
     let ultraheat = head("rfc2217", "en61107", "");
@@ -80,13 +88,7 @@ async fn a_polled_head_gets_the_advice_of_a_read_and_a_wake_up_the_daily_default
 async fn polled_lines_read_both_models_daily_into_the_database() {
     let dir = tempfile::tempdir().expect("a scratch directory");
     let Some(server) = Server::start(&dir.path().join("database")) else { return };
-    let settings = format!("[mysql]\nendpoints = [\"{}\"]\n\n[polling]\nspread_percent = 0\n", server.url());
-    let mut node = Node::new(dir.path(), "n1", &settings);
-    node.init();
-    node.start();
-    node.ready().await;
-    let address = node.address();
-    let hearth = |words: &str| run(&words.split(' ').chain(["--at", &address]).collect::<Vec<_>>());
+    let (_node, hearth) = started(dir.path(), &format!("[mysql]\nendpoints = [\"{}\"]\n", server.url())).await;
 
     let multical = head("serial", "kmp", "gigajoules = true, error = 8");
     let ultraheat = head("rfc2217", "en61107", "");

@@ -4,8 +4,8 @@
 //! A register that is billed keeps its first value, with a flag that holds its bill. Any other value is left out.
 
 use crate::amount::Amount;
-use crate::found::Target;
 use crate::meter::{ExtraQuantity, Quality, Quantity, Reading};
+use crate::target::Target;
 
 /// A register may count on between two replies of one answer, by one step and one part in so many.
 const DRIFT: u64 = 1000;

@@ -1,55 +1,13 @@
 //! The values of a pushed message that has no M-Bus records, gathered into a reading.
 
 use crate::ambiguity;
-use crate::amount::{Amount, Dimension, Fixed};
+use crate::amount::{Amount, Fixed};
 use crate::decoded::Decoded;
 use crate::gather::Gathering;
 use crate::main_register;
-use crate::meter::{Declaration, Measurement, Quality, Quantity, Reading, Role};
-use crate::wmbus::{Extra, ExtraQuantity, Values};
-
-/// The quantity of a field.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Target {
-    Meter(Quantity),
-    Room(ExtraQuantity),
-}
-
-impl Target {
-    /// The quantities that a field can have.
-    pub(crate) fn all() -> Vec<Self> {
-        let is_sent = |it: &ExtraQuantity| matches!(it.declaration().role, Role::Register | Role::Present);
-        let of_rooms = ExtraQuantity::DECLARED.into_iter().filter(is_sent).map(Self::Room);
-        Quantity::DECLARED.into_iter().map(Self::Meter).chain(of_rooms).collect()
-    }
-
-    pub(crate) const fn declaration(self) -> &'static Declaration {
-        match self {
-            Self::Meter(quantity) => quantity.declaration(),
-            Self::Room(quantity) => quantity.declaration(),
-        }
-    }
-
-    pub(crate) const fn name(self) -> &'static str {
-        self.declaration().name
-    }
-
-    /// An amount in the fixed unit of this quantity. One without a dimension is in the unit that is shown.
-    pub(crate) fn fixed(self, amount: Amount) -> Option<Fixed> {
-        let measure = self.declaration().measure;
-        let places = if measure.dimension == Dimension::Plain { measure.shown.size.ilog10() } else { 0 };
-        amount.scaled(places.cast_signed(), amount.unit()).fixed()
-    }
-
-    const fn is_accessory(self) -> bool {
-        matches!(self, Self::Meter(quantity) if quantity.is_accessory())
-    }
-
-    /// Whether a value is kept. An impossible one of a quantity with a column is, and gets its flag later.
-    fn can_show(self, value: i64) -> bool {
-        self.declaration().has_column() || self.declaration().plausible.contains(&value)
-    }
-}
+use crate::meter::{Measurement, Quality, Quantity, Reading};
+use crate::target::Target;
+use crate::wmbus::{Extra, Values};
 
 /// The values of a message so far. The first valid one of a quantity stays.
 #[derive(Debug, Default)]

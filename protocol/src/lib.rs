@@ -45,6 +45,7 @@ pub mod scan;
 mod scanner;
 mod setting;
 pub mod stored;
+mod target;
 #[cfg(feature = "api")]
 #[allow(missing_docs, reason = "its constructors and fields say what they are by name")]
 pub mod telegram;

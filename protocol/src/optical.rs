@@ -5,10 +5,10 @@ use crate::ambiguity::{self, Moments};
 use crate::amount::Amount;
 use crate::decoded::Decoded;
 use crate::dialogue::Timing;
-use crate::found::Target;
 use crate::gather::{Gathering, dimension};
 use crate::main_register;
 use crate::meter::{CivilTime, Dialect, Quality, Quantity, Reading};
+use crate::target::Target;
 
 /// The speed of a line for which nobody has named one, bit/s. It stands for the speeds of the dialect.
 pub const UNNAMED_BAUD: u32 = 2_400;

@@ -4,13 +4,14 @@ use serde::Deserialize;
 
 use super::Refusal;
 use crate::amount::{Dimension, Fixed, Unit};
-use crate::found::{Found, Target};
+use crate::found::Found;
 use crate::json_text;
 use crate::modbus::register::Named;
 use crate::named::MOST_COLUMNS;
 use crate::offsets::condition::with_error_word;
 use crate::offsets::field::target;
 use crate::scale::Scale;
+use crate::target::Target;
 use crate::wmbus::Values;
 
 /// The longest path, bytes.

@@ -62,7 +62,7 @@ pub struct Column {
     pub offset: i64,
 }
 
-/// The standard's records of everything but energy. It does not say which pipe a pressure is of: the first sensor is that of the supply.
+/// The standard's records of everything but energy. It does not say which pipe a pressure is of: a single sensor is that of the supply.
 const STANDARD: [(Quantity, Meaning); 10] = [
     (Quantity::Volume, Meaning::Volume),
     (Quantity::Power, Meaning::Power),

@@ -16,8 +16,8 @@ use super::skip::Skip;
 use super::value::Value;
 use super::vif::Meaning;
 use crate::ambiguity::{self, Moments};
-use crate::found::Target;
 use crate::meter::{ExtraQuantity, Quantity, Reading};
+use crate::target::Target;
 
 /// The counters that a due date has, and what they are there.
 const DUE: [(Quantity, ExtraQuantity); 3] = [

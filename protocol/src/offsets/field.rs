@@ -11,9 +11,10 @@ use serde::{Deserialize, Deserializer};
 use super::coding::Coding;
 use super::condition::{Condition, beyond};
 use crate::amount::Fixed;
-use crate::found::{Found, Target};
+use crate::found::Found;
 use crate::meter::Quantity;
 use crate::named::{MOST_COLUMNS, word};
+use crate::target::Target;
 
 /// One number of a payload or of an item.
 #[derive(Debug, Clone, Deserialize)]

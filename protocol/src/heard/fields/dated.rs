@@ -3,11 +3,11 @@
 use super::Fields;
 use super::names::{Rule, given};
 use crate::amount::Fixed;
-use crate::found::Target;
 use crate::heard::Time;
 use crate::json_text;
 use crate::mbus::time::{Parts, TimePoint};
 use crate::meter::{CivilTime, DueDate, Extra, ExtraQuantity, Quantity, Reading};
+use crate::target::Target;
 
 /// The fields of one date, each with spaces between its names.
 struct Names {

@@ -1,9 +1,9 @@
 //! The names under which the drivers of wmbusmeters write current values.
 
 use crate::amount::Unit;
-use crate::found::Target;
 use crate::json_text::Members;
 use crate::meter::{ExtraQuantity, Quantity};
+use crate::target::Target;
 
 /// The endings of names, each with its power of ten and its unit. The first that a stem has counts.
 pub(super) type Units = &'static [(&'static str, i32, Unit)];

@@ -10,10 +10,11 @@ use std::ops::RangeInclusive;
 
 use crate::amount::Fixed;
 use crate::decoded::Values;
-use crate::found::{Found, Target};
+use crate::found::Found;
 use crate::heard::time::civil;
 use crate::mbus::header::Status;
 use crate::meter::{Quality, Quantity};
+use crate::target::Target;
 
 const DAY: i64 = 24 * 60 * 60;
 /// Seconds between two entries of a log.

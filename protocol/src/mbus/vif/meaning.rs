@@ -37,7 +37,7 @@ pub enum Meaning {
     AllocatorUnits,
     /// External temperature: that of a room, a shaft or outdoors.
     ExternalTemp,
-    /// Relative humidity. No profile names it.
+    /// Relative humidity. A profile can only skip it.
     Humidity,
     /// Something no column has.
     Other,
@@ -47,7 +47,7 @@ pub enum Meaning {
 
 impl Meaning {
     /// Every meaning a profile can name.
-    pub const NAMED: [Self; 17] = [
+    pub const NAMED: [Self; 18] = [
         Self::Energy,
         Self::Volume,
         Self::Power,
@@ -65,6 +65,7 @@ impl Meaning {
         Self::AllocatorUnits,
         Self::ExternalTemp,
         Self::Pressure,
+        Self::Humidity,
     ];
 
     /// The name used in profiles.

@@ -104,7 +104,7 @@ fn a_silent_line_or_meter_has_the_advice_of_a_read() {
     lines_by_host.follow(&state.registry.lines);
     let lines = vec![down(1, "no-answer"), down(2, "answers-garbled"), down(3, "no-answer"), up(5, &["meter-error"])];
     let causes = causes(&state, &lines_by_host, &[reply(lines), reply(vec![down(6, "connection-refused")])], &[]);
-    let advice = Vec::from_iter(causes.iter().map(|cause| cause.parameters["advice"].as_str()));
+    let advice = Vec::from_iter(causes.iter().map(|cause| cause.parameters.get("advice").map_or("", String::as_str)));
     assert_eq!(advice, ["head-silent", "head-garbled", "silent-gateway", "connection-refused", "meter-reports-error"]);
 }
 

@@ -1,0 +1,47 @@
+//! A quantity of either kind, as the fields of a profile name it.
+
+use crate::amount::{Amount, Dimension, Fixed};
+use crate::meter::{Declaration, ExtraQuantity, Quantity, Role};
+
+/// The quantity of a field.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Target {
+    Meter(Quantity),
+    Room(ExtraQuantity),
+}
+
+impl Target {
+    /// The quantities that a field can have.
+    pub(crate) fn all() -> Vec<Self> {
+        let is_sent = |it: &ExtraQuantity| matches!(it.declaration().role, Role::Register | Role::Present);
+        let of_rooms = ExtraQuantity::DECLARED.into_iter().filter(is_sent).map(Self::Room);
+        Quantity::DECLARED.into_iter().map(Self::Meter).chain(of_rooms).collect()
+    }
+
+    pub(crate) const fn declaration(self) -> &'static Declaration {
+        match self {
+            Self::Meter(quantity) => quantity.declaration(),
+            Self::Room(quantity) => quantity.declaration(),
+        }
+    }
+
+    pub(crate) const fn name(self) -> &'static str {
+        self.declaration().name
+    }
+
+    /// An amount in the fixed unit of this quantity. One without a dimension is in the unit that is shown.
+    pub(crate) fn fixed(self, amount: Amount) -> Option<Fixed> {
+        let measure = self.declaration().measure;
+        let places = if measure.dimension == Dimension::Plain { measure.shown.size.ilog10() } else { 0 };
+        amount.scaled(places.cast_signed(), amount.unit()).fixed()
+    }
+
+    pub(crate) const fn is_accessory(self) -> bool {
+        matches!(self, Self::Meter(quantity) if quantity.is_accessory())
+    }
+
+    /// Whether a value is kept. An impossible one of a quantity with a column is, and gets its flag later.
+    pub(crate) fn can_show(self, value: i64) -> bool {
+        self.declaration().has_column() || self.declaration().plausible.contains(&value)
+    }
+}
