@@ -80,7 +80,7 @@ async fn an_empty_line_is_scanned_through_any_node_and_what_was_found_is_importe
     assert!(imported.status.success(), "{}", complaint(&imported));
     let args = ["scan", "L1", "--method", "primary", "--to", "45", "-o", "json", "--at", &nodes[1].address()];
     let scan = json(&run(&args)).expect("JSON");
-    assert_eq!(addresses(&scan, "known"), ["L1-3", "L1-5", "L1-41"]);
+    assert_eq!(addresses(&scan, "known"), ["L1-10000003", "L1-10000005", "L1-10000041"]);
     let audit = run(&["audit", "--at", &nodes[0].address()]);
     let audit = String::from_utf8_lossy(&audit.stdout);
     assert_eq!(audit.matches("scan line L1").count(), 3, "every accepted scan is in the audit log: {audit}");

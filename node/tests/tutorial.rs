@@ -74,7 +74,7 @@ async fn four_commands_bring_the_first_meter_into_the_database() {
 
     succeeds(dir, add_line);
     let again = run(dir, "hearth scan cellar --register --method secondary");
-    assert!(complaint(&again).contains("may be meter cellar-1"), "{}", complaint(&again));
+    assert!(complaint(&again).contains("may be meter cellar-10000001"), "{}", complaint(&again));
     assert!(fails(dir, &add_line.replace(&gateway, "127.0.0.1:1")).contains("exists with other values"));
     succeeds(dir, &format!("hearth line add attic 127.0.0.1:{}", field::serve([7])));
     assert!(fails(dir, "hearth meter add flat-7 attic 999").contains("address"));

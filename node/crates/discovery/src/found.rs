@@ -228,7 +228,9 @@ pub fn import_rows(meters: &[FoundMeter], line: &str, is_taken: impl Fn(&str) ->
     let new = meters.iter().filter(|meter| meter.registered.is_none());
     let rows = new.filter_map(|meter| {
         let address = meter.import_address()?;
-        let name = free_name(&name_for(line, address), |name| is_taken(name) || given.contains(name));
+        // A scan finds the primary address later, and the name must not change then.
+        let lasting = meter.secondary.as_deref().filter(|_| meter.has_full_secondary_address()).unwrap_or(address);
+        let name = free_name(&name_for(line, lasting), |name| is_taken(name) || given.contains(name));
         given.insert(name.clone());
         Some(MeterSpec {
             name,

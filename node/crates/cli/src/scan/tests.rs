@@ -98,6 +98,17 @@ fn the_import_file_has_a_name_for_each_fabrication_number() {
 }
 
 #[test]
+fn a_suggested_name_is_the_same_whichever_addresses_have_been_found() {
+    let by_secondary = found("secondary", ONE, ONE, "");
+    let by_primary = found("primary", "17", ONE, "");
+    let both = [by_secondary, by_primary];
+    for seen in [&both[..1], &both[1..], &both] {
+        let rows = import_rows(&merge(seen, &RegisteredMeters::default()), "L1", |_| false);
+        assert_eq!(Vec::from_iter(rows.iter().map(|row| row.name.as_str())), ["L1-12345678"]);
+    }
+}
+
+#[test]
 fn json_has_every_field_of_every_meter() {
     let meters = merge(&all(), &RegisteredMeters::default());
     let json = found::json("L1", &meters, 300, true);
