@@ -47,6 +47,8 @@ impl FeatureLevel {
     pub const ALARM_RULES: Self = Self::SPOOL_LOSSES;
     /// The flags of equal records that differ have their names in SQL.
     pub const AMBIGUOUS_VALUES: Self = Self::SPOOL_LOSSES;
+    /// Bills take a meter that is read by hand to be in service.
+    pub const READ_BY_HAND: Self = Self::SPOOL_LOSSES;
     /// The highest level that this release reads.
     pub const NEWEST: Self = Self::SPOOL_LOSSES;
 

@@ -160,6 +160,9 @@ pub enum MeterSchedule {
     },
 }
 
+/// The name and the value of the label that tells a meter that is read by hand from one that is out of service.
+pub const READ_BY_HAND: (&str, &str) = ("read", "by-hand");
+
 /// A row of an import that cannot be applied.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RowFault {
@@ -287,6 +290,12 @@ impl Registry {
     pub fn label<'a>(&'a self, meter: &'a Meter, name: &str) -> Option<&'a str> {
         let own = meter.labels.get(name);
         own.or_else(|| self.lines.get(&meter.line)?.spec.labels.get(name).map(String::as_str))
+    }
+
+    /// Whether people read it. It is disabled, so that no slot is due, and has the label [`READ_BY_HAND`].
+    pub fn is_read_by_hand(&self, meter: &Meter) -> bool {
+        let (label, value) = READ_BY_HAND;
+        !meter.enabled && self.label(meter, label) == Some(value)
     }
 
     /// The labels of a meter: its line's, then its own, which replace those of the same name.

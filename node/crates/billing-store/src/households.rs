@@ -102,6 +102,12 @@ impl BillingStore {
         Ok(self.select(sql, vec![place.building_key().into(), place.path().into()], only).await?.pop())
     }
 
+    /// The buildings with an entry that has not been taken back.
+    pub async fn entered_buildings(&mut self) -> Result<Vec<PlaceKey>, DatabaseError> {
+        let sql = format!("SELECT DISTINCT building_key FROM household_entry m WHERE {IN_EFFECT}");
+        self.select(&sql, Vec::new(), only).await
+    }
+
     /// The buildings with a household for which all conditions hold, each with bytes that sort it.
     pub async fn household_buildings(
         &mut self,

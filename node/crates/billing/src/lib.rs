@@ -75,7 +75,7 @@ pub use devices::{Device, DueDate};
 pub use doubts::{Baseline, doubt, earlier_meters, main_rows};
 pub use facts::Facts;
 pub use groups::{Groups, ROW_FIELDS};
-pub use households::{Household, HouseholdEntry, Households, households};
+pub use households::{Household, HouseholdEntry, Households, Tenancy, households};
 pub use input::{choice, currency, day, decimal, optional_day, text};
 pub use issuers::{Issuer, IssuerHistory, Issuers};
 pub use item::Item;

@@ -9,6 +9,7 @@ use protocol::api::admin as api;
 use serde_json::{Value, json};
 
 use super::billing::{args, edits};
+use super::building;
 
 const SET_HELP: &str = "\
 A household is named by its whole place, as its meters have it. Without household=, it is a customer who has a whole building. What is not
@@ -24,6 +25,15 @@ pub enum Command {
     /// Set a household's account, name, floor area or capacity, from a day on
     #[command(after_long_help = SET_HELP)]
     Set(Set),
+    /// Enter the flats of a building from a table, and give their meters their places
+    #[command(after_long_help = building::IMPORT_HELP)]
+    Import(building::Import),
+    /// List the flats of a building with their meters, as the table that `import` reads
+    Flats {
+        /// The building's whole place, such as community=Elm building=3
+        #[arg(value_name = "LABEL=VALUE", required = true)]
+        place: Vec<String>,
+    },
     /// List households with their accounts and floor areas
     List {
         /// Only households with this text in an account, a name or their place
@@ -68,11 +78,14 @@ pub struct Set {
     /// Take back what was set for the day of --from
     #[arg(long, conflicts_with_all = ["account", "name", "area", "capacity", "heated_by", "facts"])]
     cancel: bool,
+    /// Accept a building that has neither a meter nor a household yet
+    #[arg(long)]
+    new_building: bool,
 }
 
 pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Failure> {
     match command {
-        Command::Set(Set { place, from, account, name, area, capacity, heated_by, facts, cancel }) => {
+        Command::Set(Set { place, from, account, name, area, capacity, heated_by, facts, cancel, new_building }) => {
             let with_option = [("capacity", capacity), ("heated_by", heated_by)];
             let with_option = with_option.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?)));
             let request = api::SetHouseholdRequest {
@@ -83,6 +96,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
                 name,
                 area,
                 cancel,
+                new_building,
                 ..Default::default()
             };
             let household = session.billing().set_household(request).await.map_err(Failure::of_change)?.into_inner();
@@ -90,6 +104,8 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             eprintln!("{}", edits::NEXT);
             Ok(())
         }
+        Command::Import(import) => building::import(import, session, out).await,
+        Command::Flats { place } => building::list(&place, session, out).await,
         Command::List { search, selector, limit } => {
             let households = list(selector, search, limit, session).await?;
             if !out.is_csv() {

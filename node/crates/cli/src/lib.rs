@@ -7,6 +7,7 @@ pub mod alarm;
 pub mod audit;
 pub mod authority;
 pub mod billing;
+mod building;
 pub mod calendar;
 pub mod command;
 pub mod completion;

@@ -1,5 +1,6 @@
-//! Lines and meters as rows of an import: their checks, and the [`Plan`] of what they would change. No I/O.
+//! Lines, meters and flats as rows of an import: their checks, and the [`Plan`] of what they would change. No I/O.
 
+pub mod building;
 mod faults;
 pub mod fields;
 mod lines;

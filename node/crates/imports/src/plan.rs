@@ -106,6 +106,10 @@ impl<R: Listed> Plan<R> {
         self.changes.is_empty()
     }
 
+    pub(crate) fn changes(&self) -> &[Change<R::Spec>] {
+        &self.changes
+    }
+
     pub fn into_entry(self, at: UnixMillis) -> (Entry, PlanOutline) {
         let lines = self.changes.iter().map(|change| (change.row, R::line(&change.after).to_owned())).collect();
         let outline = PlanOutline { counts: self.counts(), lines };
@@ -226,7 +230,7 @@ fn lost_zeros<R: Listed>(state: &State, before: Option<&R::Spec>, after: &R::Spe
     Some(FieldFault { column, message: coded!(row::ZerosLost { text, known }) })
 }
 
-fn has_lost_zeros(before: &str, after: &str) -> bool {
+pub(crate) fn has_lost_zeros(before: &str, after: &str) -> bool {
     let is_number = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     before != after && is_number(before) && is_number(after) && before.trim_start_matches('0') == after
 }

@@ -127,7 +127,8 @@ fn meters_status(view: &ClusterView<'_>, leader_view: &LeaderViewReply) -> api::
         counts = api::MeterCounts::default();
     }
     counts.silent = silent;
-    let pushing = state.registry.sources().map(|source| state.registry.meters_of(source.id).count() as u64).sum();
+    let of_sources = state.registry.sources().flat_map(|source| state.registry.meters_of(source.id));
+    let pushing = of_sources.filter(|meter| !state.registry.is_read_by_hand(meter)).count() as u64;
     api::MetersStatus { counts: Some(counts), causes, silent, pushing }
 }
 

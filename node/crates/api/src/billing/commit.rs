@@ -51,10 +51,32 @@ impl Admin {
         act: Message,
         issued: Option<&Run>,
     ) -> Result<(), Status> {
+        let journal_entry = self.prepare_commit(store, &act, issued).await?;
+        self.finish_commit(store, act, journal_entry).await
+    }
+
+    /// The steps of a commit that may fail and leave nothing changed. Returns the entry for the journal, if that keeps the change.
+    pub(super) async fn prepare_commit(
+        &self,
+        store: &mut BillingStore,
+        act: &Message,
+        issued: Option<&Run>,
+    ) -> Result<Option<Entry>, Status> {
         let is_kept = self.has_inventory() && !raft_store::planted::Bug::JournalSkipped.is_planted();
         let change = if is_kept { store.change().await.map_err(not_kept)? } else { None };
-        match change {
-            Some(change) => self.journal(store, change, &act, issued).await?,
+        let Some(change) = change else { return Ok(None) };
+        self.journal_entry(store, change, act, issued).await.map(Some)
+    }
+
+    /// Once the log has `journal_entry`, the change takes effect, whatever becomes of its transaction.
+    pub(super) async fn finish_commit(
+        &self,
+        store: &mut BillingStore,
+        act: Message,
+        journal_entry: Option<Entry>,
+    ) -> Result<(), Status> {
+        match journal_entry {
+            Some(entry) => self.propose(entry).await.map(drop)?,
             None => self.record(act.clone(), None).await?,
         }
         let Err(error) = store.commit().await else { return Ok(()) };
@@ -80,14 +102,14 @@ impl Admin {
         journal::adopt(&self.cluster, &mut *self.store().await?).await.map_err(journal_failed)
     }
 
-    /// From here on the change takes effect, whatever becomes of its transaction.
-    async fn journal(
+    /// Writes the file of `change`, and numbers it.
+    async fn journal_entry(
         &self,
         store: &mut BillingStore,
         change: Vec<u8>,
         act: &Message,
         issued: Option<&Run>,
-    ) -> Result<(), Status> {
+    ) -> Result<Entry, Status> {
         let file = self.write_on_two_nodes(change).await?;
         let at = cluster_now();
         let node = self.cluster.node();
@@ -100,7 +122,7 @@ impl Admin {
         journal::adopt_in_transaction(&self.cluster, store).await.map_err(journal_failed)?;
         let change = InventoryChange::Journal { number: store.number_change().await.map_err(failed)?, entry, run };
         let entry = Box::new(Entry::ChangeInventory { term: None, change });
-        self.propose(Entry::Recorded { at, act: self.act(act.clone()), entry }).await.map(drop)
+        Ok(Entry::Recorded { at, act: self.act(act.clone()), entry })
     }
 
     /// Returns the name of the file. A node of an earlier release takes no copy, so one is required only once there is no such node.

@@ -32,7 +32,7 @@ impl Admin {
             return Err(fault.failed_precondition());
         }
         let mut store = self.billing_store().await?;
-        if let Some(fault) = self.place_fault(&cost.building, Some(&self.metered_buildings(&mut store).await?)) {
+        if let Some(fault) = self.place_fault(&cost.building, Some(&self.known_buildings(&mut store).await?)) {
             return Err(fault.not_found());
         }
         self.enter_cost(&mut store, cost, false, act).await

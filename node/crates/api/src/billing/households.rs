@@ -130,9 +130,10 @@ impl Admin {
         self.propose(Entry::UpdateMeters { at: cluster_now(), meters }).await.map(drop)
     }
 
-    /// The buildings in which a meter is or was.
-    pub(super) async fn metered_buildings(&self, store: &mut BillingStore) -> Result<BTreeSet<PlaceKey>, Status> {
+    /// The buildings in which a meter is or was, or a household has been entered.
+    pub(super) async fn known_buildings(&self, store: &mut BillingStore) -> Result<BTreeSet<PlaceKey>, Status> {
         let mut buildings = store.metered_buildings().await.map_err(failed)?;
+        buildings.extend(store.entered_buildings().await.map_err(failed)?);
         // The database may not have the meters yet that were imported just before.
         let registry = &self.cluster.state().state.registry;
         let stored = store.last_meter().await.map_err(failed)?;
@@ -208,7 +209,8 @@ impl Admin {
             return Err(coded!(error::HouseholdEntryMissing { path, from }).not_found());
         }
         if stored.is_none()
-            && let Some(fault) = self.household_fault(&entry, &self.metered_buildings(&mut store).await?)
+            && !request.new_building
+            && let Some(fault) = self.household_fault(&entry, &self.known_buildings(&mut store).await?)
         {
             return Err(fault.not_found());
         }

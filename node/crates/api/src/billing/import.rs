@@ -9,7 +9,9 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use lists::billing_import::readings::{Defaults, History};
 use lists::billing_import::weather::Scale;
-use lists::billing_import::{Import, Options, accounts, advances, costs, decimal_mark, households, readings, weather};
+use lists::billing_import::{
+    Import, Options, accounts, advances, costs, decimal_mark, flats, households, readings, weather,
+};
 use lists::table::{Choices, shortened};
 use mysql::heat_requests::Request;
 use protocol::api::admin as api;
@@ -100,6 +102,14 @@ impl Admin {
         }
     }
 
+    pub(super) async fn flats_of_file(&self, request: api::ReadFlatsRequest) -> Result<api::ReadFlatsReply, Status> {
+        let choices = choices(&request.encoding, &request.sheets, &request.columns)?;
+        let upload = Upload { options: self.options(choices, &Default::default())?, bytes: request.file };
+        let (Import { items, report }, _permit) = upload.read(|bytes, options| Ok(flats::read(bytes, options))).await?;
+        let api::ImportFileReply { errors, notes, headings, .. } = report.reply(items.len());
+        Ok(api::ReadFlatsReply { flats: items, errors, notes, headings })
+    }
+
     fn options(&self, choices: Choices, request: &api::ImportFileRequest) -> Result<Options, Status> {
         let zone = &request.zone;
         let expected = "an IANA name, such as Europe/Berlin or UTC";
@@ -178,7 +188,7 @@ impl Admin {
         upload: Upload,
         request: &api::ImportFileRequest,
     ) -> Result<api::ImportFileReply, Status> {
-        let metered = self.metered_buildings(&mut *self.billing_store().await?).await?;
+        let metered = self.known_buildings(&mut *self.billing_store().await?).await?;
         let (admin, runtime) = (self.clone(), Handle::current());
         let read = move |bytes: &[u8], options: &Options| {
             let failure = OnceCell::new();
@@ -230,7 +240,7 @@ impl Admin {
         request: &api::ImportFileRequest,
     ) -> Result<api::ImportFileReply, Status> {
         self.require_cost_sharing()?;
-        let (admin, metered) = (self.clone(), self.metered_buildings(&mut *self.billing_store().await?).await?);
+        let (admin, metered) = (self.clone(), self.known_buildings(&mut *self.billing_store().await?).await?);
         let fault =
             move |cost: &Cost| admin.place_fault(&cost.building, Some(&metered)).or_else(|| admin.kind_fault(cost));
         let (Import { items, report }, _permit) =

@@ -7,6 +7,7 @@
 //! So no change takes effect without its entry. An error on the way drops the connection, and with it the transaction.
 
 mod accounts;
+mod buildings;
 mod commit;
 mod costs;
 mod delivery;
@@ -43,6 +44,9 @@ impl Billing for Admin {
         assign_meter(api::AssignMeterRequest) -> api::Edit = assign;
         set_household(api::SetHouseholdRequest) -> api::Household = change_household;
         list_households(api::ListHouseholdsRequest) -> api::ListHouseholdsReply = households;
+        get_building(api::GetBuildingRequest) -> api::GetBuildingReply = building;
+        read_flats(api::ReadFlatsRequest) -> api::ReadFlatsReply = flats_of_file;
+        set_building(api::SetBuildingRequest) -> api::SetBuildingReply = change_building;
         set_tariff(api::Tariff) -> api::Tariff = add_tariff;
         change_tariff(api::Tariff) -> api::Tariff = add_tariff_with_rest;
         try_tariff(api::TryTariffRequest) -> api::TariffTrial = trial_of_tariff;

@@ -163,7 +163,9 @@ impl Calculator {
                 }
             };
             let stretches = assignments.during(self.period, &place.labels).into_iter().map(stretch).collect();
-            let in_service = self.state.registry.meters.get(&MeterId(place.id)).is_some_and(|meter| meter.enabled);
+            let registry = &self.state.registry;
+            let registered = registry.meter(MeterId(place.id));
+            let in_service = registered.is_some_and(|meter| meter.enabled || registry.is_read_by_hand(meter));
             meters.push(Meter {
                 facts: facts.remove(&place.id).unwrap_or_default(),
                 in_service,

@@ -25,6 +25,18 @@ const ACCOUNT: Column = Column::new(
     &["account no.", "account number", "customer no.", "customer number", "账号", "账户", "用户编号", "客户编号", "缴费号", "Konto", "Kundennummer", "Kunden-Nr.", "Vertragskonto"],
     &[],
 );
+#[rustfmt::skip]
+const RESIDENT: Column = Column::new(
+    "name",
+    &["customer name", "tenant", "姓名", "户主", "户名", "用户名称", "客户名称", "Mieter", "Nutzer", "Kundenname"],
+    &["customer", "owner", "业主", "Kunde"],
+);
+#[rustfmt::skip]
+const AREA: Column = Column::new(
+    "area",
+    &["floor area", "heated area", "面积", "采暖面积", "供热面积", "计费面积", "Fläche", "Heizfläche", "beheizte Fläche"],
+    &["建筑面积", "Wohnfläche"],
+).qualified(|unit| units::is_square_metres(unit).then_some(Fit::Good));
 const CURRENCY: Column = Column::new("currency", &["货币", "币种", "Währung"], &[]).sparse();
 
 fn celsius(unit: &str) -> Option<Fit> {
@@ -98,16 +110,8 @@ pub const HOUSEHOLDS: [Column; 15] = [
         &["end", "Ende"],
     ).sparse(),
     ACCOUNT,
-    Column::new(
-        "name",
-        &["customer name", "tenant", "姓名", "户主", "户名", "用户名称", "客户名称", "Mieter", "Nutzer", "Kundenname"],
-        &["customer", "owner", "业主", "Kunde"],
-    ),
-    Column::new(
-        "area",
-        &["floor area", "heated area", "面积", "采暖面积", "供热面积", "计费面积", "Fläche", "Heizfläche", "beheizte Fläche"],
-        &["建筑面积", "Wohnfläche"],
-    ).qualified(|unit| units::is_square_metres(unit).then_some(Fit::Good)),
+    RESIDENT,
+    AREA,
     Column::new("capacity", &["contracted capacity", "合同容量", "Anschlussleistung", "Anschlusswert"], &[]).sparse().qualified(|unit| is_unit(unit, "kW")),
     Column::new("flow_capacity", &["contracted flow", "合同流量", "Vertragsdurchfluss"], &[]).sparse().qualified(|unit| is_unit(unit, "m3/h")),
     Column::new("heated_by", &[], &[]).sparse(),
@@ -166,4 +170,17 @@ pub const WEATHER: [Column; 5] = [
     ).qualified(|unit| Scale::named(unit).map(|_| Fit::Good)).with_unit_in("temperature_unit"),
     Column::new("temperature_unit", &["温度单位", "Temperatureinheit"], ANY_UNIT).sparse(),
     Column::new("station", &["station ID", "STATIONS_ID", "STN", "entity ID", "站号", "区站号"], &["station name", "sensor", "站点", "Wetterstation"]).sparse(),
+];
+
+#[rustfmt::skip]
+pub const FLATS: [Column; 8] = [
+    Column { fallbacks: &["flat no.", "flat number", "number", "no.", "room", "门牌号", "室", "Nr.", "Nummer", "Whg.", "WE"], ..HOUSEHOLD },
+    UNIT, BUILDING, AREA, ACCOUNT,
+    Column { fallbacks: &["resident", "customer", "owner", "住户", "业主", "Bewohner", "Kunde"], ..RESIDENT },
+    Column::new(
+        "meter",
+        &["meter name", "热表", "热表名称", "Zähler", "Zählername"],
+        &["meter no.", "meter number", "serial", "serial number", "表号", "热表编号", "Zählernummer", "Zähler-Nr.", "Seriennummer"],
+    ),
+    Column::new("by_hand", &["read by hand", "人工抄表", "von Hand", "von Hand abgelesen"], &[]),
 ];

@@ -1,4 +1,4 @@
-//! Reads the files that billing imports: past [`readings`], [`households`], [`accounts`], [`costs`], [`advances`] and [`weather`]
+//! Reads the files that billing imports: past [`readings`], [`households`], [`flats`], [`accounts`], [`costs`], [`advances`] and [`weather`]
 //! (docs/reference/billing-files.md).
 
 pub mod accounts;
@@ -6,6 +6,7 @@ pub mod advances;
 mod clock;
 mod columns;
 pub mod costs;
+pub mod flats;
 mod harmless;
 pub mod households;
 mod money;

@@ -85,11 +85,7 @@ fn rows<'a>(
     plant: &Plant<'_>,
     report: &mut Report,
 ) -> Result<Vec<Tenancy<'a>>, Message> {
-    let unit = |heading| qualifier(heading, |unit| units::is_square_metres(unit).then_some(Fit::Good));
-    let mut headings = table.heading_rows().filter_map(|row| row.heading("area"));
-    if let Some(heading) = headings.find(|heading| unit(heading).is_some_and(|unit| !units::is_square_metres(unit))) {
-        return Err(units::unknown(heading, "area", "m2"));
-    }
+    check_area_heading(table)?;
     let (days, last_days) = (Times::new(table, "from"), Times::new(table, "to"));
     let (areas, mut rows, mut empty) = (Numbers::new(table, "area", options.marks(&[])), Vec::new(), Tally::NONE);
     let number_facts = NUMBER_FACTS.map(|(column, unit)| PlainNumbers::new(table, column, unit, options, &["area"]));
@@ -112,6 +108,19 @@ fn rows<'a>(
     }
     report.note_empty_rows(empty);
     Ok(rows)
+}
+
+/// Refuses a unit other than square metres.
+pub(super) fn check_area_heading(table: &Table) -> Result<(), Message> {
+    let unit = |heading| qualifier(heading, |unit| units::is_square_metres(unit).then_some(Fit::Good));
+    let mut headings = table.heading_rows().filter_map(|row| row.heading("area"));
+    let other = headings.find(|heading| unit(heading).is_some_and(|unit| !units::is_square_metres(unit)));
+    other.map_or(Ok(()), |heading| Err(units::unknown(heading, "area", "m2")))
+}
+
+/// Whether this stands in place of an account.
+pub fn means_vacant(text: &str) -> bool {
+    VACANT.contains(&key(text).as_str())
 }
 
 fn describe(entries: &[HouseholdEntry], ends: usize, report: &mut Report) {
@@ -145,7 +154,7 @@ fn request(row: Row<'_>, days: &Times<'_>, areas: &Numbers<'_>, report: &mut Rep
     Some(SetHouseholdRequest {
         place: place.filter(|label| label.as_ref().is_none_or(|(_, text)| !text.is_empty())).collect::<Option<_>>()?,
         from: from?.map(|from| from.to_string()).unwrap_or_default(),
-        account: present(account?).map(|text| if VACANT.contains(&key(&text).as_str()) { String::new() } else { text }),
+        account: present(account?).map(|text| if means_vacant(&text) { String::new() } else { text }),
         name: present(name?),
         area: area?,
         cancel: false,
@@ -178,7 +187,7 @@ fn is_dash(cell: Cell<'_>) -> bool {
     !text.is_empty() && is_absent(&text) && (!text.contains(char::is_alphabetic) || text.eq_ignore_ascii_case("null"))
 }
 
-fn area(areas: &Numbers<'_>, cell: Cell<'_>) -> Result<Option<String>, Message> {
+pub(super) fn area(areas: &Numbers<'_>, cell: Cell<'_>) -> Result<Option<String>, Message> {
     match areas.read(cell)? {
         Some((_, unit)) if !unit.is_empty() && !units::is_square_metres(&unit) => {
             Err(units::unknown(&cell.displayed(), "area", "m2"))

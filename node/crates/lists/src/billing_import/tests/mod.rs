@@ -262,6 +262,35 @@ fn households_are_the_same_in_every_language_and_an_empty_cell_changes_nothing()
 }
 
 #[test]
+fn flats_are_read_as_a_spreadsheet_copies_them() {
+    let read = |text: &str| {
+        lines(&flats::read(text.as_bytes(), &options()), |it| {
+            vec![format!(
+                "{} {}|{}|{}|{}|{}|{}",
+                it.row,
+                it.household,
+                it.area,
+                it.name(),
+                it.account(),
+                it.meter,
+                it.by_hand
+            )]
+        })
+    };
+    for headings in [
+        "Flat\tArea (m²)\tResident\tAccount\tMeter\tRead by hand",
+        "Nr.\tWohnfläche\tMieter\tKonto\tZählernummer\tvon Hand",
+        "房号\t面积\t户主\t账号\t表号\t人工抄表",
+    ] {
+        let text = format!("{headings}\r\n01\t72,5\tMüller, Ada\t007\t01234567\t\r\n\r\n2\t60\t\t\tW 2\tja\r\n");
+        assert_eq!(read(&text), ["2 01|72.5|Müller, Ada|007|01234567|false", "4 2|60|||W 2|true"], "{headings}");
+    }
+    assert_eq!(read("building,flat,area\n1,1,50\n2,2,60"), ["0  flats-of-two-buildings"]);
+    assert_eq!(read("flat,area\n1,big"), ["2 area decimal-unreadable"]);
+    assert_eq!(read("1\t72,5\tAda\r\n"), ["0  key-column-missing"]);
+}
+
+#[test]
 fn the_temperatures_of_a_day_of_the_plant_are_averaged() {
     assert_eq!(
         weather("Datum;Außentemperatur (°C)\n01.11.2026;-3,5\n02.11.2026;\n03.11.2026;4\nSumme;-0,5"),

@@ -1,0 +1,275 @@
+//! The meters of a building's table: found by name or serial number, given their places, or added to be read by hand.
+//!
+//! Every meter needs a line. Those that are read by hand are disabled meters of a line that only listens, so nothing connects to
+//! them and no reading is due.
+
+use std::collections::HashMap;
+
+use billing::Place;
+use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::Message;
+use protocol::meter::{Address, Dialect};
+use raft_store::state::level::FeatureLevel;
+use raft_store::state::registry::{LineSpec, LineUpdate, Meter, MeterUpdate, PLACES, READ_BY_HAND, Registry};
+use raft_store::state::{Entry, LogPosition, State, UnixMillis, apply};
+
+use super::rows::{Faults, Known, Row, has_meter};
+use crate::fields;
+use crate::plan::{Listed, Plan};
+
+/// The name of the line of meters that are read by hand.
+const HAND_LINE: &str = "by-hand";
+/// A shorter number is more likely a mistake than a serial number.
+const SERIAL_DIGITS_MIN: usize = 4;
+
+/// What a table changes in the replicated state.
+#[derive(Debug, Default)]
+pub struct MeterChanges {
+    /// For meters that are read by hand, if there is none yet.
+    pub new_line: Option<LineSpec>,
+    pub updates: Vec<MeterUpdate>,
+    /// The row of each update.
+    pub rows: Vec<u32>,
+}
+
+impl MeterChanges {
+    pub fn line_entry(&self, at: UnixMillis) -> Option<Entry> {
+        let after = self.new_line.clone()?;
+        Some(Entry::UpdateLines { at, lines: vec![LineUpdate { before: None, after }] })
+    }
+
+    /// The field of the request that names the meter of `row`.
+    pub const fn column(row: u32) -> &'static str {
+        if row == 0 { "main_meter" } else { "meter" }
+    }
+}
+
+/// A meter that the table names.
+struct Named<'a> {
+    row: u32,
+    place: &'a Place,
+    text: &'a str,
+    is_by_hand: bool,
+}
+
+pub(super) fn changes(
+    building: &Place,
+    main_meter: &str,
+    rows: &[Row<'_>],
+    known: &Known<'_>,
+    faults: &mut Faults,
+) -> MeterChanges {
+    let main = Named { row: 0, place: building, text: main_meter.trim(), is_by_hand: false };
+    let of_flats = rows.iter().filter(|row| has_meter(row.flat)).map(|row| Named {
+        row: row.number,
+        place: &row.place,
+        text: row.flat.meter.trim(),
+        is_by_hand: row.flat.by_hand,
+    });
+    let named = Vec::from_iter(Some(main).filter(|main| !main.text.is_empty()).into_iter().chain(of_flats));
+    let mut finder = Finder::new(building, &named, known);
+    let mut places = HashMap::<String, &Place>::new();
+    let mut specs = Vec::new();
+    for meter in &named {
+        let column = MeterChanges::column(meter.row);
+        let Some(spec) = faults.check(meter.row, column, finder.spec(meter)) else { continue };
+        if let Some(other) = places.insert(spec.name.clone(), meter.place) {
+            faults.error(meter.row, column, coded!(error::FlatMeterTwice { meter: spec.name, path: other.path() }));
+            continue;
+        }
+        if let Some(former) = former_place(&known.state.registry, &spec.name, meter.place) {
+            faults.warn(meter.row, column, coded!(error::FlatMeterMoves { meter: spec.name, path: former.path() }));
+        }
+        specs.push((meter.row, spec));
+    }
+    warn_of_unlisted(rows, &places, &known.state.registry, faults);
+    plan(specs, finder.new_line, known, faults)
+}
+
+/// Checks the rows as an import of meters does.
+fn plan(
+    specs: Vec<(u32, api::MeterSpec)>,
+    new_line: Option<LineSpec>,
+    known: &Known<'_>,
+    faults: &mut Faults,
+) -> MeterChanges {
+    let mut changes = MeterChanges { new_line, ..MeterChanges::default() };
+    let mut state = known.state.clone();
+    if let Some(entry) = changes.line_entry(UnixMillis(u64::MAX)) {
+        apply(&mut state, LogPosition::default(), &entry);
+    }
+    let (rows, specs): (Vec<_>, Vec<_>) = specs.into_iter().unzip();
+    let row_of_table = |row: u32| rows.get((row as usize).saturating_sub(1)).copied().unwrap_or_default();
+    let options = api::ImportOptions { check_zeros: true, ..api::ImportOptions::default() };
+    let errors = match Plan::new(&state, &specs, &options, known.catalogue) {
+        Ok(plan) => {
+            for change in plan.changes() {
+                changes.updates.push(MeterUpdate { before: change.before.clone(), after: change.after.clone() });
+                changes.rows.push(row_of_table(change.row));
+            }
+            plan.faults(&state)
+        }
+        Err(errors) => errors,
+    };
+    for error in errors {
+        let row = row_of_table(error.row);
+        let column = if error.column == "household" { "household" } else { MeterChanges::column(row) };
+        faults.errors.push(api::RowError { row, column: column.to_owned(), ..error });
+    }
+    changes
+}
+
+/// Where the meter is now, if `place` changes a label of that. Labels that are only added hold from the beginning.
+fn former_place(registry: &Registry, name: &str, place: &Place) -> Option<Place> {
+    let former = Place::of(registry.labels(registry.meter_named(name)?));
+    let is_moved = former.levels().any(|(label, value)| place.label(label) != Some(value));
+    is_moved.then_some(former)
+}
+
+/// Somebody who gives a flat another meter may expect the former one to leave it.
+fn warn_of_unlisted(rows: &[Row<'_>], listed: &HashMap<String, &Place>, registry: &Registry, faults: &mut Faults) {
+    let flats: HashMap<_, _> = rows.iter().rev().map(|row| (&row.place, row.number)).collect();
+    let building = rows.first().and_then(|row| row.place.label("building"));
+    let is_unlisted =
+        |meter: &&Meter| registry.label(meter, "building") == building && !listed.contains_key(&meter.name);
+    for meter in registry.all_meters().filter(is_unlisted) {
+        let place = Place::of(registry.labels(meter));
+        if let Some(row) = flats.get(&place) {
+            faults.warn(*row, "meter", coded!(error::FlatMeterStays { meter: meter.name, path: place.path() }));
+        }
+    }
+}
+
+/// Makes the row of an import for each meter that a table names.
+struct Finder<'a> {
+    state: &'a State,
+    /// The meters that have a serial number of the table, by [`serial_key`].
+    by_serial: HashMap<String, Vec<&'a Meter>>,
+    hand_line: api::LineSpec,
+    new_line: Option<LineSpec>,
+    /// Those given to new meters of the hand line.
+    new_addresses: Vec<Address>,
+}
+
+impl<'a> Finder<'a> {
+    fn new(building: &Place, named: &[Named<'_>], known: &Known<'a>) -> Self {
+        let registry = &known.state.registry;
+        let unknown = named.iter().filter(|meter| registry.meter_named(meter.text).is_none());
+        let numbers = unknown.filter(|meter| meter.text.len() >= SERIAL_DIGITS_MIN);
+        let mut by_serial: HashMap<_, Vec<_>> = numbers.map(|meter| (serial_key(meter.text), Vec::new())).collect();
+        if !by_serial.is_empty() {
+            for meter in registry.all_meters() {
+                if let Some(found) = serial_number(meter).and_then(|serial| by_serial.get_mut(&serial_key(&serial))) {
+                    found.push(meter);
+                }
+            }
+        }
+        let hand_line = hand_line(known.has_area.then_some(building));
+        Self { state: known.state, by_serial, hand_line, new_line: None, new_addresses: Vec::new() }
+    }
+
+    fn spec(&mut self, named: &Named<'_>) -> Result<api::MeterSpec, Message> {
+        let registry = &self.state.registry;
+        let mut spec = match self.find(named.text)? {
+            Some(meter) => {
+                let spec = registry.meter_spec(&meter.name).as_ref().map(api::MeterSpec::show).unwrap_or_default();
+                if named.is_by_hand && !registry.is_read_by_hand(meter) {
+                    return Err(coded!(error::FlatMeterOnLine { meter: spec.name, line: spec.line }));
+                }
+                if Place::of(registry.labels(meter)) == *named.place {
+                    return Ok(spec);
+                }
+                spec
+            }
+            None if named.is_by_hand => self.read_by_hand(named.text)?,
+            None => return Err(coded!(error::FlatMeterUnknown { meter: named.text })),
+        };
+        let inherited = registry.line_spec(&spec.line).map(|line| Place::of(&line.labels)).unwrap_or_default();
+        if let Some((label, value)) = inherited.levels().find(|(label, _)| named.place.label(label).is_none()) {
+            return Err(coded!(error::FlatMeterInherits { meter: spec.name, label, value, line: spec.line }));
+        }
+        spec.labels.retain(|label, _| !PLACES.contains(&label.as_str()));
+        spec.labels.extend(named.place.labels());
+        Ok(spec)
+    }
+
+    fn find(&self, text: &str) -> Result<Option<&'a Meter>, Message> {
+        if let Some(meter) = self.state.registry.meter_named(text) {
+            return Ok(Some(meter));
+        }
+        match self.by_serial.get(&serial_key(text)).map(Vec::as_slice).unwrap_or_default() {
+            [one, other, ..] => {
+                Err(coded!(error::FlatMeterAmbiguous { one: one.name, other: other.name, meter: text }))
+            }
+            found => Ok(found.first().copied()),
+        }
+    }
+
+    /// A new meter.
+    fn read_by_hand(&mut self, name: &str) -> Result<api::MeterSpec, Message> {
+        if name.is_empty() {
+            return Err(coded!(error::FlatMeterUnnamed));
+        }
+        let level = self.state.level.require(FeatureLevel::READ_BY_HAND, "a meter that is read by hand");
+        level.map_err(|refused| refused.message())?;
+        let line = self.hand_line.name.clone();
+        match self.state.registry.line_spec(&line) {
+            Some(known) if known.endpoint.listener().is_none() || !known.labels.contains_key(READ_BY_HAND.0) => {
+                return Err(coded!(error::HandLineTaken { line }));
+            }
+            Some(_) => {}
+            None => self.new_line = Some(crate::checked_line(self.hand_line.clone()).map_err(Message::uncoded)?),
+        }
+        Ok(api::MeterSpec {
+            name: name.to_owned(),
+            dialect: Dialect::Mbus.name().to_owned(),
+            address: self.free_address(name),
+            disabled: true,
+            identity: fields::identity(name).ok().flatten().unwrap_or_default(),
+            line,
+            ..api::MeterSpec::default()
+        })
+    }
+
+    /// The secondary address of the serial number `name`, or else of the lowest free number.
+    fn free_address(&mut self, name: &str) -> String {
+        let registry = &self.state.registry;
+        let line = registry.line_named(&self.hand_line.name);
+        let is_free = |address: &Address| {
+            !self.new_addresses.contains(address)
+                && line.is_none_or(|line| registry.meter_at(line.id, *address).is_none())
+        };
+        let numbers = name.parse::<u32>().into_iter().chain(1..);
+        let mut addresses =
+            numbers.filter_map(|number| Address::parse(Dialect::Mbus, &format!("{number:08}FFFFFFFF")).ok());
+        let address = addresses.find(is_free);
+        self.new_addresses.extend(address);
+        address.map(|address| address.to_string()).unwrap_or_default()
+    }
+}
+
+/// That of the whole plant, or of one building.
+fn hand_line(building: Option<&Place>) -> api::LineSpec {
+    let (label, value) = READ_BY_HAND;
+    let mut labels = building.map(Place::labels).unwrap_or_default();
+    labels.insert(label.to_owned(), value.to_owned());
+    let name = building.map_or_else(|| HAND_LINE.to_owned(), |building| format!("{HAND_LINE}-{:x}", building.id()));
+    api::LineSpec { name, endpoint: "push://".to_owned(), labels, ..api::LineSpec::default() }
+}
+
+/// Without the zeros in front, which spreadsheets remove.
+fn serial_key(text: &str) -> String {
+    text.trim_start_matches('0').to_ascii_uppercase()
+}
+
+/// What it has to report, what its address says, or else how its name ends: a scan names a meter by its line and its serial number.
+fn serial_number(meter: &Meter) -> Option<String> {
+    match (&meter.identity, meter.address) {
+        (Some(identity), _) if identity.len() == 16 => identity.get(..8).map(str::to_owned),
+        (Some(identity), _) => Some(identity.clone()),
+        (None, Address::MbusSecondary { id, .. } | Address::MbusEnhanced { id, .. }) => Some(format!("{id:08X}")),
+        (None, Address::Cjt188(_)) => Some(meter.address.to_string()),
+        (None, _) => meter.name.rsplit_once('-').map(|(_, end)| end.to_owned()).filter(|end| end.len() == 8),
+    }
+}

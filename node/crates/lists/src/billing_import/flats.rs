@@ -1,0 +1,71 @@
+//! The table of a building's flats, from a file or from the clipboard. Its values are checked when it is saved.
+
+use protocol::api::admin::Flat;
+use protocol::coded;
+use protocol::codes::Message;
+
+use super::columns::FLATS;
+use super::harmless::Subject;
+use super::households::{area, check_area_heading};
+use super::{Format, Import, Options, Report};
+use crate::table::{Cell, Marks, Numbers, Row, Table, shortened};
+
+/// Of one table.
+pub const ROWS_MAX: usize = 2_000;
+
+const FORMAT: Format = Format {
+    columns: &FLATS,
+    values: &["area", "name", "account", "meter"],
+    preview: &[],
+    subject: |_| Some(Subject::Named),
+};
+
+pub fn read(bytes: &[u8], options: &Options) -> Import<Flat> {
+    FORMAT.read(bytes, options, |table, report| {
+        check_length(table.len())?;
+        check_area_heading(table)?;
+        check_one_building(table)?;
+        let areas = Numbers::new(table, "area", options.marks(&[]));
+        Ok(table.rows().filter_map(|row| flat(row, &areas, report)).collect())
+    })
+}
+
+pub fn check_length(rows: usize) -> Result<(), Message> {
+    if rows <= ROWS_MAX { Ok(()) } else { Err(coded!(error::FlatsTooMany { rows, most: ROWS_MAX })) }
+}
+
+/// A floor area as somebody has typed it, with a decimal point; `None` if it is empty.
+pub fn typed_area(text: &str) -> Result<Option<String>, Message> {
+    let no_table = Table::default();
+    let marks = Marks::Shown { others: &[], is_measured: |_| false };
+    area(&Numbers::new(&no_table, "area", marks), Cell::literal(text))
+}
+
+fn check_one_building(table: &Table) -> Result<(), Message> {
+    let mut buildings = table.rows().map(|row| row.cell("building").displayed()).filter(|name| !name.is_empty());
+    let Some(one) = buildings.next() else { return Ok(()) };
+    match buildings.find(|other| *other != one) {
+        Some(other) => Err(coded!(error::FlatsOfTwoBuildings { one: shortened(&one), other: shortened(&other) })),
+        None => Ok(()),
+    }
+}
+
+/// `None` after an error.
+fn flat(row: Row<'_>, areas: &Numbers<'_>, report: &mut Report) -> Option<Flat> {
+    report.check_cells(row).then_some(())?;
+    let texts = ["unit", "household", "name", "account", "meter"];
+    let [unit, household, name, account, meter] =
+        texts.map(|column| report.check(row, column, row.cell(column).text()));
+    let area = report.check(row, "area", area(areas, row.cell("area")));
+    let by_hand = report.check(row, "by_hand", row.cell("by_hand").flag());
+    Some(Flat {
+        unit: unit?,
+        household: household?,
+        area: area?.unwrap_or_default(),
+        name: Some(name?).filter(|name| !name.is_empty()),
+        account: Some(account?).filter(|account| !account.is_empty()),
+        meter: meter?,
+        by_hand: by_hand?,
+        row: row.number(),
+    })
+}
