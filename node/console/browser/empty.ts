@@ -1,4 +1,4 @@
-// What a first user has: `hearth up` in an empty folder, and a gateway with simulated meters behind it.
+// What a first user has: `hearth up` in an empty folder, and two gateways with simulated meters behind them.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -6,7 +6,17 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { HEARTH } from "./demo";
 
-/** Its meters hear the master only at 9600 bit/s with even parity. */
+/** The serial numbers of the meters on the line `house`. They have the primary addresses from 1 on. */
+export const SERIALS = Array.from({ length: 12 }, (_, index) => String(35_854_901 + index));
+
+const houseMeter = (serial: string, index: number) => `
+[[line.meter]]
+name = "flat-${serial}"
+dialect = "mbus"
+address = "${index + 1}"
+mbus = { secondary = "${serial}0D130104" }`;
+
+/** The meters of `cellar` hear the master only at 9600 bit/s with even parity. */
 const FIELD = `
 dir = "field"
 [[line]]
@@ -21,6 +31,9 @@ address = "123456780D130104"
 name = "right"
 dialect = "mbus"
 address = "876543210D130104"
+[[line]]
+name = "house"
+${SERIALS.map(houseMeter).join("")}
 `;
 
 export class EmptyPlant {
@@ -28,8 +41,9 @@ export class EmptyPlant {
   private readonly processes: ChildProcess[] = [];
   /** What `hearth up` prints: it logs in. */
   link = "";
-  /** HOST:PORT */
+  /** HOST:PORT of the lines `cellar` and `house`. */
   gateway = "";
+  houseGateway = "";
 
   static async start(): Promise<EmptyPlant> {
     const plant = new EmptyPlant();
@@ -45,8 +59,17 @@ export class EmptyPlant {
       await plant.stop();
       throw error;
     }
-    plant.gateway = /rfc2217:\/\/([^,]+)/.exec(readFileSync(join(outer, "field/lines.csv"), "utf8"))![1]!;
+    const lines = readFileSync(join(outer, "field/lines.csv"), "utf8");
+    plant.gateway = /rfc2217:\/\/([^,]+)/.exec(lines)![1]!;
+    plant.houseGateway = /tcp:\/\/([^,]+)/.exec(lines)![1]!;
     return plant;
+  }
+
+  /** Writes a file for the browser to upload, and gives its path. */
+  file(name: string, text: string): string {
+    const path = join(this.outer, name);
+    writeFileSync(path, text);
+    return path;
   }
 
   private firstLine(cwd: string, program: string, ...args: string[]): Promise<string> {

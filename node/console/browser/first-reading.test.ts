@@ -1,16 +1,150 @@
-// From an empty folder to the first reading, with the mistakes that a first user makes.
+// From an empty folder to the first reading and the first bill, with the mistakes that a first user makes. Each test goes on
+// where the one before has ended.
 import type { Page } from "puppeteer-core";
 import { expect, test } from "vitest";
-import { EmptyPlant } from "./empty";
-import { browses, click, fill, fitsPhone, isUsable, press, reads, send } from "./visitor";
+import { EmptyPlant, SERIALS } from "./empty";
+import { answer, browses, click, fill, fitsPhone, isUsable, press, reads, send, textOf } from "./visitor";
 
 const visitor = browses(() => EmptyPlant.start());
 
 const names = (page: Page) => page.$$eval("[name=meter-name]", (fields) => fields.map((field) => (field as HTMLInputElement).value));
 
-test("the empty console leads to the first reading, past a wrong port, a wrong speed, a reload and a wrong meter address", async () => {
+/** Of all tests so far, as the browser has seen them. */
+const steps = { clicks: 0, forms: new Set<string>() };
+
+/** Opens the link of `hearth up`. From then on only clicks lead anywhere. */
+async function counted(): Promise<Page> {
+  const page = await visitor.newPage();
+  await page.exposeFunction("clicked", () => void steps.clicks++);
+  await page.exposeFunction("sent", (form: string) => void steps.forms.add(form));
+  await page.evaluateOnNewDocument(`
+    addEventListener("click", () => clicked(), true);
+    addEventListener("submit", (event) => sent(event.submitter.textContent), true);`);
+  await page.goto(visitor.demo.link);
+  return page;
+}
+
+const row = (number: number) => `.flats-table tbody:nth-of-type(${number})`;
+
+async function paste(page: Page, selector: string, rows: readonly (readonly unknown[])[]): Promise<void> {
+  const text = rows.map((cells) => `${cells.join("\t")}\r\n`).join("");
+  await (await page.waitForSelector(selector))?.evaluate((field, text) => {
+    const clipboardData = new DataTransfer();
+    clipboardData.setData("text/plain", text);
+    field.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
+  }, text);
+}
+
+const column = (page: Page, name: string) =>
+  page.$$eval(`.flats-table [name=${name}]`, (fields) => fields.map((field) => (field as HTMLInputElement).value).filter(Boolean));
+
+test("a building of twelve flats takes a scan, one form and six clicks, one of them for a mistake", async () => {
+  const page = await counted();
+  await press(page, "Find meters");
+  await fill(page, "main", { address: visitor.demo.houseGateway, name: "house" });
+  await press(page, "Scan");
+  await expect.poll(() => names(page), { timeout: 60_000 }).toHaveLength(12);
+  const suggested = await names(page);
+  expect(suggested.toSorted()).toEqual(SERIALS.map((serial) => `house-${serial}`));
+  await reads(page, ".setup-meters", "address 12");
+  expect(await names(page)).toEqual(suggested);
+  await press(page, "Add and read 12 meters");
+  await reads(page, ".vals", "kWh");
+
+  await press(page, "Next: enter the flats");
+  await fill(page, "main", { building: "Elm Road 3" });
+  await reads(page, ".flats-free", "12 meters are in no flat yet");
+  const flats = SERIALS.map((_, index) => [`Resident ${index + 1}`, index + 1, `${60 + index},5`, `A-${index + 1}`]);
+  await paste(page, `${row(1)} [name=household]`, [["Mieter", "Wohnung", "Fläche (m²)", "Konto"], ...flats]);
+  await expect.poll(() => column(page, "area")).toHaveLength(12);
+  const offered = await page.$$eval(".flats-form > datalist option", (options) => options.map(({ value }) => value));
+  expect(offered.toSorted()).toEqual(suggested.toSorted());
+  await paste(page, `${row(1)} [name=meter]`, SERIALS.slice(0, 11).map((serial) => [serial]));
+  await expect.poll(() => column(page, "meter")).toHaveLength(11);
+  await fill(page, row(12), { meter: `house-${SERIALS[0]}` });
+  await press(page, "Save the building");
+  await reads(page, row(12), 'is also given for "Elm Road 3 / 1"');
+  await reads(page, "[role=alert]", "Nothing was saved");
+  await isUsable(page);
+  await fitsPhone(page);
+  await fill(page, row(12), { meter: `house-${SERIALS[11]}` });
+  await press(page, "Save the building");
+  await reads(page, "main", "Elm Road 3 is saved");
+  await isUsable(page);
+  expect(steps).toEqual({ clicks: 6, forms: new Set(["Scan", "Add and read 12 meters", "Save the building"]) });
+}, 120_000);
+
+test("Today leads from there to an issued bill, twenty clicks after the empty console", async () => {
+  const page = await counted();
+  const now = new Date();
+  const [first, after] = [-1, 0].map((months) => new Date(Date.UTC(now.getFullYear(), now.getMonth() + months, 1)).toISOString().slice(0, 10));
+  await reads(page, ".first-bill", "Add a tariff");
+  await isUsable(page);
+  await press(page, "Set the prices");
+  await press(page, "Add a tariff…");
+  await answer(page, { name: "Heat", currency: "EUR", from: first!, heatPrice: "0.10" });
+
+  await press(page, "Today", ".top");
+  await press(page, "Import earlier readings");
+  await reads(page, ".billing-sample", "meter,time,energy [kWh]");
+  const readings = SERIALS.flatMap((serial) => [`house-${serial},${first} 00:00,100`, `house-${serial},${after} 00:00,600`]);
+  await (await page.waitForSelector("input[type=file]"))?.uploadFile(visitor.demo.file("earlier.csv", ["meter,time,energy [kWh]", ...readings].join("\n")));
+  // The click on "Choose a file…".
+  steps.clicks++;
+  await press(page, "Import…");
+  await answer(page, { reason: "from the former service" });
+
+  await press(page, "Today", ".top");
+  await press(page, "has not been drafted yet");
+  await press(page, "Draft a run…");
+  await answer(page);
+  await reads(page, ".billing-to-do", "No row is held");
+  await press(page, "Issue…");
+  await reads(page, "dialog", "600.00 EUR");
+  await answer(page);
+  await reads(page, ".billing-state", "Issued by admin");
+  expect(steps.clicks).toBe(20);
+}, 120_000);
+
+test("a building's table is opened again, for a flat whose meter is read by hand", async () => {
   const page = await visitor.newPage();
   await page.goto(visitor.demo.link);
+  await page.waitForSelector(".needs[aria-busy=false]");
+  await page.goto(new URL("/plant?place=building%3DElm+Road+3", visitor.demo.link).href);
+  await press(page, "Edit flats");
+  await expect.poll(() => column(page, "area")).toEqual(SERIALS.map((_, index) => `${60 + index}.5`));
+  await fill(page, row(13), { household: "Attic", area: "40", name: "Ada", account: "A-1", meter: "W-13" });
+  await click(page, `${row(13)} [name=byHand]`);
+  await press(page, "Save the building");
+  await reads(page, row(13), 'Account A-1 also has "Elm Road 3 / 1"');
+  await press(page, "Save the building");
+  await reads(page, "main", "Elm Road 3 is saved");
+  await press(page, "Go to Today");
+  await reads(page, ".day", "12 meters were read");
+  expect(await textOf(page, ".day")).not.toMatch(/13 meters|1 more|not read/);
+  await page.goto(new URL("/meters/W-13", visitor.demo.link).href);
+  await reads(page, "main", "It is read by hand");
+  await press(page, "Enter a reading…");
+  await page.waitForSelector("dialog [name=value]");
+}, 120_000);
+
+test("a household may be the first thing that a building has", async () => {
+  const page = await visitor.newPage();
+  await page.goto(visitor.demo.link);
+  await page.waitForSelector(".top");
+  await page.goto(new URL("/billing?tab=households", visitor.demo.link).href);
+  await press(page, "Set a household…");
+  await click(page, "summary::-p-text(Name a place that has no meter)");
+  await fill(page, "dialog", { building: "Oak Lane 1" });
+  await answer(page, { household: "1", account: "O-1" });
+  await reads(page, "tbody", "Oak Lane 1");
+});
+
+test("a second line leads to its first reading, past a wrong port, a wrong speed, a reload and a wrong meter address", async () => {
+  const page = await visitor.newPage();
+  await page.goto(visitor.demo.link);
+  await page.waitForSelector(".top");
+  await page.goto(new URL("/lines", visitor.demo.link).href);
   await press(page, "Find meters");
   await fill(page, "main", { scheme: "rfc2217", address: "127.0.0.1", name: "cellar", extraAnswerMs: "100" });
   await press(page, "Scan");

@@ -1,7 +1,7 @@
 // The walks of docs/walks, each as its page describes it.
 import { beforeAll, describe, expect, test } from "vitest";
 import { Demo } from "./demo";
-import { answer, browses, click, downloaded, fill, press, reads, send, type Visitor, visits } from "./visitor";
+import { answer, browses, click, downloaded, fill, fitsPhone, isUsable, press, reads, send, type Visitor, visits } from "./visitor";
 import { PATIENCE_MS, townOf, Walk } from "./walk";
 
 const DAY = 86_400_000;

@@ -11,6 +11,9 @@ export const willListen = (endpoint: string): boolean => LISTENING_SCHEMES.some(
 /** It has meters, keys and tokens. Other lines that listen only feed a source. */
 export const isSource = (line: Line): boolean => line.listens && line.source === line.spec?.name;
 
+/** Of a meter that people read, or of the line of such meters: nothing sends to it. */
+export const isReadByHand = (labels?: Readonly<Record<string, string>>): boolean => labels?.read === "by-hand";
+
 export const nameOf = (line: Line): string => line.spec?.name ?? "";
 
 const AT_ONCE = 1_000;
@@ -30,5 +33,5 @@ async function linesWith(search: string, options: { signal: AbortSignal }): Prom
 export async function listeningLines(options: { signal: AbortSignal }): Promise<Line[]> {
   const found = await Promise.all(LISTENING_SCHEMES.map((scheme) => linesWith(`${scheme}://`, options)));
   const byId = new Map(found.flat().map((line) => [line.id, line]));
-  return [...byId.values()].filter((line) => line.listens).sort((a, b) => nameOf(a).localeCompare(nameOf(b)));
+  return [...byId.values()].filter((line) => line.listens && !isReadByHand(line.spec?.labels)).sort((a, b) => nameOf(a).localeCompare(nameOf(b)));
 }

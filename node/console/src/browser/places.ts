@@ -38,6 +38,8 @@ export const at = {
   profiles: () => "/profiles",
   import: (what?: "lines" | "meters") => where("/import", { what }),
   billing: (tab?: "mail" | "households" | "devices" | "accounts" | "tariffs" | "costs" | "advances" | "issuers" | "edits" | "import") => where("/billing", { tab }),
+  /** The table of a building's flats; without a place, of a new building. It offers the meters of `line`, or of all lines. */
+  flats: (of: { place?: string; line?: string } = {}) => where("/billing", { tab: "households", edit: "flats", ...of }),
   account: (account: string) => `/accounts/${name(account)}`,
   mailing: (mailing: string) => where("/billing", { tab: "mail", mailing }),
   run: (run: number, list: { show?: string; sort?: string } = {}) => where(`/billing/${run}`, list),

@@ -1,5 +1,6 @@
 import type { Meter, Reading, UpcomingReply } from "../../api/generated/admin_pb";
 import type { Tenancy } from "../../api/generated/billing_pb";
+import { isReadByHand } from "../../api/sources";
 import { status } from "../../api/status";
 import { at } from "../../browser/places";
 import { doubtName } from "../../codes/doubts";
@@ -7,7 +8,7 @@ import { scheduleText } from "../../codes/schedules";
 import { momentText } from "../../format/calendar";
 import { decimal } from "../../format/number";
 import { when } from "../../format/time";
-import { Facts } from "../../parts/Facts";
+import { type Fact, Facts } from "../../parts/Facts";
 import { Changes } from "./Changes";
 import { homeFacts } from "../../parts/household";
 import { w } from "./words";
@@ -26,6 +27,11 @@ export function About({ meter, isRadio, tenancy, readings, next, onChange }: Pro
   const last = readings.findLast((reading) => !reading.missed);
   const node = status.value?.nodes.find((node) => node.id === meter.node)?.name;
   const slot = next?.slots[0];
+  const schedule: (Fact | undefined)[] = [
+    [w.read, scheduleText(meter.schedule)],
+    [w.by, rule(meter.scheduleBy)],
+    next && [w.next, slot ? when(slot.begin) : w.nothingDue],
+  ];
   return (
     <div class="panel">
       <h2 class="h2">{w.aboutTitle}</h2>
@@ -38,9 +44,7 @@ export function About({ meter, isRadio, tenancy, readings, next, onChange }: Pro
           [w.model, spec?.profile || w.byAnswer],
           meter.labels.rating_factor ? [w.ratingFactor, decimal(meter.labels.rating_factor)] : undefined,
           [w.line, <Line name={spec?.line ?? ""} node={node} />],
-          [w.read, scheduleText(meter.schedule)],
-          [w.by, rule(meter.scheduleBy)],
-          next && [w.next, slot ? when(slot.begin) : w.nothingDue],
+          ...(isReadByHand(meter.labels) ? [] : schedule),
           last?.meterTime ? [w.clock, momentText(last.meterTime)] : undefined,
           last?.doubts.length ? [w.doubts, <span class="warn">{last.doubts.map(doubtName).join(", ")}</span>] : undefined,
         ]}

@@ -4,6 +4,7 @@ import { useEffect, useMemo, useState } from "preact/hooks";
 import { useAnswer } from "../../api/answer";
 import { api } from "../../api/client";
 import type { Reading } from "../../api/generated/admin_pb";
+import { isReadByHand } from "../../api/sources";
 import { asked } from "../../browser/address";
 import { Answered } from "../../parts/Answered";
 import { BuildingFindings, HeatSummary, TopFindings } from "../../parts/heat/Summaries";
@@ -98,7 +99,7 @@ function Known({ meter, isRadio, onChange }: Found & { onChange: () => void }) {
         </section>
         <aside>
           <ValvePanel readings={known} commands={commands} dialect={meter.spec?.dialect} onCancel={again} />
-          {isRadio && <RadioPanel meter={name} source={meter.spec?.line ?? ""} />}
+          {isRadio && !isReadByHand(meter.labels) && <RadioPanel meter={name} source={meter.spec?.line ?? ""} />}
           {(!isRadio || commands.length > 0) && <CommandPanel meter={name} commands={commands} />}
           <HomeAccounts labels={meter.labels} class="panel small" />
           <About meter={meter} isRadio={isRadio} tenancy={tenancy} readings={known} next={due.value?.next} onChange={changed} />

@@ -6,6 +6,7 @@ import type { Failure } from "../../api/failure";
 import { type Command, Commands, type Meter, type Reading } from "../../api/generated/admin_pb";
 import { Billing, type Tenancy } from "../../api/generated/billing_pb";
 import { noted } from "../../api/session";
+import { isReadByHand } from "../../api/sources";
 import { missedName } from "../../codes/missed";
 import { exactly, when } from "../../format/time";
 import { Act } from "../../parts/Act";
@@ -136,7 +137,7 @@ const scheduled = (readings: readonly Reading[]) => readings.findLast((reading) 
 
 /** The page's answer, in words. */
 function answer(meter: Meter, readings: readonly Reading[]) {
-  if (meter.spec?.disabled) return w.off;
+  if (meter.spec?.disabled) return isReadByHand(meter.labels) ? w.byHand : w.off;
   const last = readings.at(-1);
   if (!last) return w.never;
   const read = readings.findLast((reading) => !reading.missed);

@@ -11,6 +11,7 @@ export const w = words({
   ],
   old: (at: string) => [`The values are from ${at}.`, `显示的是 ${at} 的数值。`, `Die Werte sind vom ${at}.`],
   off: ["Disabled: not polled", "已停用，不抄读", "Deaktiviert: wird nicht abgefragt"],
+  byHand: ["It is read by hand: no reading is due", "人工抄表，不自动抄读", "Er wird von Hand abgelesen: Keine Abfrage ist fällig"],
   never: ["No recent readings", "最近几天没有读数", "Keine aktuellen Ablesungen"],
 
   removed: [

@@ -12,6 +12,7 @@ import { AddMeter } from "../../parts/AddMeter";
 import { Answered } from "../../parts/Answered";
 import { Blank } from "../../parts/Blank";
 import { CompareLink } from "../../parts/CompareLink";
+import { FlatsLink } from "../../parts/FlatsLink";
 import { Head } from "../../parts/Head";
 import { BuildingFindings, HeatSummary, TopFindings } from "../../parts/heat/Summaries";
 import { HomeAccounts } from "../../parts/HomeAccounts";
@@ -62,6 +63,7 @@ export function PlaceView({ selector, places }: { selector: string; places: Answ
             {w.commands}
           </a>
           <CompareLink place={selector} />
+          <FlatsLink labels={labels} />
           <AddMeter labels={labels} />
         </Head>
       </Placed>

@@ -39,6 +39,12 @@ export function FirstValues({ spec, added }: { spec: LineSpec; added: readonly s
       <h2 class="h2 faint">{w.metersTitle}</h2>
       <p class="small dim">{w.added(names.length)}</p>
       <h2 class="h2">{w.valuesTitle}</h2>
+      <p class="row wrap setup-next">
+        <a class="btn main" href={at.flats({ line: spec.name })}>
+          {w.toBuilding}
+        </a>
+        <span class="small dim">{w.whyBuilding}</span>
+      </p>
       {names.slice(0, SHOWN).map((name) => (
         <FirstValue key={name} name={name} />
       ))}
@@ -46,7 +52,7 @@ export function FirstValues({ spec, added }: { spec: LineSpec; added: readonly s
         {names.length > SHOWN && w.more(names.length - SHOWN)} {w.fromNowOn}
       </p>
       <div class="row wrap ask">
-        <a class="btn main" href={at.plant()}>
+        <a class="btn" href={at.plant()}>
           {w.toPlant}
         </a>
         <a class="btn" href={at.setup()}>

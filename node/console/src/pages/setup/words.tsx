@@ -105,6 +105,12 @@ export const w = words({
     "此后将按抄表计划自动抄读：未另行设置时为每 15 分钟一次。",
     "Ab jetzt werden die Zähler nach ihrem Zeitplan abgelesen: alle 15 Minuten, sofern Sie keinen anderen festlegen.",
   ],
+  toBuilding: ["Next: enter the flats", "下一步：登记住户", "Weiter: Wohnungen erfassen"],
+  whyBuilding: [
+    "One table says which meter is in which flat, and who lives there.",
+    "用一张表格登记每户的热表和住户。",
+    "Eine Tabelle sagt, welcher Zähler in welcher Wohnung ist und wer dort wohnt.",
+  ],
   toPlant: ["All meters", "全部热表", "Alle Zähler"],
   nextLine: ["Add another line", "再添加一条线路", "Weitere Linie anlegen"],
   toSchedules: ["Schedules", "抄表计划", "Zeitpläne"],

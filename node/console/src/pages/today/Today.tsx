@@ -15,6 +15,7 @@ import { Chart } from "./Chart";
 import { EXAMPLE, EXAMPLE_HISTORY } from "./example";
 import { type History, history, unknownHours } from "./history";
 import { Needs } from "./Needs";
+import { NextStep } from "./NextStep";
 import { Numbers } from "./Numbers";
 import { w } from "./words";
 
@@ -41,6 +42,7 @@ function Live({ status }: { status: StatusReply }) {
   const isClerk = me.value?.role === "clerk";
   return (
     <>
+      <NextStep />
       {!isClerk && <NetworkNow />}
       <Needs status={status} />
       {isClerk ? <NetworkNow /> : <TopFindings />}

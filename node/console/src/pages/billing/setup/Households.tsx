@@ -10,6 +10,8 @@ import { Answered } from "../../../parts/Answered";
 import { Choice } from "../../../parts/Choice";
 import { Head } from "../../../parts/Head";
 import { Pager } from "../../../parts/Pager";
+import { Building } from "../building/Building";
+import { w as building } from "../building/words";
 import { HOUSEHOLDS } from "../example";
 import { Find, wanted } from "../Paged";
 import { w as billing } from "../words";
@@ -23,6 +25,11 @@ const ODD = ["not-entered", "no-meter"] as const;
 const FILTERS = ["", "vacant", ...ODD] as const;
 
 export function Households() {
+  const place = asked("place", "");
+  return asked<string>("edit", "") === "flats" ? <Building key={place} selector={place} line={asked("line", "")} /> : <HouseholdList />;
+}
+
+function HouseholdList() {
   const only = FILTERS.find((filter) => filter === asked<string>("only", "")) ?? "";
   const odd = ODD.find((kind) => kind === only);
   const request = { only, ...wanted(), ...(odd && { sort: "" }) };
@@ -38,6 +45,9 @@ export function Households() {
       <Head title={billing.households} answer={w.householdsText} acts={[SET]}>
         <a class="btn" href={`${at.billing("import")}&kind=households`}>
           {w.fromFile}
+        </a>
+        <a class="btn" href={at.flats()}>
+          {building.enter}
         </a>
         <Act call={SET} look="main" onClick={() => setAdding(true)}>
           {w.addHousehold}

@@ -45,7 +45,8 @@ export function SetHousehold({ household, from, onClose }: Props) {
     const place = household?.place ?? trimmed(picked);
     if (Object.keys(place).length === 0) throw new Error(w.pickPlace);
     if (Object.keys({ ...typed, ...facts }).length === 0) throw new Error(w.nothingChanged);
-    await api.billing.setHousehold({ place, from: day, facts, ...typed, area: typed.area?.trim() }, because(reason));
+    // The picker has said so if no meter is there.
+    await api.billing.setHousehold({ place, newBuilding: true, from: day, facts, ...typed, area: typed.area?.trim() }, because(reason));
   };
   // On the first day of an entry, that entry is replaced.
   const isReplaced = Boolean(day) && present?.from === day;

@@ -1,0 +1,79 @@
+// What a new plant lacks for its first bill, one step at a time. Once a run can be drafted, the list of needs goes on from there.
+import "./nextStep.css";
+import { useState } from "preact/hooks";
+import { useAnswer } from "../../api/answer";
+import { api } from "../../api/client";
+import { Billing } from "../../api/generated/billing_pb";
+import { lackedRole } from "../../api/rights";
+import { keep, kept } from "../../browser/kept";
+import { at } from "../../browser/places";
+import { dayText } from "../../format/calendar";
+import { now, plantZone } from "../../format/clock";
+import { dayAfter, dayOf, lastMonth, moments, monthDays } from "../../format/days";
+import { words } from "../../language/words";
+
+const w = words({
+  title: ["Next step to the first bill", "首次出账的下一步", "Nächster Schritt zur ersten Abrechnung"],
+  flats: [
+    "Say which meter is in which flat, and who lives there.",
+    "登记每户的热表和住户。",
+    "Geben Sie an, welcher Zähler in welcher Wohnung ist und wer dort wohnt.",
+  ],
+  flatsAct: ["Enter the flats", "登记住户", "Wohnungen erfassen"],
+  tariff: [
+    "Add a tariff: what heat costs, and from which day on.",
+    "添加价格：热价是多少，从哪天起执行。",
+    "Legen Sie einen Tarif an: was Wärme kostet, und ab welchem Tag.",
+  ],
+  tariffAct: ["Set the prices", "设置价格", "Preise festlegen"],
+  readings: (day: string) => [
+    `A bill needs readings of a period that is over. This month can be billed from ${day} on. To bill an earlier time, import its readings.`,
+    `出账需要已结束期间的读数。本月可从 ${day} 起结算。如需结算更早的时间，请导入当时的读数。`,
+    `Eine Abrechnung braucht Ablesungen eines vergangenen Zeitraums. Dieser Monat lässt sich ab ${day} abrechnen. Für eine frühere Zeit importieren Sie deren Ablesungen.`,
+  ],
+  readingsAct: ["Import earlier readings", "导入历史读数", "Frühere Ablesungen importieren"],
+  hide: ["We do not bill", "不需要计费", "Wir rechnen nicht ab"],
+});
+
+const EVERY_MS = 60_000;
+const HIDDEN = "next-step-hidden";
+
+const STEPS = { flats: at.flats(), tariff: at.billing("tariffs"), readings: at.billing("import") };
+
+async function nextStep(options: { signal: AbortSignal }): Promise<keyof typeof STEPS | undefined> {
+  const { runs } = await api.billing.listRuns({}, options);
+  if (runs.some(({ state }) => state === "issued")) return undefined;
+  if ((await api.billing.listHouseholds({ limit: 1 }, options)).total === 0) return "flats";
+  if ((await api.billing.listTariffs({}, options)).tariffs.length === 0) return "tariff";
+  if (runs.some(({ state }) => state === "draft")) return undefined;
+  const { edits } = await api.billing.listEdits({}, options);
+  if (edits.some(({ kind, withdrawnAt }) => (kind === "import" || kind === "reading") && !withdrawnAt)) return undefined;
+  const to = moments(lastMonth(now(), plantZone.value), plantZone.value)?.to;
+  return (await api.readings.list({ to, limit: 1 }, options)).readings.length === 0 ? "readings" : undefined;
+}
+
+export function NextStep() {
+  const [isHidden, setHidden] = useState(Boolean(kept(HIDDEN)));
+  const isWanted = !isHidden && !lackedRole([Billing.method.setBuilding]);
+  const step = useAnswer(async (options) => (isWanted ? nextStep(options) : undefined), [isWanted], EVERY_MS).value;
+  if (!step || !isWanted) return null;
+  const nextMonth = dayAfter(monthDays(dayOf(now(), plantZone.value).slice(0, -3)).last);
+  const hide = () => {
+    keep(HIDDEN, "yes");
+    setHidden(true);
+  };
+  return (
+    <section class="panel first-bill" aria-label={w.title}>
+      <p class="small dim">{w.title}</p>
+      <p class="med">{step === "readings" ? w.readings(dayText(nextMonth)) : w[step]}</p>
+      <div class="row wrap">
+        <a class="btn main" href={STEPS[step]}>
+          {w[`${step}Act`]}
+        </a>
+        <button type="button" class="btn bare" onClick={hide}>
+          {w.hide}
+        </button>
+      </div>
+    </section>
+  );
+}
