@@ -1,5 +1,6 @@
 //! Meters: import, list, remove, enable and disable.
 
+use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -69,17 +70,33 @@ impl Admin {
     }
 
     async fn list_meters(&self, request: api::ListMetersRequest) -> Result<api::ListMetersReply, Status> {
-        let (admin, state) = (self.clone(), self.read().await?.state);
-        if !request.search.trim().is_empty() {
-            return self.search(state, request).await;
+        let state = self.read().await?.state;
+        let needs_silent = request.only_silent || request.with_silent;
+        let silent = if needs_silent { self.all_silent_meters().await? } else { Arc::default() };
+        let with_silent = request.with_silent;
+        let filter = Filter::new(&state, request, &silent)?;
+        let mut reply = self.filtered_meters(Arc::clone(&state), filter).await?;
+        if with_silent {
+            let listed: HashSet<_> = reply.meters.iter().map(|meter| MeterId(meter.id)).collect();
+            let silent = silent.iter().filter(|silent| listed.contains(&silent.meter.id));
+            reply.silent = silent.map(|silent| silent.message(&state)).collect();
         }
+        Ok(reply)
+    }
+
+    async fn filtered_meters(&self, state: Arc<State>, filter: Filter) -> Result<api::ListMetersReply, Status> {
+        if !filter.request.search.trim().is_empty() {
+            return self.search(state, filter).await;
+        }
+        let admin = self.clone();
         run_blocking(move || {
+            let request = &filter.request;
             if !request.sort.is_empty() {
                 let limit = rows(request.limit, &admin.config.admin)? as usize;
-                return sorted(&state, &admin.place_index(&state), &request, limit);
+                return sorted(&state, &admin.place_index(&state), &filter, limit);
             }
             let page = Page::new(request.limit, &request.page_token, &admin.config.admin)?;
-            list(&state, &admin.place_index(&state), &request, page)
+            Ok(list(&state, &admin.place_index(&state), &filter, page))
         })
         .await
     }
@@ -119,34 +136,57 @@ impl Admin {
         run_blocking(move || places::within(&state, &admin.place_index(&state), &within, &silent)).await
     }
 
-    async fn search(&self, state: Arc<State>, request: api::ListMetersRequest) -> Result<api::ListMetersReply, Status> {
-        let limit = rows(request.limit, &self.config.admin)? as usize;
+    async fn search(&self, state: Arc<State>, filter: Filter) -> Result<api::ListMetersReply, Status> {
+        let limit = rows(filter.request.limit, &self.config.admin)? as usize;
         let (all, texts) = (self.cluster.state().state, self.meter_search.clone());
         tokio::spawn(texts.clone().forget_later());
-        let (visible, asked) = (Arc::clone(&state), request.clone());
+        let (visible, asked) = (Arc::clone(&state), filter.clone());
         let found = run_blocking(move || search(&texts, &all, &visible, &asked, limit)).await?;
-        let is_nothing = found == api::ListMetersReply::default() && request.page_token.is_empty();
-        if is_nothing { self.search_reported(&state, &request, limit).await } else { Ok(found) }
+        let is_nothing = found == api::ListMetersReply::default() && filter.request.page_token.is_empty();
+        Ok(if is_nothing { self.search_reported(&state, &filter, limit).await } else { found })
     }
 
     /// By the serial numbers that meters report, which only the database knows. The search does not fail with the database.
-    async fn search_reported(
-        &self,
-        state: &State,
-        request: &api::ListMetersRequest,
-        limit: usize,
-    ) -> Result<api::ListMetersReply, Status> {
-        let serial = request.search.trim();
+    async fn search_reported(&self, state: &State, filter: &Filter, limit: usize) -> api::ListMetersReply {
+        let serial = filter.request.search.trim();
         if serial.contains(' ') || serial.bytes().filter(u8::is_ascii_digit).count() < SERIAL_DIGITS_MIN {
-            return Ok(api::ListMetersReply::default());
+            return api::ListMetersReply::default();
         }
         let reporting = tokio::time::timeout(SERIAL_TIMEOUT, self.reader.meters_reporting(serial)).await;
         let reporting = reporting.ok().and_then(Result::ok).unwrap_or_default();
-        let (line, is_wanted) = (asked_line(state, request)?, wanted(state, request)?);
-        let meters = reporting.iter().filter_map(|id| state.registry.meters.get(&MeterId(*id)));
-        let meters = meters.filter(|meter| line.is_none_or(|line| meter.line == line) && is_wanted(meter));
+        let meters = reporting.iter().filter_map(|id| state.registry.meter(MeterId(*id)));
+        let meters = meters.filter(|meter| filter.admits(state, meter));
         let meters = meters.take(limit).map(|meter| meter_message(state, meter)).collect();
-        Ok(api::ListMetersReply { meters, next_page_token: String::new() })
+        api::ListMetersReply { meters, ..Default::default() }
+    }
+}
+
+/// Which meters a request for a list is about, apart from its search.
+#[derive(Debug, Clone)]
+struct Filter {
+    request: api::ListMetersRequest,
+    line: Option<LineId>,
+    selector: Option<Selector>,
+    /// `None`: silent or not.
+    silent: Option<HashSet<MeterId>>,
+}
+
+impl Filter {
+    fn new(state: &State, request: api::ListMetersRequest, silent: &[ListedMeter]) -> Result<Self, Status> {
+        Ok(Self {
+            line: (!request.line.is_empty()).then(|| find_line(state, &request.line)).transpose()?.map(|line| line.id),
+            selector: selector(state, &request.selector)?,
+            silent: request.only_silent.then(|| silent.iter().map(|silent| silent.meter.id).collect()),
+            request,
+        })
+    }
+
+    fn admits(&self, state: &State, meter: &Meter) -> bool {
+        meter.name.contains(&self.request.name_contains)
+            && self.line.is_none_or(|line| meter.line == line)
+            && self.silent.as_ref().is_none_or(|silent| silent.contains(&meter.id))
+            && self.request.without.iter().all(|label| places::lacks(&state.registry, meter, label))
+            && self.selector.as_ref().is_none_or(|selector| state.registry.is_selected(meter, selector))
     }
 }
 
@@ -155,30 +195,18 @@ fn search(
     texts: &MeterSearch,
     all: &State,
     visible: &State,
-    request: &api::ListMetersRequest,
+    filter: &Filter,
     limit: usize,
 ) -> Result<api::ListMetersReply, Status> {
-    let token = &request.page_token;
+    let token = &filter.request.page_token;
     let after = if token.is_empty() { None } else { Some(id_of(token).ok_or_else(|| wrong_token(token))?) };
-    let asked = Search { text: &request.search, line: asked_line(visible, request)?, after: after.map(MeterId), limit };
-    let found = texts.find(&all.registry, &visible.registry, &asked, wanted(visible, request)?);
+    let asked = Search { text: &filter.request.search, line: filter.line, after: after.map(MeterId), limit };
+    let found = texts.find(&all.registry, &visible.registry, &asked, |meter: &Meter| filter.admits(visible, meter));
     let meters = found.meters.iter().filter_map(|id| visible.registry.meters.get(id));
     Ok(api::ListMetersReply {
         meters: meters.map(|meter| meter_message(visible, meter)).collect(),
         next_page_token: found.next.map(|meter| format!("#{meter}")).unwrap_or_default(),
-    })
-}
-
-fn asked_line(state: &State, request: &api::ListMetersRequest) -> Result<Option<LineId>, Status> {
-    (!request.line.is_empty()).then(|| Ok(find_line(state, &request.line)?.id)).transpose()
-}
-
-/// Whether a meter fits the selector and the part of a name.
-fn wanted<'a>(state: &'a State, request: &'a api::ListMetersRequest) -> Result<impl Fn(&Meter) -> bool + 'a, Status> {
-    let selector = selector(state, &request.selector)?;
-    Ok(move |meter: &Meter| {
-        let is_selected = selector.as_ref().is_none_or(|selector| state.registry.is_selected(meter, selector));
-        is_selected && meter.name.contains(&request.name_contains)
+        ..Default::default()
     })
 }
 
@@ -235,42 +263,27 @@ fn few_names<'a>(state: &'a State, index: &PlaceIndex, selector: &Selector) -> O
     are_few.then(|| meters.map(|meter| (meter.name.clone(), meter)).collect())
 }
 
-fn sorted(
-    state: &State,
-    index: &PlaceIndex,
-    request: &api::ListMetersRequest,
-    limit: usize,
-) -> Result<api::ListMetersReply, Status> {
-    let (line, selector) = (asked_line(state, request)?, selector(state, &request.selector)?);
-    let selector = selector.unwrap_or_else(|| Selector::from_iter([]));
-    let is_listed = |it: &&Meter| it.name.contains(&request.name_contains) && line.is_none_or(|line| it.line == line);
-    let all = index.selected(&state.registry, &selector).filter(is_listed);
+fn sorted(state: &State, index: &PlaceIndex, filter: &Filter, limit: usize) -> Result<api::ListMetersReply, Status> {
+    let request = &filter.request;
+    let selector = filter.selector.clone().unwrap_or_else(|| Selector::from_iter([]));
+    let all = index.selected(&state.registry, &selector).filter(|meter| filter.admits(state, meter));
     let sort = (&*request.sort, sorted_meters::METER_COLUMNS);
     let (page, next_page_token) = sorted_meters::page(&state.registry, all, sort, (&request.page_token, limit))?;
-    Ok(api::ListMetersReply { meters: page.iter().map(|meter| meter_message(state, meter)).collect(), next_page_token })
+    let meters = page.iter().map(|meter| meter_message(state, meter)).collect();
+    Ok(api::ListMetersReply { meters, next_page_token, ..Default::default() })
 }
 
-fn list(
-    state: &State,
-    index: &PlaceIndex,
-    request: &api::ListMetersRequest,
-    page: Page<'_>,
-) -> Result<api::ListMetersReply, Status> {
-    let line = asked_line(state, request)?;
-    let selector = selector(state, &request.selector)?;
-    let is_selected = |meter: &Meter| selector.as_ref().is_none_or(|s| state.registry.is_selected(meter, s));
-    let show = |name: &str, meter: &Meter| {
-        let is_listed = name.contains(&request.name_contains) && line.is_none_or(|line| meter.line == line);
-        (is_listed && is_selected(meter)).then(|| meter_message(state, meter))
-    };
-    let (meters, next_page_token) = match selector.as_ref().and_then(|selector| few_names(state, index, selector)) {
-        Some(few) => page.take(&few, show),
-        None => {
-            let all = state.registry.meters_by_name(page.start());
-            page.take_from(all.map(|meter| (meter.name.as_str(), meter)), show)
-        }
-    };
-    Ok(api::ListMetersReply { meters, next_page_token })
+fn list(state: &State, index: &PlaceIndex, filter: &Filter, page: Page<'_>) -> api::ListMetersReply {
+    let show = |_: &str, meter: &Meter| filter.admits(state, meter).then(|| meter_message(state, meter));
+    let (meters, next_page_token) =
+        match filter.selector.as_ref().and_then(|selector| few_names(state, index, selector)) {
+            Some(few) => page.take(&few, show),
+            None => {
+                let all = state.registry.meters_by_name(page.start());
+                page.take_from(all.map(|meter| (meter.name.as_str(), meter)), show)
+            }
+        };
+    api::ListMetersReply { meters, next_page_token, ..Default::default() }
 }
 
 #[cfg(test)]
@@ -284,7 +297,8 @@ mod tests {
     fn listed(request: &api::ListMetersRequest) -> Result<(Vec<String>, String), Status> {
         let page = Page::new(request.limit, &request.page_token, &config::Admin::default())?;
         let state = testing::cluster_of_three();
-        let reply = list(&state, &PlaceIndexes::default().of(String::new(), &state.registry), request, page)?;
+        let filter = Filter::new(&state, request.clone(), &[ListedMeter::sample(&state, "m2", 0, "")])?;
+        let reply = list(&state, &PlaceIndexes::default().of(String::new(), &state.registry), &filter, page);
         let names = reply.meters.into_iter().filter_map(|meter| meter.spec).map(|spec| spec.name).collect();
         Ok((names, reply.next_page_token))
     }
@@ -316,6 +330,12 @@ mod tests {
         assert_eq!((names, token.as_str()), (vec!["m1".to_owned()], "m1"));
         let next = api::ListMetersRequest { page_token: token, ..request };
         assert_eq!(listed(&next).expect("the line exists"), (vec!["m2".to_owned()], String::new()));
+    }
+
+    #[test]
+    fn a_list_may_have_only_the_silent_meters() {
+        let request = api::ListMetersRequest { only_silent: true, ..Default::default() };
+        assert_eq!(listed(&request).expect("a list").0, ["m2"]);
     }
 
     #[test]

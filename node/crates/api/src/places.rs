@@ -23,6 +23,8 @@ use super::selection::selector;
 
 /// The most places in one answer. A plant with more on one level needs a level between them.
 const PLACES_MAX: usize = 10_000;
+/// Stands for the labels of all kinds of place.
+const ANY_PLACE: &str = "place";
 
 #[derive(Default)]
 struct Counts {
@@ -35,6 +37,12 @@ struct Counts {
 }
 
 impl Counts {
+    /// Without a name and a selector.
+    fn message(&self) -> api::Place {
+        let Self { meters, silent, silent_since, lines, .. } = *self;
+        api::Place { meters, silent, lines, silent_since, ..Default::default() }
+    }
+
     fn add(&mut self, line: LineId, meters: u32) {
         self.meters += meters;
         self.lines += u32::from(self.last_line.replace(line) != Some(line));
@@ -69,13 +77,29 @@ pub fn within(
         }
     }
     let (meters, silent) = level.values().fold((0, 0), |(meters, silent), at| (meters + at.meters, silent + at.silent));
+    let others = level.get(&None).map(Counts::message);
+    let unplaced = if selector.is_none() && others.is_some() { count_unplaced(registry) } else { 0 };
     let places: Vec<_> = level.into_iter().filter_map(|(name, counts)| Some((name?, counts))).collect();
     if places.len() > PLACES_MAX {
         return Err(coded!(error::PlacesTooMany { most: PLACES_MAX, label }).invalid_argument());
     }
     let mut places: Vec<_> = places.into_iter().map(|(name, at)| place(selector.as_ref(), label, name, &at)).collect();
     places.sort_by(|a, b| NaturalOrder(&a.name).cmp(&NaturalOrder(&b.name)));
-    Ok(api::ListPlacesReply { label: label.to_owned(), places, meters, silent })
+    Ok(api::ListPlacesReply { label: label.to_owned(), places, meters, silent, others, unplaced })
+}
+
+/// The meters that have no place of any kind.
+fn count_unplaced(registry: &Registry) -> u32 {
+    let lines =
+        registry.lines.values().filter(|line| PLACES.iter().all(|place| !line.spec.labels.contains_key(*place)));
+    let unplaced = lines.flat_map(|line| registry.meters_of(line.id)).filter(|meter| lacks(registry, meter, ANY_PLACE));
+    u32::try_from(unplaced.count()).unwrap_or(u32::MAX)
+}
+
+/// Whether neither `meter` nor its line has `label`, which may be [`ANY_PLACE`].
+pub fn lacks(registry: &Registry, meter: &Meter, label: &str) -> bool {
+    let is_absent = |label: &str| registry.label(meter, label).is_none();
+    if label == ANY_PLACE { PLACES.into_iter().all(is_absent) } else { is_absent(label) }
 }
 
 /// The first kind of place below those that `within` names that any of its meters has; empty: there is none.
@@ -115,15 +139,7 @@ fn count<'a>(
 fn place(within: Option<&Selector>, label: &str, name: &str, counts: &Counts) -> api::Place {
     let above = within.into_iter().flat_map(Selector::terms).map(|(name, value)| (name.to_owned(), value.to_owned()));
     let selector: Selector = above.chain([(label.to_owned(), name.to_owned())]).collect();
-    api::Place {
-        name: name.to_owned(),
-        selector: selector.to_string(),
-        meters: counts.meters,
-        silent: counts.silent,
-        lines: counts.lines,
-        silent_since: counts.silent_since,
-        ..Default::default()
-    }
+    api::Place { name: name.to_owned(), selector: selector.to_string(), ..counts.message() }
 }
 
 #[cfg(test)]
@@ -153,6 +169,10 @@ mod tests {
             silent.sort_by(|one, other| one.names().cmp(&other.names()));
             let reply = within(&state, &text, &silent).expect("places");
             assert_eq!((reply.meters as usize, reply.silent), (counted(&text).0, reply.meters));
+            let in_rows: u32 = reply.places.iter().chain(&reply.others).map(|place| place.meters).sum();
+            assert_eq!(in_rows, reply.meters, "every meter has a row");
+            let unplaced = state.registry.all_meters().filter(|meter| lacks(&state.registry, meter, ANY_PLACE)).count();
+            assert_eq!(within(&state, "", &[]).expect("the plant").unplaced as usize, unplaced);
             for place in reply.places {
                 assert_eq!(place.silent, place.meters);
                 assert_eq!((place.meters as usize, place.lines as usize), counted(&place.selector));

@@ -187,7 +187,10 @@ fn backup(status: &api::StatusReply) -> String {
 
 pub fn meters(status: &api::StatusReply) -> String {
     let Some(reading) = &status.reading else { return count(status.meters) };
-    let pushing = format!("{} push: `hearth ledger --from 24h` tells how they are read", count(reading.pushing));
+    let pushing = match reading.all_silent.saturating_sub(reading.silent) {
+        0 => format!("{} push: `hearth ledger --from 24h` tells how they are read", count(reading.pushing)),
+        missed => format!("{} push: {} missed their last slot", count(reading.pushing), count(missed)),
+    };
     match (status.meters.saturating_sub(reading.pushing), reading.pushing) {
         (polled, 0) => polled_meters(&count(polled), reading),
         (0, _) => pushing,

@@ -45,7 +45,7 @@ pub fn status() -> api::StatusReply {
         problems: problems(),
         ledger: Some(api::LedgerStatus { horizon: NOW - 135_000, held_by: 3, marked: 7, ..Default::default() }),
         at: NOW,
-        reading: Some(api::MetersStatus { counts: Some(counts), silent: 16, causes: Vec::new(), pushing: 0 }),
+        reading: Some(api::MetersStatus { counts: Some(counts), silent: 16, ..Default::default() }),
         events: vec![api::Event {
             at: NOW - 6_000,
             text: "node 3 (c) is dead: 33 lines move".to_owned(),
@@ -386,7 +386,15 @@ fn full_status() -> api::StatusReply {
         events: vec![api::Event { at: 7, text: text("it died"), code: text("node-dead"), parameters }],
         state_digest: text("abcd"),
         ledger: Some(api::LedgerStatus { horizon: 1, unaccounted: 2, held_by: 3, error: text("slow"), marked: 4 }),
-        reading: Some(api::MetersStatus { counts: Some(counts), causes: vec![cause], silent: 8, pushing: 9 }),
+        reading: Some(api::MetersStatus {
+            counts: Some(counts),
+            causes: vec![cause.clone()],
+            silent: 8,
+            pushing: 9,
+            all_causes: vec![cause],
+            all_silent: 8,
+            pushing_read: 9,
+        }),
     }
 }
 

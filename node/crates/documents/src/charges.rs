@@ -48,7 +48,7 @@ pub(crate) fn calculation(charge: &Charge, currency: &str, language: Language) -
     let unit =
         if charge.unit == "units" { language.pick(["unit", "单位", "Einh."]) } else { language.unit(&charge.unit) };
     let per_unit = format!("{}{}{unit}", language.unit(currency), if unit.is_empty() { "" } else { "/" });
-    let price = language.quantity(&charge.price, &per_unit);
+    let price = language.money(&charge.price, &per_unit);
     let periods = if charge.fraction.is_empty() {
         language.number(&charge.periods)
     } else {
@@ -57,7 +57,7 @@ pub(crate) fn calculation(charge: &Charge, currency: &str, language: Language) -
     if !charge.pool.is_empty() {
         let [own, all] = [&charge.quantity, &charge.all_quantity].map(|number| language.quantity(number, &charge.unit));
         let part = if periods.is_empty() { periods } else { format!(" × {periods}") };
-        let pool = language.quantity(&charge.pool, currency);
+        let pool = language.money(&charge.pool, currency);
         return format!(
             "{pool} × {own}{part} ÷ {all}\n{} {per_unit}",
             language.approximately(&charge.price, PRICE_DECIMALS)
@@ -67,7 +67,7 @@ pub(crate) fn calculation(charge: &Charge, currency: &str, language: Language) -
     let mut product =
         if unit.is_empty() { price } else { format!("{} × {price}", language.quantity(quantity, &charge.unit)) };
     if !charge.band_amount.is_empty() {
-        let amount = language.quantity(&charge.band_amount, currency);
+        let amount = language.money(&charge.band_amount, currency);
         product = if charge.price == "0" { amount } else { format!("({amount} + {product})") };
     }
     if let Some(term) = &charge.term {
@@ -97,14 +97,14 @@ fn by_temperature(charge: &Charge, term: &TermCharge, currency: &str, language: 
         let per_unit = format!("{}/({}·K)", language.unit(currency), charge.unit);
         format!(
             "{degrees} × {} × {}",
-            language.quantity(&charge.price, &per_unit),
+            language.money(&charge.price, &per_unit),
             language.quantity(&term.quantity, &charge.unit)
         )
     } else {
         format!(
             "{degrees} × {} × {}",
             language.quantity(&charge.price, "%/K"),
-            language.quantity(&term.heat_charge, currency)
+            language.money(&term.heat_charge, currency)
         )
     };
     let limited = ["\nlimited as the price list says", "\n已按价目表封顶", "\nlaut Preisliste begrenzt"];
@@ -118,8 +118,8 @@ fn with_billed(product: String, term: &TermCharge, currency: &str, language: Lan
     let billed = ["less # that were billed for these days", "减去这些日期已计费的 #", "abzüglich schon berechneter #"];
     format!(
         "{product}\n= {}, {}",
-        language.quantity(&term.due, currency),
-        language.fill(billed, &language.quantity(&term.billed, currency))
+        language.money(&term.due, currency),
+        language.fill(billed, &language.money(&term.billed, currency))
     )
 }
 

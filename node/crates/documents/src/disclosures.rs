@@ -57,7 +57,7 @@ impl Writer<'_> {
     }
 
     fn money(self, amount: &str) -> String {
-        self.language.quantity(amount, &self.statement.currency)
+        self.language.money(amount, &self.statement.currency)
     }
 
     fn text(self, name: &str) -> String {

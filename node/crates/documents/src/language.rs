@@ -95,6 +95,12 @@ impl Language {
         if number.is_empty() { String::new() } else { format!("{} {}", self.number(number), self.unit(unit)) }
     }
 
+    /// An amount or a price that was entered as `6.5` is written `6.50`.
+    pub(crate) fn money(self, amount: &str, currency: &str) -> String {
+        let has_one_decimal = amount.split_once('.').is_some_and(|(_, decimals)| decimals.len() == 1);
+        self.quantity(&format!("{amount}{}", if has_one_decimal { "0" } else { "" }), currency)
+    }
+
     /// With at most so many decimals, and `≈` if that has changed it.
     pub(crate) fn approximately(self, number: &str, decimals: u32) -> String {
         match number.parse::<Decimal>().ok().filter(|exact| exact.normalize().scale() > decimals) {

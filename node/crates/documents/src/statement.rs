@@ -55,7 +55,7 @@ pub(crate) fn result(run: &Run, statement: &Statement, language: Language) -> Op
         Ordering::Equal => none,
         Ordering::Greater => debit,
     };
-    Some([language.pick(name).to_owned(), language.quantity(&amount.abs().to_string(), &statement.currency)])
+    Some([language.pick(name).to_owned(), language.money(&amount.abs().to_string(), &statement.currency)])
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -264,7 +264,7 @@ impl Writer<'_> {
     }
 
     fn money(self, amount: &str) -> String {
-        self.language.quantity(amount, &self.statement.currency)
+        self.language.money(amount, &self.statement.currency)
     }
 
     fn building_costs(self) -> Option<Table> {

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
+use protocol::MissReason;
 use roaring::RoaringTreemap;
 
 /// By the id of the source.
@@ -20,14 +21,25 @@ pub struct SourceCoverage {
 }
 
 impl SourceCoverage {
+    /// Why no message of `meter` has been taken `since`.
+    pub fn reason(&self, meter: u64, since: u64) -> MissReason {
+        if self.is_unreadable(meter, since) {
+            MissReason::Unreadable
+        } else if self.is_silent(meter, since) {
+            MissReason::GatewaySilent
+        } else {
+            MissReason::NotHeard
+        }
+    }
+
     /// Whether messages that may be of `meter` were refused `since`, and no gateway that has heard it has delivered others.
-    pub fn is_unreadable(&self, meter: u64, since: u64) -> bool {
+    fn is_unreadable(&self, meter: u64, since: u64) -> bool {
         let has_delivered = |(last, meters): &(u64, RoaringTreemap)| *last >= since && meters.contains(meter);
         self.unreadable.iter().any(|span| span.contains(&since)) && !self.gateways.iter().any(has_delivered)
     }
 
     /// Whether nothing has arrived `since` from any gateway that has heard `meter`; if none has, from any at all.
-    pub fn is_silent(&self, meter: u64, since: u64) -> bool {
+    fn is_silent(&self, meter: u64, since: u64) -> bool {
         let [silent, delivering] =
             [true, false].map(|is_silent| self.gateways.iter().filter(move |(last, _)| (*last < since) == is_silent));
         let hears = |(_, meters): &(u64, RoaringTreemap)| meters.contains(meter);

@@ -120,8 +120,14 @@ fn meters_status(view: &ClusterView<'_>, leader_view: &LeaderViewReply) -> api::
             counts.today_since = counts.today_since.max(of_node.today_since);
         }
     }
-    let causes =
-        silent_meters::causes(state, view.lines_by_host, view.node_replies, &unserved_lines(view, leader_view));
+    let unserved = unserved_lines(view, leader_view);
+    let causes = silent_meters::causes(state, view.lines_by_host, view.node_replies, &unserved);
+    let all_causes = match replies_with_pushing(view, &unserved) {
+        Some(replies) => silent_meters::causes(state, view.lines_by_host, &replies, &unserved),
+        None => causes.clone(),
+    };
+    let all_silent = all_causes.iter().map(|cause| cause.meters).sum();
+    let pushing_read = if view.has_area { 0 } else { leader_view.pushing_read };
     let silent = causes.iter().map(|cause| cause.meters).sum();
     if view.has_area {
         counts = api::MeterCounts::default();
@@ -129,13 +135,21 @@ fn meters_status(view: &ClusterView<'_>, leader_view: &LeaderViewReply) -> api::
     counts.silent = silent;
     let of_sources = state.registry.sources().flat_map(|source| state.registry.meters_of(source.id));
     let pushing = of_sources.filter(|meter| !state.registry.is_read_by_hand(meter)).count() as u64;
-    api::MetersStatus { counts: Some(counts), causes, silent, pushing }
+    api::MetersStatus { counts: Some(counts), causes, silent, pushing, all_causes, all_silent, pushing_read }
 }
 
-/// All silent meters that are known one by one.
+/// The nodes' replies, and one for the silent meters that push; `None` where there are no such meters.
+fn replies_with_pushing(view: &ClusterView<'_>, unserved: &[UnservedLine]) -> Option<Vec<NodeReply>> {
+    let pushing = silent_meters::pushing::reply(&view.applied.state, &view.leader_view?.pushing_missed, unserved)?;
+    Some(view.node_replies.iter().cloned().chain([pushing]).collect())
+}
+
+/// All silent meters that are known one by one, polled or not.
 pub fn silent_meters(view: &ClusterView<'_>) -> Vec<silent_meters::ListedMeter> {
     let unserved = view.leader_view.map(|leader_view| unserved_lines(view, leader_view)).unwrap_or_default();
-    silent_meters::list(&view.applied.state, view.lines_by_host, view.node_replies, &unserved)
+    let replies = replies_with_pushing(view, &unserved);
+    let replies = replies.as_deref().unwrap_or(view.node_replies);
+    silent_meters::list(&view.applied.state, view.lines_by_host, replies, &unserved)
 }
 
 /// Lines that have had no living owner for longer than [`UNSERVED_AFTER`].

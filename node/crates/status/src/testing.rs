@@ -163,6 +163,8 @@ pub fn leader_view() -> LeaderViewReply {
         information_failure: None,
         outlets: Default::default(),
         shared_ids: Vec::new(),
+        pushing_missed: Vec::new(),
+        pushing_read: 0,
     }
 }
 

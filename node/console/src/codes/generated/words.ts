@@ -97,18 +97,18 @@ export const LEVEL_NAMES: Words = {
 };
 
 export const MISSED: Words = {
-  "database-rollback": ["database-rollback", "数据库曾回退", "Datenbank zurückgesprungen"],
+  "database-rollback": ["database went back", "数据库曾回退", "Datenbank zurückgesprungen"],
   "disabled": ["disabled", "热表已停用", "Zähler deaktiviert"],
-  "duty-ended": ["duty-ended", "抄表任务已结束", "Ableseauftrag beendet"],
-  "line-down": ["line-down", "线路不通", "Linie ausgefallen"],
-  "no-time": ["no-time", "线路来不及抄读", "Linie überlastet"],
-  "node-lost": ["node-lost", "节点失联", "Knoten verloren"],
-  "node-stalled": ["node-stalled", "节点停顿", "Knoten stockte"],
-  "not-read": ["not-read", "未抄读", "nicht abgelesen"],
+  "duty-ended": ["no longer due", "抄表任务已结束", "Ableseauftrag beendet"],
+  "line-down": ["line down", "线路不通", "Linie ausgefallen"],
+  "no-time": ["line overloaded", "线路来不及抄读", "Linie überlastet"],
+  "node-lost": ["node lost", "节点失联", "Knoten verloren"],
+  "node-stalled": ["node stalled", "节点停顿", "Knoten stockte"],
+  "not-read": ["not read", "未抄读", "nicht abgelesen"],
   "rescheduled": ["rescheduled", "抄表计划已变更", "Zeitplan geändert"],
-  "spool-damaged": ["spool-damaged", "节点缓存损坏", "Puffer beschädigt"],
-  "spool-pressure": ["spool-pressure", "节点缓存将满", "Puffer fast voll"],
-  "unaccounted": ["unaccounted", "没有记录", "kein Eintrag"],
+  "spool-damaged": ["spool damaged", "节点缓存损坏", "Puffer beschädigt"],
+  "spool-pressure": ["spool nearly full", "节点缓存将满", "Puffer fast voll"],
+  "unaccounted": ["no record", "没有记录", "kein Eintrag"],
 };
 
 export const READING_KINDS: Words = {

@@ -4,6 +4,7 @@ mod comparison;
 mod findings;
 mod now;
 mod progress;
+mod round;
 mod settings;
 mod work_list;
 
@@ -50,6 +51,7 @@ impl Heat for Admin {
         acknowledge_finding(api::AcknowledgeFindingRequest) -> api::Finding = acknowledge_open_finding;
         record_visit(api::RecordVisitRequest) -> api::Finding = add_visit;
         export_findings(api::ExportFindingsRequest) -> Self::ExportFindingsStream = start_work_list;
+        get_round(api::GetRoundRequest) -> api::Round = round;
     }
 }
 

@@ -13,7 +13,7 @@ use client::time::Zone;
 use client::{bom, json};
 use protocol::api::admin as api;
 
-use self::text::{finding_text, findings_table};
+use self::text::{finding_text, findings_table, round_text};
 use super::billing::args;
 use super::completion;
 use super::heat::warn_if_behind;
@@ -27,6 +27,7 @@ Examples:
   hearth finding show 12                                     # its evidence, and what to check on site
   hearth finding acknowledge 12 --note \"Li goes on Monday\"
   hearth finding visit 12 confirmed --note \"strainer cleaned\"
+  hearth finding round 12 15 --meter flat-402                # one list by building, for a technician
   hearth finding export work.xlsx --language zh              # the work list";
 
 #[derive(Debug, Subcommand)]
@@ -68,6 +69,15 @@ pub enum Command {
     },
     /// Write findings to a file, as a work list
     Export(Export),
+    /// List chosen findings and meters by building, with what a technician needs on site
+    Round {
+        /// As `hearth finding list` shows them
+        #[arg(required_unless_present = "meters")]
+        numbers: Vec<u64>,
+        /// A meter to visit, such as one that was not read; may be repeated
+        #[arg(long = "meter", value_name = "METER", add = completion::meters())]
+        meters: Vec<String>,
+    },
 }
 
 #[derive(Debug, clap::Args)]
@@ -143,6 +153,11 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             out.show(|| json::message(&finding), || findings_table(std::slice::from_ref(&finding), out.is_wide()))
         }
         Command::Export(args) => export(args, session).await,
+        Command::Round { numbers, meters } => {
+            let request = api::GetRoundRequest { findings: numbers, meters };
+            let round = session.heat().get_round(request).await.map_err(Failure::of_read)?.into_inner();
+            out.show(|| json::message(&round), || round_text(&round))
+        }
     }
 }
 

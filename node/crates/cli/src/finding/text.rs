@@ -36,6 +36,32 @@ pub(super) fn findings_table(findings: &[api::Finding], is_wide: bool) -> String
     sparse_table(header, &numbers, &optional, findings.iter().map(cells))
 }
 
+pub(super) fn round_text(round: &api::Round) -> String {
+    let building_text = |building: &api::RoundBuilding| {
+        let title = if building.path.is_empty() { "without a place" } else { &building.path };
+        format!("{title}\n\n{}", Vec::from_iter(building.stops.iter().map(stop_text)).join("\n\n"))
+    };
+    Vec::from_iter(round.buildings.iter().map(building_text)).join("\n\n")
+}
+
+fn stop_text(stop: &api::RoundStop) -> String {
+    let home = ["unit", "household"].into_iter().filter_map(|label| stop.labels.get(label).cloned());
+    let mut facts = vec![
+        ("meter", format!("{} on line {}", stop.meter, stop.line)),
+        ("serial", stop.serial_number.clone()),
+        ("home", Vec::from_iter(home).join(" / ")),
+        ("resident", stop.resident.clone()),
+        ("address", stop.postal_address.replace('\n', ", ")),
+    ];
+    for finding in &stop.findings {
+        facts.extend([("finding", finding.what.clone()), ("to check", finding.check.clone())]);
+    }
+    if let Some(silent) = &stop.silent {
+        facts.extend([("not read", silent.reason.clone()), ("to check", stop.check.clone())]);
+    }
+    fields(&facts)
+}
+
 pub(super) fn finding_text(finding: &api::Finding, zone: &Zone) -> String {
     let time = |at: u64| with_unit(&minute(at, zone), zone.name());
     let alarm = finding.alarm.as_ref();

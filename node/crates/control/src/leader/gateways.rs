@@ -39,8 +39,9 @@ pub async fn run(cluster: Cluster, leader_status: LeaderStatus, every: Duration,
             let now = cluster_now().0;
             ask_reach(&cluster, &mut known).await;
             known.gateways.retain(|(line, _), _| state.registry.listener(*line).is_some());
-            let found = faults.find(&state, &known, leader_status.recent_slots(), now);
-            leader_status.set_reception(coverage(&state, &known, since), found);
+            let coverage = coverage(&state, &known, since);
+            let found = faults.find(&state, &known, &leader_status, &coverage, now);
+            leader_status.set_reception(coverage, found);
             for change in (Watch { state: &state, known: &known, since, now }).changes() {
                 if let Err(error) = cluster.propose(Entry::ChangeRadio { change }).await {
                     return tracing::debug!(%error, "the state of gateways is not recorded: it is tried again");

@@ -4,11 +4,12 @@ use std::collections::BTreeMap;
 
 use intake::reach::{GatewayKey, GatewayReach, Reach};
 use ledger::{GatewayCoverage, SourceCoverage};
-use protocol::api::peer::{GatewayReport, UnreadMeters};
+use protocol::MissReason;
+use protocol::api::peer::{GatewayReport, MissedMeters, UnreadMeters};
 use protocol::meter::{LineId, MeterId};
 use raft_store::state::State;
 use roaring::RoaringTreemap;
-use status::leader_status::{RecentSlots, ReceptionFaults};
+use status::leader_status::{LeaderStatus, RecentSlots, ReceptionFaults};
 
 /// Single telegrams are lost all the time, so a meter counts only once it has been unread for this long, ms.
 const UNREAD_FOR_MS: u64 = 24 * 3_600_000;
@@ -36,13 +37,26 @@ pub(super) struct FaultFinder {
 }
 
 impl FaultFinder {
-    pub(super) fn find(&mut self, state: &State, known: &Reach, slots: &RecentSlots, now: u64) -> ReceptionFaults {
+    pub(super) fn find(
+        &mut self,
+        state: &State,
+        known: &Reach,
+        leader: &LeaderStatus,
+        coverage: &GatewayCoverage,
+        now: u64,
+    ) -> ReceptionFaults {
+        let slots = leader.recent_slots();
+        let pushing = state.registry.sources().flat_map(|source| state.registry.meters_of(source.id));
+        let last = slots.last_of(&pushing.filter(|meter| meter.enabled).map(|meter| meter.id.0).collect());
+        let missed = |(since, meters)| missed_by_reason(state, leader, coverage, since, &meters);
         slots.update_unread(&mut self.unread, now.saturating_sub(UNREAD_FOR_MS));
         let faulty = known.gateways.iter().filter_map(|(gateway, reach)| fault(state, gateway, reach, now));
         ReceptionFaults {
             unread: self.unread_behind_delivering_gateways(state, known),
             unreadable_meters: unreadable_meters(state, known, slots),
             faulty_gateways: faulty.take(FAULTY_GATEWAYS_MAX).collect(),
+            read: last.read.len(),
+            missed: last.missed_since.into_iter().flat_map(missed).collect(),
         }
     }
 
@@ -53,6 +67,32 @@ impl FaultFinder {
         let own = silent.fold(self.unread.clone(), |left, reach| left - &reach.meters);
         count_by_source(state, &own)
     }
+}
+
+/// `meters` have missed all their slots `since`. A message that was refused in that time says more than the silence around it.
+fn missed_by_reason(
+    state: &State,
+    leader: &LeaderStatus,
+    coverage: &GatewayCoverage,
+    since: u64,
+    meters: &RoaringTreemap,
+) -> Vec<MissedMeters> {
+    let refusals = leader.refusals(meters);
+    let mut by_reason = BTreeMap::<&str, RoaringTreemap>::new();
+    for meter in meters {
+        let gateways = state.registry.meter(MeterId(meter)).and_then(|meter| coverage.get(&meter.line.0));
+        let reason = match refusals.get(&meter).filter(|refusal| refusal.slot >= since) {
+            Some(refusal) => refusal.reason.as_str(),
+            None => gateways.map_or(MissReason::NotHeard, |gateways| gateways.reason(meter, since)).name(),
+        };
+        by_reason.entry(reason).or_default().insert(meter);
+    }
+    let message = |(reason, ids): (&str, RoaringTreemap)| {
+        let mut meters = Vec::with_capacity(ids.serialized_size());
+        ids.serialize_into(&mut meters).ok()?;
+        Some(MissedMeters { meters, reason: reason.to_owned(), since })
+    };
+    by_reason.into_iter().filter_map(message).collect()
 }
 
 /// A node does not know whether another one reads a meter, or whether a key has opened its kept telegrams. The slots tell.

@@ -221,14 +221,13 @@ fn missed_row(row: &Row, limits: &SweepLimits, now: &Value) -> Option<NamedRow> 
 
 /// Nobody asks a meter that pushes, so its line's owner has no part in its slots.
 fn unheard(meter: u64, source: u64, begin: u64, limits: &SweepLimits) -> (MissReason, &'static str) {
-    let coverage = limits.gateways.get(&source);
-    if coverage.is_some_and(|gateways| gateways.is_unreadable(meter, begin)) {
-        return (MissReason::Unreadable, "its source has delivered messages that were refused: see `hearth line show`");
-    }
-    if coverage.is_some_and(|gateways| gateways.is_silent(meter, begin)) {
-        return (MissReason::GatewaySilent, "nothing has arrived from its gateways since the slot began");
-    }
-    (MissReason::NotHeard, "no message of the meter has arrived")
+    let reason = limits.gateways.get(&source).map_or(MissReason::NotHeard, |gateways| gateways.reason(meter, begin));
+    let detail = match reason {
+        MissReason::Unreadable => "its source has delivered messages that were refused: see `hearth line show`",
+        MissReason::GatewaySilent => "nothing has arrived from its gateways since the slot began",
+        _ => "no message of the meter has arrived",
+    };
+    (reason, detail)
 }
 
 /// Why nobody accounted for a slot from `begin` to `end`, as far as that can be told, with a detail.

@@ -26,6 +26,22 @@ impl Reader {
         self.connection.run(async |session| places(session, &list(meters)).await).await
     }
 
+    /// The identity in the last reading of each of `meters` that has one.
+    pub async fn reported_identities(&self, meters: &BTreeSet<u64>) -> Result<BTreeMap<u64, String>, DatabaseError> {
+        if meters.is_empty() {
+            return Ok(BTreeMap::new());
+        }
+        let sql = format!(
+            "SELECT l.meter_id, r.identity FROM reading_latest l \
+             STRAIGHT_JOIN reading r ON r.meter_id = l.meter_id AND r.slot = l.slot AND r.kind = l.kind \
+             WHERE l.meter_id IN ({}) AND r.identity <> ''",
+            list(meters)
+        );
+        let identity = |row: &Row| cell::<u64>(row, "meter_id").zip(cell::<String>(row, "identity"));
+        let found = self.connection.run(async |session| session.select(&sql, Vec::new(), identity).await).await?;
+        Ok(found.into_iter().collect())
+    }
+
     /// The meters whose last reading has `part` in its identity, in any case.
     pub async fn meters_reporting(&self, part: &str) -> Result<Vec<u64>, DatabaseError> {
         let sql = "SELECT l.meter_id FROM reading_latest l \

@@ -8,7 +8,7 @@ mod commit_watchers;
 pub mod recent_slots;
 mod slot_outcomes;
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, HashMap, VecDeque};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use base::clock::cluster_now;
@@ -20,13 +20,14 @@ use protocol::api::admin::{
     AlarmChannel, DatabaseStatus, Event, FleetStatus, LedgerStatus, OutletProgress, RetentionStatus,
 };
 use protocol::api::peer::{
-    GatewayReport, LeaderViewReply, MailFailure, RecentSlotsReply, SharedId, SpoolRecord, UnreadMeters,
+    GatewayReport, LeaderViewReply, MailFailure, MissedMeters, RecentSlotsReply, SharedId, SpoolRecord, UnreadMeters,
 };
 use protocol::codes::Coded;
 use protocol::meter::MeterId;
 use raft_store::state::State;
 pub use recent_slots::RecentSlots;
 use roaring::RoaringTreemap;
+pub use slot_outcomes::Refusal;
 use slot_outcomes::SlotOutcomes;
 
 /// Events kept for the status.
@@ -69,6 +70,8 @@ pub struct ReceptionFaults {
     pub unread: Vec<UnreadMeters>,
     pub unreadable_meters: Vec<UnreadMeters>,
     pub faulty_gateways: Vec<GatewayReport>,
+    pub missed: Vec<MissedMeters>,
+    pub read: u64,
 }
 
 /// A failure that follows another one keeps its beginning.
@@ -207,6 +210,12 @@ impl LeaderStatus {
         self.watchers.committed(records);
     }
 
+    /// Of those of `meters` that push, and have sent a message that gave no reading.
+    pub fn refusals(&self, meters: &RoaringTreemap) -> HashMap<u64, Refusal> {
+        let outcomes = self.slot_outcomes.lock().unwrap_or_else(PoisonError::into_inner);
+        meters.iter().filter_map(|meter| Some((meter, outcomes.refusals.get(&meter)?.clone()))).collect()
+    }
+
     /// Watches what is committed from now on, of one meter or of all.
     pub fn watch_commits(&self, meter: Option<MeterId>) -> CommitWatcher {
         self.watchers.watch(meter)
@@ -225,6 +234,8 @@ impl LeaderAnswers for LeaderStatus {
             unread: self.with(|status| status.reception_faults.unread.clone()),
             unreadable_meters: self.with(|status| status.reception_faults.unreadable_meters.clone()),
             faulty_gateways: self.with(|status| status.reception_faults.faulty_gateways.clone()),
+            pushing_missed: self.with(|status| status.reception_faults.missed.clone()),
+            pushing_read: self.with(|status| status.reception_faults.read),
             outbox_failure: self.with(|status| status.outbox_failure.clone()),
             information_failure: self.with(|status| status.information_failure.clone()),
             shared_ids: self.with(|status| status.shared_ids.clone()),

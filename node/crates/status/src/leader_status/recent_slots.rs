@@ -50,6 +50,41 @@ struct SlotTable {
     slots: BTreeMap<u64, SlotMeters>,
     /// Everything since this moment is known; 0: nothing is.
     known_since: u64,
+    /// What the slots that are too old to be kept have left: a meter may be due only once a month.
+    earlier: LastSlots,
+}
+
+/// Meters by how their last slot ended.
+#[derive(Debug, Clone, Default)]
+pub struct LastSlots {
+    pub read: RoaringTreemap,
+    /// By the beginning of the first slot that they have missed in a row.
+    pub missed_since: BTreeMap<u64, RoaringTreemap>,
+    /// The union of `missed_since`.
+    missed: RoaringTreemap,
+}
+
+impl LastSlots {
+    /// Goes on to the slot at `begin`.
+    fn add(&mut self, begin: u64, slot: &SlotMeters) {
+        for read in [&slot.on_time, &slot.late, &slot.backfilled] {
+            if !self.missed.is_disjoint(read) {
+                // An old reading that arrives now ends no later gap.
+                for (_, missed) in self.missed_since.range_mut(..=begin) {
+                    self.missed -= &*missed & read;
+                    *missed -= read;
+                }
+                self.missed_since.retain(|_, missed| !missed.is_empty());
+            }
+            self.read |= read;
+        }
+        let first_missed = &slot.missed - &self.missed;
+        if !first_missed.is_empty() {
+            self.missed |= &first_missed;
+            *self.missed_since.entry(begin).or_default() |= first_missed;
+        }
+        self.read -= &self.missed;
+    }
 }
 
 /// The meters that were due at one moment, by what became of it.
@@ -73,7 +108,7 @@ impl RecentSlots {
 
     /// A new leader knows nothing of the time before `now`.
     pub fn begin(&self, now: u64) {
-        self.with(|table| *table = SlotTable { slots: BTreeMap::new(), known_since: now });
+        self.with(|table| *table = SlotTable { known_since: now, ..SlotTable::default() });
     }
 
     /// Adds what became of slots. The same may come again, and in any order: a reading replaces a mark, never the other way
@@ -81,9 +116,12 @@ impl RecentSlots {
     pub fn add(&self, ended: impl Iterator<Item = EndedSlot>, now: u64) {
         let first = first_quarter(now);
         self.with(|table| {
-            table.slots = table.slots.split_off(&first);
-            for EndedSlot { meter, slot, outcome } in ended.filter(|ended| ended.slot >= first) {
+            for EndedSlot { meter, slot, outcome } in ended {
                 table.slots.entry(slot).or_default().set(meter, outcome);
+            }
+            let kept = table.slots.split_off(&first);
+            for (begin, slot) in std::mem::replace(&mut table.slots, kept) {
+                table.earlier.add(begin, &slot);
             }
         });
     }
@@ -107,6 +145,21 @@ impl RecentSlots {
                 }
             }
         });
+    }
+
+    /// How the last slot of each of `meters` ended, as far as this leader knows one.
+    pub fn last_of(&self, meters: &RoaringTreemap) -> LastSlots {
+        self.with(|table| {
+            let mut last = table.earlier.clone();
+            for (begin, slot) in &table.slots {
+                last.add(*begin, &slot.of(meters));
+            }
+            last.read &= meters;
+            last.missed &= meters;
+            last.missed_since.values_mut().for_each(|missed| *missed &= meters);
+            last.missed_since.retain(|_, missed| !missed.is_empty());
+            last
+        })
     }
 
     /// When the first quarter begins, and the counts of each set of meters; `None` is all meters.
@@ -142,6 +195,15 @@ impl SlotTable {
 }
 
 impl SlotMeters {
+    fn of(&self, meters: &RoaringTreemap) -> Self {
+        Self {
+            on_time: &self.on_time & meters,
+            late: &self.late & meters,
+            backfilled: &self.backfilled & meters,
+            missed: &self.missed & meters,
+        }
+    }
+
     fn set(&mut self, meter: u64, outcome: Outcome) {
         if outcome == Outcome::Missed {
             if ![&self.on_time, &self.late, &self.backfilled].iter().any(|read| read.contains(meter)) {
@@ -230,6 +292,28 @@ mod tests {
         let mut unread = [4, 5].into();
         recent.update_unread(&mut unread, new);
         assert_eq!(unread, [1, 4].into());
+    }
+
+    #[test]
+    fn the_last_slot_of_a_meter_counts_however_long_ago_it_began() {
+        use Outcome::{Late, Missed, OnTime};
+        let month_ago = QUARTER - 30 * 24 * 3_600_000;
+        let before = QUARTER - QUARTER_MS;
+        let recent = slots(&[
+            (1, month_ago, Missed),
+            (2, month_ago, Missed),
+            (2, QUARTER, Late),
+            (3, month_ago, OnTime),
+            (4, month_ago, OnTime),
+            (4, before, Missed),
+            (4, QUARTER, Missed),
+            (5, QUARTER, Missed),
+        ]);
+        let older_reading = EndedSlot { meter: 1, slot: month_ago - QUARTER_MS, outcome: Late };
+        recent.add([older_reading].into_iter(), NOW);
+        let last = recent.last_of(&[1, 2, 3, 4].into());
+        assert_eq!(last.read, [2, 3].into());
+        assert_eq!(last.missed_since, [(month_ago, [1].into()), (before, [4].into())].into());
     }
 
     #[test]

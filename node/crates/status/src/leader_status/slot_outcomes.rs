@@ -16,6 +16,16 @@ pub(super) struct SlotOutcomes {
     timetables: Timetables,
     /// Those of the last batch: the next one mostly needs the same.
     used: Vec<Arc<Timetable>>,
+    /// By the id of a meter that pushes.
+    pub(super) refusals: HashMap<u64, Refusal>,
+}
+
+/// The newest message of a meter that gave no reading.
+#[derive(Debug, Clone)]
+pub struct Refusal {
+    /// When its slot began, Unix ms.
+    pub slot: u64,
+    pub reason: String,
 }
 
 impl SlotOutcomes {
@@ -28,7 +38,15 @@ impl SlotOutcomes {
         let ended = scheduled.filter_map(|record| {
             let SpoolRecord { meter, slot, at, .. } = *record;
             let outcome = match record.content.as_ref()? {
-                Content::Miss(_) => Outcome::Missed,
+                Content::Miss(miss) => {
+                    let of = state.registry.meter(MeterId(meter));
+                    if of.is_some_and(|of| state.registry.listener(of.line).is_some())
+                        && self.refusals.get(&meter).is_none_or(|known| known.slot <= slot)
+                    {
+                        self.refusals.insert(meter, Refusal { slot, reason: miss.reason.clone() });
+                    }
+                    Outcome::Missed
+                }
                 Content::Reading(reading) if Quality(reading.quality).has(Quality::BACKFILLED) => Outcome::Backfilled,
                 Content::Reading(_) => {
                     // A meter that was removed, or has another schedule by now, was read as well as it could be.

@@ -10,6 +10,7 @@
 
 mod advice;
 mod listed;
+pub mod pushing;
 pub mod since;
 #[cfg(test)]
 mod tests;

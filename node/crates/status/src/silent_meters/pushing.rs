@@ -1,0 +1,28 @@
+//! Meters that push, and whose last slot was missed. Nobody asks them, so only the leader knows them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use protocol::api::peer::{ConditionsReply, HeldLine, MissedMeters, SilentMeter};
+use protocol::meter::{LineId, MeterId, NodeId};
+use raft_store::state::State;
+use roaring::RoaringTreemap;
+
+use super::{NodeReply, UnservedLine};
+
+/// Those of `missed` that `state` has, as if a node had replied with them; `None` if there are none. The meters of `unserved` lines
+/// are silent anyway.
+pub fn reply(state: &State, missed: &[MissedMeters], unserved: &[UnservedLine]) -> Option<NodeReply> {
+    let unserved: BTreeSet<_> = unserved.iter().map(|unserved| unserved.line).collect();
+    let mut by_line = BTreeMap::<LineId, Vec<SilentMeter>>::new();
+    for MissedMeters { meters, reason, since } in missed {
+        let ids = RoaringTreemap::deserialize_from(meters.as_slice()).unwrap_or_default();
+        let meters = ids.iter().filter_map(|id| state.registry.meter(MeterId(id)));
+        for meter in meters.filter(|meter| meter.enabled && !unserved.contains(&meter.line)) {
+            let silent = SilentMeter { meter: meter.id.0, reason: reason.clone(), since: *since };
+            by_line.entry(meter.line).or_default().push(silent);
+        }
+    }
+    let held = |(line, meters): (LineId, _)| HeldLine { line: line.0, meters, ..HeldLine::default() };
+    let reply = ConditionsReply { lines: by_line.into_iter().map(held).collect(), ..ConditionsReply::default() };
+    (!reply.lines.is_empty()).then_some(NodeReply { node: NodeId(0), reads_nothing: false, reply: Ok(reply) })
+}
