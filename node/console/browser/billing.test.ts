@@ -50,12 +50,12 @@ test("a history, households and a tariff are entered; a file with an error store
   await reads(page, "main", "4 households to store");
   await press(page, "Import…");
   await answer(page);
-  await press(page, "Households", ".billing-tabs");
+  await press(page, "Residents", ".pages");
   await press(page, "Move in…", "tbody tr:first-child");
   await answer(page, { day: "2024-11-16", account: "B1-101", name: "Li Wei" });
   await reads(page, "tbody", "until 15 Nov 2024");
 
-  await press(page, "Tariffs", ".billing-tabs");
+  await press(page, "Tariffs and costs", ".pages");
   await press(page, "Add a tariff…");
   await send(page, { name: "Standard", currency: "EUR", from: "2024-01-01", last: "30 Nov 2024", heatPrice: "0,1,0" });
   await reads(page, "dialog [role=alert]", '"0,1,0" is not clear as a number: write it like 1,234.56');
@@ -70,7 +70,7 @@ test("an operator drafts a run and settles its held rows, and may not issue it",
   await page.setViewport({ width: 1280, height: 900 });
   await press(page, "Draft a run…");
   await answer(page, { first: "2024-11-01", last: "2024-11-30", selector: "building=Alder House" });
-  await reads(page, ".billing-tabs", "Review, 2");
+  await reads(page, ".billing-tabs", "Review (2)");
   await reads(page, ".billing-to-do", "2 rows are held.");
   await press(page, "Start the review");
   await reads(page, ".billing-row.held", "The register jumped");
@@ -85,7 +85,7 @@ test("an operator drafts a run and settles its held rows, and may not issue it",
   await reads(page, ".billing-meter h2", "line-001-m003");
   await press(page, "Record an exchange…");
   await answer(page, { time: "2024-11-15T12:00", value: "3435", firstValue: "700,000", reason: "work order 17" });
-  await reads(page, ".billing-tabs", "Review, 1");
+  await reads(page, ".billing-tabs", "Review (1)");
   await reads(page, ".billing-meter h2", "line-001-m002");
   await press(page, "Give an amount…");
   await answer(page, { amount: "0.7", unit: "MWh", reason: "agreed with the tenant" });
@@ -106,7 +106,7 @@ test("the reviewed run is issued, and a corrected reading gives a correction wit
   await press(page, "Close", "dialog");
 
   await press(page, "Statements", ".billing-tabs");
-  await page.locator(".billing-find").fill("A1-202");
+  await page.locator(".list-find").fill("A1-202");
   await page.waitForFunction(() => document.querySelectorAll("tbody tr").length === 1);
   await click(page, "tbody .billing-last");
   await reads(page, ".billing-statement", "1,200 kWh × 0.10");
@@ -124,7 +124,7 @@ test("the reviewed run is issued, and a corrected reading gives a correction wit
   await press(page, "Run 1", ".crumbs");
   await press(page, "Draft a correction…");
   await answer(page);
-  await reads(page, ".billing-tabs", "Differences, 1");
+  await reads(page, ".billing-tabs", "Differences (1)");
   await reads(page, "tbody", "+3.00+30 kWh");
   await press(page, "Issue…");
   await answer(page);
@@ -169,18 +169,18 @@ test("a building's costs are entered and shared, and a failed meter gets the mea
   await isUsable(page);
   await press(page, "Cancel", "dialog");
 
-  await press(page, "Tariffs", ".billing-tabs");
+  await press(page, "Tariffs and costs", ".pages");
   await press(page, "Add a tariff…");
   await fill(page, "dialog", { name: "Shared", currency: "EUR", from: "2024-11-01", selector: "building=Alder House", allocation: "germany" });
   await answer(page, { heating_use_percent: "60", hotWater: "none" });
   await reads(page, "tbody", "Germany's rules");
 
-  await press(page, "Runs", ".billing-tabs");
+  await press(page, "Runs", ".pages");
   await press(page, "Draft a run…");
   await answer(page, { first: "2024-11-01", last: "2024-11-30", selector: "building=Alder House" });
   await reads(page, ".billing-totals", "1,000.00 EUR");
   await press(page, "Statements", ".billing-tabs");
-  await page.locator(".billing-find").fill("A1-202");
+  await page.locator(".list-find").fill("A1-202");
   await page.waitForFunction(() => document.querySelectorAll("tbody tr").length === 1);
   await click(page, "tbody .billing-last");
   await reads(page, ".billing-statement", "600.00 × 1,230 kWh ÷ 3,130 kWh");

@@ -73,7 +73,7 @@ describe.each(HOUSES)("at $width px", ({ width, building, line, code }) => {
     await answer(page, { account: `${code}-7004`, name: "Li Wei", area: "110" });
     await reads(page, "main", "Nothing was found.");
 
-    await press(page, "Tariffs", ".billing-tabs");
+    await press(page, "Tariffs and costs", ".pages");
     await press(page, "Add a tariff…");
     await fill(page, "dialog", { name: code, currency: "euro", from: "2024-01-01", heatPrice: "0.10", "at-region": "north", "at-building": building });
     await reads(page, ".place-picked", `${building} · 4 meters`);
@@ -84,7 +84,7 @@ describe.each(HOUSES)("at $width px", ({ width, building, line, code }) => {
     await answer(page, { currency: "EUR" });
     await reads(page, "tbody", `${building}selects 4 homes`);
 
-    await press(page, "Households", ".billing-tabs");
+    await press(page, "Residents", ".pages");
     await press(page, "Set a household…");
     await fill(page, "dialog", { at: building });
     await press(page, building, ".place-search");
@@ -169,7 +169,7 @@ test("the cluster sorts by every heading of billing", async () => {
   const page = await logIn("/billing?tab=advances", 1440);
   await press(page, "Add an advance…");
   await answer(page, { account: "A-7001", day: "2024-12-01", amount: "30", currency: "EUR" });
-  await press(page, "Costs", ".billing-tabs");
+  await press(page, "Tariffs and costs", ".pages");
   await press(page, "Add a cost…");
   await fill(page, "dialog", { at: "Alder" });
   await press(page, "Alder House", ".place-search");
@@ -177,8 +177,10 @@ test("the cluster sorts by every heading of billing", async () => {
   const lists = ["households", "accounts", "costs", "advances", "mail&mailing=2"].map((tab) => `?tab=${tab}`);
   for (const list of [...lists, ...["statements", "rows", "balance"].map((show) => `/2?show=${show}`)]) {
     await page.goto(`${visitor.demo.address}/billing${list}`);
-    await page.waitForSelector(".sort:not([inert] *)");
-    for (const heading of await page.$$(".sort")) {
+    // The tariffs below the costs come whole, and are sorted by the page.
+    const headings = ".sort:not([inert] *, .billing-second *)";
+    await page.waitForSelector(headings);
+    for (const heading of await page.$$(headings)) {
       const asked = page.waitForResponse((response) => /\/List/.test(response.url()) && response.request().method() === "POST");
       await heading.evaluate((button) => (button as HTMLElement).click());
       expect((await asked).headers()["grpc-message"], page.url()).toBeUndefined();
@@ -212,6 +214,7 @@ test("an issued run says that it is out of date, and the next one carries that o
   await press(page, "Billing", ".crumbs");
   await reads(page, "tbody", "Out of date: 1 statement");
 
+  await press(page, "Residents", ".pages");
   await press(page, "Devices", ".billing-tabs");
   await press(page, "Change…", 'tr:has(a[href$="line-002-m001"])');
   await send(page, { due_date: "31.12.", reason: "as its label says" });
@@ -220,10 +223,10 @@ test("an issued run says that it is out of date, and the next one carries that o
   await reads(page, 'tr:has(a[href$="line-002-m001"])', "hall");
   await looksRight(page);
 
-  await press(page, "Tariffs", ".billing-tabs");
+  await press(page, "Tariffs and costs", ".pages");
   await press(page, "New prices…", "tbody tr:nth-child(2)");
   await answer(page, { from: "2024-12-01", heatPrice: "10" });
-  await press(page, "Runs", ".billing-tabs");
+  await press(page, "Runs", ".pages");
   await draft(page, "Birch Court", { first: "2024-12-01", last: "2024-12-02" });
   await reads(page, ".billing-doubts", "Tariff B charges 10 EUR per kWh, after 0.1. 4 statements");
   await reads(page, ".billing-to-do", "1 statement carries a difference");

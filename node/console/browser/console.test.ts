@@ -8,7 +8,7 @@ const visitor = visits();
 test("somebody logs in, sees the day and a line, and logs out", async () => {
   const page = await visitor.logIn("/");
   await shows(page, "12 meters were read");
-  await shows(page, "Nothing needs anybody now");
+  await shows(page, "Nothing needs attention");
   await page.keyboard.press("g");
   await page.keyboard.press("l");
   await page.waitForSelector("tbody tr:nth-child(3)");
@@ -27,7 +27,7 @@ test("a login that has ended leads back to the page it was on", async () => {
   expect(page.url()).toBe(`${visitor.demo.address}/nodes?x=1`);
 });
 
-const PAGES = "today heat findings missing plant meters/line-001-m001 lines setup?line=line-001 billing alarms nodes commands import profiles reports schedules users audit settings";
+const PAGES = "today findings findings/round missing plant meters meters/line-001-m001 lines setup?line=line-001 billing alarms nodes commands import profiles reports schedules users audit settings";
 
 test.each(PAGES.split(" "))("/%s is usable by everybody, in light and dark, and fits a phone", async (path) => {
   const page = await visitor.logIn(`/${path}`);

@@ -55,7 +55,7 @@ test("a meter for which another one answers is missing, with the bytes that were
   visitor.demo.hearth("meter", "import", list);
   const page = await visitor.logIn("/missing");
   await shows(page, "is answered for by another meter");
-  await shows(page, "wrong-meter");
+  await reads(page, "tbody", "is answered for by another meter");
   await shows(page, "The response is from");
   await page.waitForSelector(".bytes .expl tr:nth-child(3)");
   await isUsable(page);
@@ -73,7 +73,7 @@ test("the rejected responses of that meter are among the flagged readings, and a
   await expect.poll(() => visitor.demo.hearth("reading", "list", "--flagged"), { timeout: 20_000, interval: 500 }).toContain("wrong-meter");
   const page = await visitor.logIn("/missing");
   await press(page, "Flagged readings");
-  await reads(page, "tr[data-href$=line-001-m001]", "rejected: wrong-meter");
+  await reads(page, "tr[data-href$=line-001-m001]", "rejected: is answered for by another meter");
   await fitsPhone(page);
   await fill(page, "main", { flag: "unit-changed" });
   await press(page, "Show readings");
@@ -195,8 +195,8 @@ test("every page is in one of five groups, on a desk and on a phone", async () =
   const page = await visitor.logIn("/meters/line-001-m001");
   await page.setViewport({ width: 1440, height: 900 });
   await reads(page, ".tabs [aria-current]", "Meters");
-  await reads(page, ".pages [aria-current]", "Plant");
-  expect(await page.$$eval(".tabs a", (links) => links.map((link) => link.pathname))).toEqual(["/today", "/heat", "/plant", "/billing", "/nodes"]);
+  await reads(page, ".pages [aria-current]", "All meters");
+  expect(await page.$$eval(".tabs a", (links) => links.map((link) => link.pathname))).toEqual(["/today", "/plant", "/meters", "/billing", "/nodes"]);
   await press(page, "System", ".tabs");
   await press(page, "Audit log", ".pages");
   await reads(page, "h1", "Audit log");

@@ -46,6 +46,7 @@ test("a clerk shares a building's costs, and sends the statements", async () => 
   await page.setViewport({ width: 1280, height: 900 });
   await press(page, "Add a cost…");
   await answer(page, { ...HOUSE, ...NOVEMBER, name: "Gas", amount: "1800", currency: "EUR" });
+  await press(page, "Residents", ".pages");
   await press(page, "Advances", ".billing-tabs");
   await press(page, "Add an advance…");
   await answer(page, { account: "A101", day: NOVEMBER.from, amount: "400", currency: "EUR" });
@@ -56,12 +57,12 @@ test("a clerk shares a building's costs, and sends the statements", async () => 
   await send(page, { email: "a at example.com" });
   await reads(page, "dialog [role=alert]", "write one address");
   await answer(page, { email: "a@example.com", address: "1 Quay Road\nHarbour" });
-  await press(page, "Issuers", ".billing-tabs");
+  await press(page, "Mail", ".pages");
   await press(page, "Add an issuer…");
   await answer(page, { name: "Harbour Heat", address: "2 Mill Lane", note: "Pay within 30 days." });
   await reads(page, "tbody", "2 Mill Lane");
 
-  await press(page, "Runs", ".billing-tabs");
+  await press(page, "Runs", ".pages");
   await press(page, "Draft a run…");
   await answer(page, { first: NOVEMBER.from, last: NOVEMBER.last, selector: "building=Alder House" });
   await press(page, "Issue…");

@@ -1,7 +1,7 @@
 // A heating engineer in the demo's town: one building of eight meters, one of which is stuck.
 import { beforeAll, expect, test } from "vitest";
 import { TOWN } from "./demo";
-import { click, downloaded, fill, fitsPhone, isLoaded, isUsable, press, reads, send, textOf, visits, WORKBOOK } from "./visitor";
+import { click, downloaded, fill, fitsPhone, isUsable, press, reads, send, textOf, visits, WORKBOOK } from "./visitor";
 
 const visitor = visits(undefined, undefined, TOWN);
 const BUILDING = new URLSearchParams({ place: "region=north,station=Harbour,community=Quay Road,building=Alder House" });
@@ -34,6 +34,9 @@ test("a building's homes are coloured by a figure, and the plant's unit counts o
   const page = await visitor.logIn(`/heat?${BUILDING}&days=1`);
   await page.setViewport({ width: 1280, height: 800 });
   await reads(page, ".heat-remarks", "Main meters count");
+  // The address is that of an earlier release.
+  expect(new URL(page.url()).pathname).toBe("/plant");
+  await reads(page, ".place-meters", "line-001-m001");
   await page.select("[name=colour]", "energy");
   await reads(page, ".ramp", "kWh");
   expect(await textOf(page)).not.toContain("Room temperature");
@@ -41,13 +44,17 @@ test("a building's homes are coloured by a figure, and the plant's unit counts o
 
   await press(page, "7 days");
   await page.waitForSelector("circle.as-rings");
+  await click(page, ".heat-settings summary");
   await press(page, "Unit: kWh…");
   await send(page, { unit: "GJ" });
   await reads(page, ".answer", "GJ");
   await isUsable(page);
   await fitsPhone(page);
 
-  await page.goto(`${visitor.demo.address}/meters/line-001-m001`);
+  await press(page, "1 year");
+  await reads(page, ".heat-months", "Energy per month");
+
+  await page.goto(`${visitor.demo.address}/heat?meter=line-001-m001`);
   await reads(page, ".vals", "GJ");
   await reads(page, ".figures", "GJ");
 });
@@ -80,6 +87,5 @@ test("a user with an area sees only its heat and its findings", async () => {
   const page = await visitor.logIn("/findings", "caretaker");
   await reads(page, "main", "Nothing to fix");
   await page.goto(`${visitor.demo.address}/heat?${BUILDING}`);
-  await isLoaded(page);
-  expect(await textOf(page)).toContain("No heat figures in this period.");
+  await reads(page, ".heat-report", "No heat figures in this period.");
 });

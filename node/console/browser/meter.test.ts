@@ -40,18 +40,21 @@ test("a meter is found by the serial number that its page shows, and billing by 
   expect(await textOf(page, ".hits")).toBe("BillingPage");
 });
 
-test("down the tree stands a house, and each of its flats leads to its meter", async () => {
+test("down the tree stands a building, which lists its meters", async () => {
   const page = await visitor.logIn("/plant");
   // What is grey is still on its way.
-  const place = "section tbody a:not([inert] *)";
-  const flat = ".flat:not([inert] *)";
+  const place = ".inner-places tbody a:not([inert] *)";
+  const meter = ".place-meters a.med:not([inert] *)";
   await page.waitForSelector(place);
-  while (!(await page.$(flat))) {
+  while (!(await page.$(meter))) {
     const before = await page.$eval("section h1", (title) => title.textContent);
     await click(page, place);
     await page.waitForFunction((before) => document.querySelector("section h1")?.textContent !== before, {}, before);
-    await page.waitForSelector(`${place}, ${flat}`);
+    await page.waitForSelector(`${place}, ${meter}`);
   }
-  await click(page, flat);
-  await page.waitForFunction(() => location.pathname.startsWith("/meters/"));
+  await click(page, meter);
+  await page.waitForSelector(".last-answer");
+  expect(await page.$(".bytes")).toBeNull();
+  await click(page, ".last-answer summary");
+  await page.waitForSelector(".bytes");
 });

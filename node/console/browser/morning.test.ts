@@ -2,6 +2,7 @@
 import type { Page } from "puppeteer-core";
 import { beforeAll, expect, test } from "vitest";
 import { TOWN } from "./demo";
+import { KEY, SERIAL } from "./radio";
 import { answer, click, fill, isUsable, press, reads, send, textOf, visits } from "./visitor";
 
 const visitor = visits(undefined, undefined, [...TOWN, "--radio-buildings", "1"]);
@@ -49,6 +50,41 @@ test("each role begins with its own work, and nobody with the cluster", async ()
   expect(await textOf(clerk, ".to-do")).not.toContain("not been drafted");
   await press(clerk, "1 home has a meter and no entry");
   await reads(clerk, "tbody", "9-901");
+});
+
+test("a radio meter without its key is missing in every headline, and goes on a round with a finding", async () => {
+  const page = await begin("engineer", DESK);
+  await reads(page, ".to-do", "1 meter was not read");
+  await reads(page, ".day", "Meter radio-m001 has no key");
+  await search(page, "hazel");
+  await press(page, "Hazel Tower", ".hits");
+  await reads(page, "section .answer", "1 of 16 meters was not read");
+  await page.goto(`${visitor.demo.address}/meters?only=silent`);
+  await reads(page, ".all-meters tbody", "Not read: has no key");
+  await press(page, "Missing", ".pages");
+  await reads(page, ".missing tbody", "radio-m001");
+
+  await page.setViewport(PHONE);
+  await press(page, "Plan a round");
+  await click(page, ".of-meters label::-p-text(radio-m001)");
+  await click(page, ".of-findings label::-p-text(Stuck meter)");
+  await reads(page, ".round-next", "2 chosen");
+  await isFine(page);
+  await press(page, "Show the round");
+  await page.reload();
+  await reads(page, ".round .answer", "2 meters in 2 buildings");
+  const [wired, radio] = await page.$$eval(".round section", (buildings) => buildings.map((building) => building.textContent));
+  expect(wired).toMatch(/Quay Road · Alder House.*Flat.*Resident.*Serial number\d{8}Meter.*check the flow sensor/);
+  expect(radio).toMatch(/Hazel Tower.*Serial number\d{8}Meterradio-m001.*ask the supplier for the key/);
+  await isFine(page);
+  await page.emulateMediaType("print");
+  expect(await page.evaluate(() => document.body.innerText)).not.toMatch(/Print|Today|Exchange/);
+  await page.emulateMediaType("screen");
+  expect(visitor.demo.hearth("finding", "round", "--meter", "radio-m001")).toContain("ask the supplier for the key");
+
+  await press(page, "Stuck meter");
+  await press(page, "Exchange the meter…", ".check");
+  await reads(page, "dialog", "Calibration valid until");
 });
 
 test("at a desk, a finding is taken on, and a visit confirms it", async () => {
@@ -111,14 +147,12 @@ test.each([DESK, PHONE])("at $width px, the search finds a building, and its roo
   await reads(page, "section h1", "Hazel Tower");
   await reads(page, ".rooms", "target 20.0 °C");
   await isFine(page);
-  await press(page, "Charts and comparison");
   await fill(page, ".heat-homes", { colour: "room" });
   await reads(page, ".home.in-cold", "102");
   await reads(page, ".day-charts", "Homes by room temperature");
   await isFine(page);
   await click(page, ".home.in-cold");
   await reads(page, "h1", "Flat 1-102");
-  await press(page, "Overview");
   await reads(page, ".home-accounts", "A-1");
 });
 
@@ -126,12 +160,13 @@ test("a building gets another target, and its homes show the finding that follow
   const page = await begin("engineer", DESK);
   await search(page, "hazel");
   await press(page, "Hazel Tower", ".hits");
+  await click(page, ".tools summary");
   await press(page, "Change labels…");
   await send(page, { value: "25" });
   await reads(page, "dialog", "16 of 16 meters would change");
   await isFine(page);
   await answer(page);
-  await press(page, "Charts and comparison");
+  await click(page, ".heat-settings summary");
   await press(page, "Analyse again…");
   await answer(page);
   await expect.poll(() => visitor.demo.hearth("finding", "list"), { timeout: 30_000 }).toContain("cold-building");
@@ -139,6 +174,18 @@ test("a building gets another target, and its homes show the finding that follow
   await press(page, "Flat 1-201", ".hits");
   await reads(page, "main", "Findings of its building");
   await reads(page, ".findings", "against a target of 25.0 °C");
+});
+
+test("the exchange of a radio meter takes the new key, and a mistyped one changes nothing", async () => {
+  const page = await visitor.logIn("/meters/radio-m004?do=exchange", "engineer");
+  const address = () => JSON.parse(visitor.demo.hearth("meter", "show", "radio-m004", "-o", "json"));
+  const before = address();
+  await send(page, { address: SERIAL, key: "0f1e", reason: "order 12" });
+  await page.waitForSelector("dialog [role=alert]");
+  expect(address()).toEqual(before);
+  await answer(page, { key: KEY });
+  await reads(page, "aside", `mbus ${SERIAL}`);
+  expect(visitor.demo.hearth("radio", "key", "list")).toContain(SERIAL);
 });
 
 test("the cluster sorts lines, heard senders and the audit log by every heading", async () => {

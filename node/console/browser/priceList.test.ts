@@ -57,13 +57,13 @@ test("a clerk tries a price list, enters a capacity, and issues a bill with a bo
   await page.waitForFunction(() => document.querySelector("textarea")?.value.includes("Connected load"));
   await press(page, "Cancel", "dialog");
 
-  await press(page, "Households", ".billing-tabs");
+  await press(page, "Residents", ".pages");
   await press(page, "Change…", 'tr:has(a[href$="1-101"])');
   await click(page, "dialog summary");
   await answer(page, { capacity: "15" });
   await reads(page, "tbody", "Capacity (kW): 15");
 
-  await press(page, "Runs", ".billing-tabs");
+  await press(page, "Runs", ".pages");
   await press(page, "Draft a run…");
   await fill(page, "dialog", { at: "Alder House" });
   await press(page, "Alder House", ".place-search");

@@ -1,7 +1,7 @@
 // One line and one meter, from the day they are added to the day they are removed, without a file.
 import type { Page } from "puppeteer-core";
 import { expect, test } from "vitest";
-import { isUsable, press, reads, send, shows, textOf, visits } from "./visitor";
+import { click, isUsable, press, reads, send, shows, textOf, visits } from "./visitor";
 
 const visitor = visits();
 const POLLED = "line-001-m001";
@@ -36,9 +36,11 @@ test("a line and a meter are added, changed, exchanged and removed, and the mete
   await fill(page, "Edit…", { household: "402" });
   await reads(page, ".about", "Wang Fang · account A-17");
 
-  await fill(page, "Exchange…", { address: "18", value: "3250", firstValue: "10", serial: "70012345", reason: "order 4711" });
+  await fill(page, "Exchange…", { address: "18", value: "3250", firstValue: "10", serial: "70012345", calibration: "2031-12-31", reason: "order 4711" });
   await shows(page, "The exchange is recorded");
   await reads(page, "aside", "mbus 18");
+  await reads(page, "aside", "Calibration valid until31 Dec 2031");
+  await reads(page, ".exchanges", "exchanged for 70012345The old device ended at 3,250");
   expect(visitor.demo.hearth("billing", "edits")).toContain("order 4711");
 
   await page.waitForSelector("dialog", { hidden: true });
@@ -53,8 +55,33 @@ test("a line and a meter are added, changed, exchanged and removed, and the mete
   expect(visitor.demo.hearth("line", "list")).not.toContain("cellar");
 });
 
+test("a meter without a place has a row and a task, until it is given one in the list of all meters", async () => {
+  visitor.demo.importLines("name,endpoint\nspare,dialin://SPARE\n");
+  visitor.demo.hearth("meter", "import", visitor.demo.file("spare.csv", "name,line,dialect,address\nloose-1,spare,mbus,1\nloose-2,spare,mbus,2\n"));
+  const page = await visitor.logIn("/plant");
+  await page.setViewport({ width: 1280, height: 800 });
+  await reads(page, ".tree", "No place yet");
+  await reads(page, ".inner-places tr:last-child", "No place yet12");
+  await press(page, "Today", ".tabs");
+  await press(page, "2 meters have no place yet");
+  await reads(page, ".all-meters", "loose-2");
+  expect(await page.$$(".all-meters tbody tr")).toHaveLength(2);
+  await isUsable(page);
+  await fill(page, "Give it a place…", { building: "8" });
+  await expect.poll(() => page.$$(".all-meters tbody tr")).toHaveLength(1);
+
+  // Its building is in no region, and the other buildings are.
+  await press(page, "Heat", ".tabs");
+  await press(page, "No region", ".tree");
+  await reads(page, ".all-meters", "loose-1Building 8");
+  await press(page, "All", ".meter-filters");
+  await page.type("[name=q]", "m003");
+  await expect.poll(() => page.$$eval(".all-meters .med", (names) => names.map((name) => name.textContent)), { timeout: 20_000 }).toEqual([1, 2, 3].map((line) => `line-00${line}-m003`));
+});
+
 test("a meter is told another address, after one that no meter can have, and is read there", async () => {
   const page = await visitor.logIn(`/meters/${MBUS}`);
+  await click(page, ".tools summary");
   await fill(page, "Set address…", { address: "999", reason: "order 4712" });
   await reads(page, "dialog [role=alert]", "999");
   await send(page, { address: "77" });

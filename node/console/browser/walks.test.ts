@@ -90,14 +90,13 @@ describe("in one town", () => {
     const walk = await begin("clerk");
     const { page } = walk;
     const json = (...command: string[]) => JSON.parse(visitor.demo.hearth(...command, "-o", "json"));
-    await walk.open("Billing");
-    await walk.choose("Tariffs", ".billing-tabs");
+    await walk.open("Billing › Tariffs and costs");
     await reads(page, "tbody", "Cedar Lodge");
     await walk.picture("walk-tariffs");
 
     const first: string = json("tariff", "list").tariffs[0].from;
     const last = new Date(Date.parse(first) + 364 * DAY).toISOString().slice(0, 10);
-    await walk.choose("Runs", ".billing-tabs");
+    await walk.choose("Runs", ".pages");
     await walk.choose("Draft a run…");
     await answer(page, { first, last });
     await reads(page, ".billing-to-do", "1 row is held");

@@ -1,19 +1,19 @@
 // All pages: what they are called, where they are reached, and what draws them.
 import type { ComponentType } from "preact";
-import { at } from "./browser/places";
-import type { Translated } from "./language/words";
+import { at, type Section } from "./browser/places";
+import { said, type Translated } from "./language/words";
 import { Alarms } from "./pages/alarms/Alarms";
 import { Audit } from "./pages/audit/Audit";
 import { AccountPage } from "./pages/billing/account/AccountPage";
-import { Billing } from "./pages/billing/Billing";
+import { Billing, billingSections, runTitle } from "./pages/billing/Billing";
 import { Explain } from "./pages/billing/explain/Explain";
 import { Commands } from "./pages/commands/Commands";
 import { Compare } from "./pages/compare/Compare";
-import { Findings } from "./pages/findings/Findings";
-import { Heat } from "./pages/heat/Heat";
+import { Findings, findingsTitle } from "./pages/findings/Findings";
 import { Import } from "./pages/import/Import";
 import { Lines } from "./pages/lines/Lines";
 import { Meter } from "./pages/meter/Meter";
+import { AllMeters } from "./pages/meters/AllMeters";
 import { Missing } from "./pages/missing/Missing";
 import { Nodes } from "./pages/nodes/Nodes";
 import { Outlets } from "./pages/outlets/Outlets";
@@ -40,6 +40,10 @@ export interface Page {
   View: ComponentType<{ name?: string }>;
   /** The tab that it belongs to, if it is none itself. */
   under?: string;
+  /** Its parts, which stand among the tabs in its place. */
+  sections?: () => readonly Section[];
+  /** What a browser's tab calls the thing behind its path, unless that is a name. */
+  titleOf?: (name: string) => string;
 }
 
 /** The pages of one kind of work. It opens with the first. */
@@ -48,32 +52,34 @@ export interface Group {
   pages: readonly [Page, ...Page[]];
 }
 
+const numbered = (thing: Translated<string>) => (number: string) => `${said(thing)} ${number}`;
+
 /** A phone has room for five. */
 export const GROUPS: readonly Group[] = [
   {
     title: ["Today", "今日", "Heute"],
     pages: [
-      { path: at.today(), title: ["Today", "今日", "Heute"], key: "t", View: Today },
-      { path: at.alarms(), title: ["Alarms", "报警", "Alarme"], key: "w", View: Alarms },
+      { path: at.today(), title: ["Overview", "概览", "Überblick"], about: ["today", "今日", "Heute"], key: "t", View: Today },
+      { path: at.alarms(), title: ["Alarms", "报警", "Alarme"], key: "w", View: Alarms, titleOf: numbered(["Alarm", "报警", "Alarm"]) },
       { path: at.rules(), title: ["Alarm rules", "报警规则", "Alarmregeln"], about: ["limit threshold", "限值 阈值", "Grenzwert Schwelle"], View: Rules },
     ],
   },
   {
     title: ["Heat", "热量", "Wärme"],
     pages: [
-      { path: at.heat(), title: ["Heat", "热量", "Wärme"], about: ["energy temperature cooling unit", "能耗 温度 温差 单位", "Energie Temperatur Spreizung Einheit"], key: "h", View: Heat },
+      { path: at.plant(), title: ["Plant", "热网", "Anlage"], about: ["heat building energy temperature cooling unit", "热量 楼栋 能耗 温度 温差 单位", "Wärme Gebäude Energie Temperatur Spreizung Einheit"], key: "p", View: Plant },
       { path: at.compare(), title: ["Compare", "对比", "Vergleich"], about: ["chart year before", "图表 同比 去年同期", "Diagramm Vorjahr"], key: "v", View: Compare },
-      { path: at.findings(), title: ["Findings", "诊断", "Befunde"], about: ["faults work list", "故障 工单", "Störungen Arbeitsliste"], key: "f", View: Findings },
+      { path: at.findings(), title: ["Findings", "诊断", "Befunde"], about: ["faults work list round", "故障 工单 巡检", "Störungen Arbeitsliste Rundgang"], key: "f", View: Findings, titleOf: findingsTitle },
     ],
   },
   {
     title: ["Meters", "表计", "Zähler"],
     pages: [
-      { path: at.plant(), title: ["Plant", "热网", "Anlage"], key: "p", View: Plant },
+      { path: at.meters(), title: ["All meters", "全部热表", "Alle Zähler"], key: "e", View: AllMeters },
       { path: at.missing(), title: ["Missing", "缺抄", "Fehlend"], key: "m", View: Missing },
       { path: at.lines(), title: ["Lines", "线路", "Linien"], key: "l", View: Lines },
       { path: at.radio(), title: ["Radio", "无线", "Funk"], about: ["wireless M-Bus LoRaWAN MQTT gateway keys decode telegram", "网关 密钥 数据源 解码 报文", "Wireless M-Bus LoRaWAN MQTT Gateway Schlüssel dekodieren Telegramm"], key: "o", View: Radio },
-      { path: at.commands(), title: ["Commands", "指令", "Befehle"], key: "c", View: Commands },
+      { path: at.commands(), title: ["Commands", "指令", "Befehle"], key: "c", View: Commands, titleOf: numbered(["Command", "指令", "Befehl"]) },
       { path: at.schedules(), title: ["Schedules", "抄表计划", "Zeitpläne"], about: ["time zone season", "时区 供暖季", "Zeitzone Heizperiode"], key: "s", View: Schedules },
       { path: at.import(), title: ["Import", "导入", "Import"], about: ["export list XLSX", "导出 清单 XLSX", "Export Liste XLSX"], key: "i", View: Import },
       { path: at.profiles(), title: ["Profiles", "型号配置", "Profile"], about: ["model TOML decode telegram", "型号 解析 报文", "Modell TOML dekodieren Telegramm"], View: Profiles },
@@ -82,7 +88,7 @@ export const GROUPS: readonly Group[] = [
   {
     title: ["Billing", "计费", "Abrechnung"],
     pages: [
-      { path: at.billing(), title: ["Billing", "计费", "Abrechnung"], about: ["invoice tariff household", "账单 价格 住户", "Rechnung Tarif Nutzeinheit Nutzer"], key: "b", View: Billing },
+      { path: at.billing(), title: ["Billing", "计费", "Abrechnung"], about: ["invoice tariff household", "账单 价格 住户", "Rechnung Tarif Nutzeinheit Nutzer"], key: "b", View: Billing, sections: billingSections, titleOf: runTitle },
       { path: at.reports(), title: ["Reports", "报表", "Berichte"], about: ["consumption export daily report flagged readings read rate ledger", "用量 导出 日报 可疑读数 质量标志 抄见率 抄到率", "Verbrauch Export Tagesbericht auffällige Ablesungen Ablesequote"], key: "r", View: Reports },
     ],
   },
@@ -102,7 +108,7 @@ export const PAGES: readonly Page[] = GROUPS.flatMap((group) => group.pages);
 
 /** Reached from other pages. */
 const INNER: readonly Page[] = [
-  { path: "/meters", title: ["Meter", "热表", "Zähler"], View: Meter, under: at.plant() },
+  { path: at.meters(), title: ["Meter", "热表", "Zähler"], View: Meter, under: at.meters() },
   { path: at.setup(), title: ["Find meters", "搜索热表", "Zähler suchen"], View: Setup, under: at.lines() },
   { path: "/accounts", title: ["Account", "用户", "Konto"], View: AccountPage, under: at.billing() },
   { path: at.explain({}), title: ["Explanation", "计费依据", "Erläuterung"], View: Explain, under: at.billing() },
@@ -115,7 +121,8 @@ export const groupOf = (page?: Page): Group | undefined => GROUPS.find((group) =
 /** The page at an address, and what stands behind its path. */
 export function pageAt(path: string): { page: Page; name?: string } | undefined {
   const [, first = "", name, ...more] = path.split("/");
-  const page = [...PAGES, ...INNER].find((page) => page.path === `/${first || "today"}`);
+  // A list and one thing of it may share their path.
+  const page = (name ? [...INNER, ...PAGES] : [...PAGES, ...INNER]).find((page) => page.path === `/${first || "today"}`);
   if (!page || more.length > 0) return undefined;
   return name ? { page, name: decodeURIComponent(name) } : { page };
 }

@@ -1,6 +1,7 @@
 // Everything that a person selects or filters stands in the address, so that back, forward and a sent link work.
 // Links are plain <a href>: a click on one of this console's own changes the page without loading it again.
 import { signal } from "@preact/signals";
+import { movedTo } from "./moved";
 
 const address = signal(new URL(location.href));
 
@@ -24,7 +25,8 @@ export function changed(words: Record<string, string | undefined>): string {
 }
 
 export function go(to: string, replace = false): void {
-  const next = new URL(to, location.href);
+  const given = new URL(to, location.href);
+  const next = new URL(movedTo(given.pathname, given.search) ?? given, given);
   const isOther = next.pathname !== address.value.pathname;
   if (replace) history.replaceState(null, "", next);
   else if (next.href !== location.href) history.pushState(null, "", next);
@@ -33,6 +35,8 @@ export function go(to: string, replace = false): void {
 }
 
 export function followLinks(): void {
+  const moved = movedTo(path(), query());
+  if (moved) go(moved + location.hash, true);
   addEventListener("popstate", () => (address.value = new URL(location.href)));
   addEventListener("click", (event) => {
     const target = event.target as Element;

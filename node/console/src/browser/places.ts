@@ -10,20 +10,33 @@ function where(path: string, words: Record<string, string | undefined> = {}): st
 /** A place such as station=S1,building=12, or a meter; neither: the whole plant. */
 export type Subject = { place?: string; meter?: string };
 
+/** A part of a page that has a tab of its own. */
+export interface Section {
+  title: string;
+  href: string;
+  isShown: boolean;
+}
+
 export const at = {
   login: (back?: string) => where("/login", { back }),
   today: () => "/today",
-  /** `colour` and `by` name the figures by which homes are coloured and places sorted. */
-  heat: (of: Subject & { colour?: string; by?: string } = {}) => where("/heat", of),
+  /** The page of a place or a meter, with its heat first. `colour` and `by` name the figures by which homes are coloured and places sorted. */
+  heat: ({ meter, ...of }: Subject & { colour?: string; by?: string } = {}) => where(meter ? `/meters/${name(meter)}` : "/plant", { ...of, show: "heat" }),
   /** Begins a comparison with one subject; an empty place is the whole plant. */
   compare: (first?: Subject) => (first ? `/compare?${new URLSearchParams(first.meter ? { meter: first.meter } : { place: first.place ?? "" })}` : "/compare"),
   findings: (of: Subject = {}) => where("/findings", of),
   finding: (id: number | string) => `/findings/${name(id)}`,
+  /** A technician's round: the choice of what to visit. */
+  round: (of: { place?: string; finding?: string; meter?: string } = {}) => where("/findings/round", of),
   /** Meters that are silent because of a cause, by its subject. */
   missing: (cause?: string) => where("/missing", { cause }),
   /** Meters at a place: station=S1,building=12 */
   plant: (place?: string) => where("/plant", { place }),
+  /** `without` is a label that they lack, or `place` for all kinds of place. */
+  meters: (of: { place?: string; without?: string } = {}) => where("/meters", of),
   meter: (meter: string) => `/meters/${name(meter)}`,
+  /** The meter's page, with the form for an exchange open. */
+  exchange: (meter: string) => `/meters/${name(meter)}?do=exchange`,
   lines: (by?: string) => where("/lines", { by }),
   line: (line: string) => `/lines/${name(line)}`,
   /** The steps to the first reading; without a line, for a new one. */

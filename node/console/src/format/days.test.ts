@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { dayAfter, dayBefore, lastMonth, moments, monthDays, pastMonths, period, thisMonth } from "./days";
+import { dayAfter, dayBefore, lastMonth, moments, monthDays, pastMonths, period, thisMonth, twelveMonthsBegin } from "./days";
 import { momentOf } from "./zoned";
 
 const NEW_YEAR_IN_SHANGHAI = Date.parse("2026-12-31T17:00:00Z");
@@ -35,4 +35,9 @@ test("a typed time is one of the plant's zone, also when clocks change", () => {
   expect(momentOf("2026-10-25T03:30", "Europe/Berlin")).toBe(Date.parse("2026-10-25T02:30Z"));
   expect(momentOf("2026-03-29T02:30", "Europe/Berlin")).toBeUndefined();
   expect(momentOf("", "UTC")).toBeUndefined();
+});
+
+test("a year is twelve months of the calendar, of which the last has yesterday", () => {
+  const begins = (day: string) => twelveMonthsBegin(Date.parse(`${day}T12:00Z`), "UTC");
+  expect(["2027-01-05", "2027-01-01", "2026-12-31"].map(begins)).toEqual(["2026-02-01", "2026-01-01", "2026-01-01"]);
 });

@@ -25,6 +25,12 @@ export function lastMonth(now: number, zone: string): Days {
   return { first: written(Date.UTC(year, month - 2, 1) / DAY), last: written(Date.UTC(year, month - 1, 0) / DAY) };
 }
 
+/** The first day of the twelve months that end with yesterday's. */
+export function twelveMonthsBegin(now: number, zone: string): string {
+  const { year, month, day } = civil(now, zone);
+  return written(Date.UTC(year, month - (day === 1 ? 13 : 12), 1) / DAY);
+}
+
 /** Until yesterday; undefined on the first day of a month. */
 export function thisMonth(now: number, zone: string): Days | undefined {
   const { year, month, day } = civil(now, zone);

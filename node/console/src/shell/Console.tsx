@@ -19,7 +19,7 @@ import { Top } from "./Top";
 export function Console() {
   const isLogin = path() === "/login";
   const found = pageAt(path());
-  const title = [found?.name, found && said(found.page.title), "hearth"].filter(Boolean).join(" · ");
+  const title = [found?.name && (found.page.titleOf?.(found.name) ?? found.name), found && said(found.page.title), "hearth"].filter(Boolean).join(" · ");
   const state = isStale.value ? "stale" : status.value?.leader === 0 ? "error" : "ready";
   const lang = locale();
   useEffect(() => {

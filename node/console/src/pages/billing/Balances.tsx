@@ -8,7 +8,8 @@ import { Answered } from "../../parts/Answered";
 import { Pager } from "../../parts/Pager";
 import { BALANCES } from "./example";
 import { type Column, List, withUnit } from "./List";
-import { Find, wanted } from "./Paged";
+import { Find } from "../../parts/Find";
+import { wanted } from "./Paged";
 import { w } from "./words";
 
 /** The first is the sum of the others. Each with the name by which the cluster sorts. */

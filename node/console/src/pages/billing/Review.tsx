@@ -11,7 +11,8 @@ import { Pager } from "../../parts/Pager";
 import { EXPLANATION, ROWS } from "./example";
 import { type Changes, useChanges } from "./explain/changes";
 import { MeterPanel } from "./explain/MeterPanel";
-import { Find, wanted } from "./Paged";
+import { Find } from "../../parts/Find";
+import { wanted } from "./Paged";
 import { w } from "./words";
 
 export function Review({ run, onChange }: { run: Run; onChange: () => void }) {

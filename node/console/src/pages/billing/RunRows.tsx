@@ -10,7 +10,8 @@ import { Choice } from "../../parts/Choice";
 import { Pager } from "../../parts/Pager";
 import { Compared } from "./Compared";
 import { ROWS } from "./example";
-import { Find, wanted } from "./Paged";
+import { Find } from "../../parts/Find";
+import { wanted } from "./Paged";
 import { w } from "./words";
 
 const UNITS = ["kWh", "MWh", "GJ", "Gcal"];

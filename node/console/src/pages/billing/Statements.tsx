@@ -13,7 +13,8 @@ import { Pager } from "../../parts/Pager";
 import { Compared } from "./Compared";
 import { STATEMENTS } from "./example";
 import { type Column, List, withUnit } from "./List";
-import { Find, wanted } from "./Paged";
+import { Find } from "../../parts/Find";
+import { wanted } from "./Paged";
 import { w } from "./words";
 
 export function Statements({ run, only }: { run: Run; only: "" | "problems" | "changed" }) {

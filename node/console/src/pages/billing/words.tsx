@@ -9,6 +9,8 @@ export const w = words({
   title: ["Billing", "计费", "Abrechnung"],
   runs: ["Runs", "结算批次", "Läufe"],
   households: ["Households", "住户", "Nutzeinheiten"],
+  residents: ["Residents", "住户管理", "Nutzer"],
+  tariffsAndCosts: ["Tariffs and costs", "价格与费用", "Tarife und Kosten"],
   devices: ["Devices", "设备", "Geräte"],
   tariffs: ["Tariffs", "价格", "Tarife"],
   costs: ["Costs", "楼栋费用", "Kosten"],
@@ -115,9 +117,9 @@ export const w = words({
   difference: ["Difference", "差额", "Differenz"],
   before: ["Billed before", "原金额", "Bisher abgerechnet"],
   shown: ["View", "显示", "Ansicht"],
-  reviewTab: (n: number) => [`Review, ${number(n)}`, `待复核 ${number(n)}`, `Prüfung, ${number(n)}`],
-  problemsTab: (n: number) => [`Problems, ${number(n)}`, `问题 ${number(n)}`, `Probleme, ${number(n)}`],
-  changesTab: (n: number) => [`Differences, ${number(n)}`, `差额 ${number(n)}`, `Differenzen, ${number(n)}`],
+  reviewTab: (n: number) => [`Review (${number(n)})`, `待复核 ${number(n)}`, `Prüfung (${number(n)})`],
+  problemsTab: (n: number) => [`Problems (${number(n)})`, `问题 ${number(n)}`, `Probleme (${number(n)})`],
+  changesTab: (n: number) => [`Differences (${number(n)})`, `差额 ${number(n)}`, `Differenzen (${number(n)})`],
   status: ["Status", "状态", "Status"],
   all: ["all", "全部", "alle"],
   changed: ["changed", "有变化", "geändert"],
@@ -174,7 +176,7 @@ export const w = words({
     `${counted(n, "Abrechnung verrechnet", "Abrechnungen verrechnen")} eine Differenz oder Vorauszahlung eines anderen Laufs.`,
   ],
   firstBills: (n: number) => [
-    `${counted(n, "statement is", "statements are")} a meter's first, with nothing to confirm the amount. Check that the unit and the amount are plausible.`,
+    `${counted(n, "statement bills", "statements bill")} a meter for the first time, so no earlier bill confirms the amount. Check that the unit and the amount are plausible.`,
     `${number(n)} 份账单是热表的首次出账，除其自身读数外没有佐证。请核对单位和用量。`,
     `${counted(n, "Abrechnung ist", "Abrechnungen sind")} die erste eines Zählers, den nur seine eigenen Ablesungen stützen. Prüfen Sie Einheit und Höhe.`,
   ],
@@ -182,7 +184,7 @@ export const w = words({
   tenants: ["Accounts", "用户", "Nutzer"],
 
   // doubts
-  doubts: ["Doubts", "疑点", "Zweifel"],
+  doubts: ["Doubts", "疑点", "Auffälligkeiten"],
   doubtsText: [
     "Mend what is wrong and draft the run again. Confirm what is right.",
     "有误的请修正后重新计算，无误的请确认。",
@@ -191,7 +193,7 @@ export const w = words({
   doubtsLeft: (n: number) => [
     `${counted(n, "doubt is", "doubts are")} open.`,
     `${number(n)} 个疑点待处理。`,
-    `${counted(n, "Zweifel ist", "Zweifel sind")} offen.`,
+    `${counted(n, "Auffälligkeit ist", "Auffälligkeiten sind")} offen.`,
   ],
   inStatements: (n: number) => [counted(n, "statement"), `${number(n)} 份账单`, counted(n, "Abrechnung", "Abrechnungen")],
   confirm: ["Confirm…", "确认…", "Bestätigen…"],

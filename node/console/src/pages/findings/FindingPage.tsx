@@ -1,13 +1,16 @@
 // One finding: what it costs, what shows it, where to go and what to check there.
 import { useAnswer } from "../../api/answer";
 import { api } from "../../api/client";
+import { Meters } from "../../api/generated/admin_pb";
 import { type Finding, Heat } from "../../api/generated/heat_pb";
 import { energyUnit } from "../../api/plant";
+import { go } from "../../browser/address";
 import { at } from "../../browser/places";
 import { BUILDING_KINDS, findingText, kindName } from "../../codes/findings";
 import { dayText } from "../../format/calendar";
 import { price } from "../../format/number";
 import { when } from "../../format/time";
+import { Act } from "../../parts/Act";
 import { Answered } from "../../parts/Answered";
 import { Facts } from "../../parts/Facts";
 import { Head } from "../../parts/Head";
@@ -53,14 +56,21 @@ function Known({ finding, onChange }: { finding: Finding; onChange: () => void }
       )}
       <Costs finding={finding} />
       <div class="pane r finding live">
+        <div class="panel check">
+          <h2 class="h2">{w.check}</h2>
+          <p>{check}</p>
+          {!BUILDING_KINDS.includes(finding.kind) && (
+            <div class="acts">
+              <Act call={Meters.method.import} onClick={() => go(at.exchange(finding.meter))}>
+                {w.exchange}
+              </Act>
+            </div>
+          )}
+        </div>
         <section>
           <Evidence finding={finding} />
         </section>
         <aside>
-          <div class="panel check">
-            <h2 class="h2">{w.check}</h2>
-            <p>{check}</p>
-          </div>
           <Visits visits={finding.visits} />
           <Where finding={finding} />
           <Progress finding={finding} />

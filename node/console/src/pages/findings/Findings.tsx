@@ -3,7 +3,9 @@ import "./findings.css";
 import { useState } from "preact/hooks";
 import { api } from "../../api/client";
 import type { ListFindingsReply } from "../../api/generated/heat_pb";
+import { status } from "../../api/status";
 import { asked, changed } from "../../browser/address";
+import { at } from "../../browser/places";
 import { kindName } from "../../codes/findings";
 import { dayText } from "../../format/calendar";
 import { number } from "../../format/number";
@@ -19,6 +21,7 @@ import { Within } from "../../parts/heat/Within";
 import { placeName, placesOf } from "../../parts/placeNames";
 import { askedSort } from "../../parts/SortHeading";
 import { FindingPage } from "./FindingPage";
+import { Round } from "./round/Round";
 import { VisitsByKind } from "./Visits";
 import { WorkList } from "./WorkList";
 import { w } from "./words";
@@ -27,7 +30,12 @@ const PAGE = 100;
 /** The cluster lists no more at once. */
 const MOST = 1_000;
 
+const ROUND = "round";
+
+export const findingsTitle = (name: string): string => (name === ROUND ? w.round : w.numbered(name));
+
 export function Findings({ name }: { name?: string }) {
+  if (name === ROUND) return <Round />;
   return name ? <FindingPage key={name} id={/^\d{1,15}$/.test(name) ? Number(name) : 0} /> : <List />;
 }
 
@@ -56,6 +64,9 @@ function List() {
           {!filter.meter && <Within key={filter.selector} place={filter.selector} />}
           <Choice name="state" label={w.state} chosen={filter.state} among={states} />
           <WorkList filter={filter} count={found.value?.total ?? 0} />
+          <a class="btn main" href={at.round({ place: filter.selector })}>
+            {w.planRound}
+          </a>
         </Head>
       </Crumbs>
       <CatchingUp analysis={found.value?.analysis} />
@@ -118,6 +129,7 @@ function ByRank() {
 }
 
 function None({ found: { analysis }, state }: { found: ListFindingsReply; state: string }) {
+  if (status.value?.meters === 0) return <Blank title={w.noMetersTitle}>{w.noMetersText}</Blank>;
   if (!analysis?.lastDay) return <Blank title={w.notYetTitle}>{w.notYetText}</Blank>;
   return state === "open" ? <Blank title={w.noneTitle}>{w.noneText(dayText(analysis.lastDay))}</Blank> : <p class="sec dim">{w.noneClosed}</p>;
 }

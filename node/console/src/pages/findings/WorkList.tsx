@@ -18,7 +18,7 @@ export function WorkList(props: Props) {
   if (props.count === 0) return null;
   return (
     <>
-      <Act call={Heat.method.exportFindings} look="main" onClick={() => setOpen(true)}>
+      <Act call={Heat.method.exportFindings} onClick={() => setOpen(true)}>
         {w.download}
       </Act>
       {isOpen && <Formats {...props} onClose={() => setOpen(false)} />}

@@ -37,6 +37,12 @@ export const w = words({
     `截至 ${day}的读数中没有此类问题。每天结束后会自动检查。`,
     `Die Ablesungen bis ${day} ergeben keinen solchen Befund. Jeder Tag wird geprüft, sobald er vorbei ist.`,
   ],
+  noMetersTitle: ["No meters yet", "还没有热表", "Noch keine Zähler"],
+  noMetersText: [
+    "Findings come from the readings of meters, a few days after the first one.",
+    "诊断来自热表读数，首次抄读几天后才会出现。",
+    "Befunde ergeben sich aus den Ablesungen, einige Tage nach der ersten.",
+  ],
   noneClosed: ["No finding has closed yet.", "还没有已关闭的诊断。", "Noch wurde kein Befund geschlossen."],
   notYetTitle: ["No day has been analysed yet", "还没有分析结果", "Noch wurde kein Tag ausgewertet"],
   notYetText: [
@@ -55,7 +61,12 @@ export const w = words({
   ],
   close: ["Close", "关闭", "Schließen"],
 
+  round: ["Round", "巡检", "Rundgang"],
+  planRound: ["Plan a round", "安排巡检", "Rundgang planen"],
+
   // one finding
+  numbered: (id: string) => [`Finding ${id}`, `诊断 ${id}`, `Befund ${id}`],
+  exchange: ["Exchange the meter…", "换表…", "Zähler tauschen…"],
   heatAtStake: ["Heat at stake per day", "每天影响的热量", "Betroffene Wärme pro Tag"],
   customerCost: ["Costs the customer a day", "用户每日多付", "Kostet den Kunden je Tag"],
   money: ["At the tariff's heat price", "按热价折算", "Zum Wärmepreis des Tarifs"],

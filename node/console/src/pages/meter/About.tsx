@@ -5,7 +5,7 @@ import { status } from "../../api/status";
 import { at } from "../../browser/places";
 import { doubtName } from "../../codes/doubts";
 import { scheduleText } from "../../codes/schedules";
-import { momentText } from "../../format/calendar";
+import { dayText, momentText } from "../../format/calendar";
 import { decimal } from "../../format/number";
 import { when } from "../../format/time";
 import { type Fact, Facts } from "../../parts/Facts";
@@ -43,6 +43,7 @@ export function About({ meter, isRadio, tenancy, readings, next, onChange }: Pro
             : undefined,
           [w.model, spec?.profile || w.byAnswer],
           meter.labels.rating_factor ? [w.ratingFactor, decimal(meter.labels.rating_factor)] : undefined,
+          meter.labels.calibration_due ? [w.calibration, dayText(meter.labels.calibration_due)] : undefined,
           [w.line, <Line name={spec?.line ?? ""} node={node} />],
           ...(isReadByHand(meter.labels) ? [] : schedule),
           last?.meterTime ? [w.clock, momentText(last.meterTime)] : undefined,

@@ -1,8 +1,9 @@
 // What can be changed about a meter: its entry, its device, its address on the bus, whether it is polled, whether it exists.
+import type { DescMethod } from "@bufbuild/protobuf";
 import { useState } from "preact/hooks";
 import { api, because } from "../../api/client";
 import { Commands, type MeterSpec, Meters } from "../../api/generated/admin_pb";
-import { go } from "../../browser/address";
+import { asked, changed, go } from "../../browser/address";
 import { at } from "../../browser/places";
 import { Act } from "../../parts/Act";
 import { Ask } from "../../parts/Ask";
@@ -10,6 +11,7 @@ import { EditMeter } from "../../parts/EditMeter";
 import type { Fact } from "../../parts/Facts";
 import { Input, useForm } from "../../parts/Field";
 import { Redecode } from "../../parts/Redecode";
+import { Tools } from "../../parts/Tools";
 import { Exchange } from "./Exchange";
 import { w } from "./words";
 
@@ -27,39 +29,43 @@ type DialogProps = Props & { onClose: () => void };
 
 export function Changes(props: Props) {
   const { spec, isRadio, facts, onChange } = props;
-  const [open, setOpen] = useState<Change>();
+  const [open, setOpen] = useState<Change | undefined>(asked<string>("do", "") === "exchange" ? "exchange" : undefined);
   const [warnings, setWarnings] = useState<string[]>();
-  const onClose = () => setOpen(undefined);
+  const onClose = () => {
+    setOpen(undefined);
+    if (asked("do", "")) go(changed({ do: undefined }), true);
+  };
   const exchanged = (warnings: string[]) => {
     setWarnings(warnings);
     onChange();
   };
-  const buttons = [
-    ["edit", Meters.method.import, w.edit],
-    ["exchange", Meters.method.import, w.exchange],
-    ["address", Commands.method.submit, w.setAddress],
-    ["raw", Commands.method.submit, w.sendBytes],
-    ["switch", Meters.method.setEnabled, spec.disabled ? w.switchOn : w.switchOff],
-    ["remove", Meters.method.remove, w.remove],
-  ] as const;
-  const possible = buttons.filter(([change]) => !isRadio || (change !== "address" && change !== "raw"));
+  const button = (change: Change, call: DescMethod, text: string) => (
+    <Act call={call} onClick={() => setOpen(change)}>
+      {text}
+    </Act>
+  );
   return (
     <>
       <div class="row wrap acts changes">
-        {possible.map(([change, call, text]) => (
-          <Act key={change} call={call} onClick={() => setOpen(change)}>
-            {text}
-          </Act>
-        ))}
-        <Redecode meter={spec.name} />
+        {button("edit", Meters.method.import, w.edit)}
+        {button("exchange", Meters.method.import, w.exchange)}
+        {button("switch", Meters.method.setEnabled, spec.disabled ? w.switchOn : w.switchOff)}
+        {button("remove", Meters.method.remove, w.remove)}
       </div>
+      <Tools class="next">
+        <div class="row wrap">
+          {!isRadio && button("address", Commands.method.submit, w.setAddress)}
+          {!isRadio && button("raw", Commands.method.submit, w.sendBytes)}
+          <Redecode meter={spec.name} />
+        </div>
+      </Tools>
       {warnings && (
         <p class={`note ask said ${warnings.length > 0 ? "late" : "fill"}`} role="status">
           {[isRadio ? w.exchangedByRadio : w.exchanged, ...warnings].join(" ")}
         </p>
       )}
       {open === "edit" && <EditMeter spec={spec} onSaved={onChange} onClose={onClose} />}
-      {open === "exchange" && <Exchange spec={spec} facts={facts} onDone={exchanged} onClose={onClose} />}
+      {open === "exchange" && <Exchange spec={spec} isRadio={isRadio} facts={facts} onDone={exchanged} onClose={onClose} />}
       {open === "address" && <SetAddress {...props} onClose={onClose} />}
       {open === "raw" && <SendBytes {...props} onClose={onClose} />}
       {open === "switch" && <Switch {...props} onClose={onClose} />}

@@ -14,7 +14,7 @@ import type { ChartsProps } from "./charts/Charts";
 import { Consumption } from "./Consumption";
 import { dailyMeans, dailyUse, hourlyUse } from "./long";
 import { MOST } from "./readings";
-import { type Span, lengthOf } from "./spans";
+import { type Span, lengthOf, yearBegins } from "./spans";
 import { w } from "./words";
 
 const MINUTE = 60_000;
@@ -51,7 +51,7 @@ export function Curves({ meter, readings, span, usual }: Props) {
   }, []);
   // The charts move on once a minute, and whenever something was read.
   const to = Math.ceil(now() / MINUTE) * MINUTE;
-  const from = to - lengthOf(span, readings?.[0] && to - readings[0].slot);
+  const from = span === "year" ? yearBegins(now(), plantZone.value) : to - lengthOf(span, readings?.[0] && to - readings[0].slot);
   const { steps, failure } = useSeries(meter, span, from, span === "day" ? undefined : "day");
   const months = useSeries(meter, span, from, span === "year" ? "month" : undefined).steps;
   const hours = useSeries(meter, span, from, span === "day" ? "hour" : undefined).steps;
@@ -60,7 +60,7 @@ export function Curves({ meter, readings, span, usual }: Props) {
   const last = readings?.findLast((reading) => !reading.missed);
   const newest = last && bookedAt(last);
   const means = useMemo(() => steps && dailyMeans(steps, now(), newest), [steps, newest]);
-  const used = useMemo(() => (span === "day" ? hourlyUse(hours ?? []) : dailyUse(steps ?? [])), [hours, steps, span, energyUnit.value]);
+  const used = useMemo(() => (span === "day" ? hourlyUse(hours ?? []) : dailyUse((span === "year" ? months : steps) ?? [])), [hours, steps, months, span, energyUnit.value]);
   const shown = isLong ? means : readings;
   const { Charts, isLost } = loaded;
   return (
@@ -83,7 +83,7 @@ export function Curves({ meter, readings, span, usual }: Props) {
       {last && <Points last={last} readings={readings?.filter(({ slot }) => slot >= from) ?? []} isOld={last !== readings?.at(-1)} />}
       {isLost && <p class="sub">{w.noCurves}</p>}
       {!steps && failure && <p class="sub">{failure.text}</p>}
-      {Charts && shown ? <Charts readings={shown} isOfDays={isLong} used={used} isOfHours={span === "day"} from={from} to={to} /> : <div class="curves" />}
+      {Charts && shown ? <Charts readings={shown} isOfDays={isLong} used={used} step={span === "day" ? "hour" : span === "year" ? "month" : "day"} from={from} to={to} /> : <div class="curves" />}
       <Consumption meter={meter} steps={(span === "year" ? months : steps) ?? []} isOfMonths={span === "year"} />
     </>
   );

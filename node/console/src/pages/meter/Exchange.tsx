@@ -16,36 +16,44 @@ import { ProfileField } from "../../parts/ProfileField";
 import { ValueInput } from "../../parts/ValueInput";
 import { w } from "./words";
 
-const COLUMNS = ["name", "address", "profile", "identity"];
+const COLUMNS = ["name", "address", "profile", "identity", "labels.calibration_due"];
+/** A wireless M-Bus address begins with the digits that are printed on the device. */
+const SERIAL_DIGITS = 8;
 const UNITS = ["kWh", "MWh", "GJ", "MJ", "Gcal"];
 
 interface Props {
   spec: MeterSpec;
+  isRadio: boolean;
   facts: readonly (Fact | undefined)[];
   /** With the cluster's doubts about the values. */
   onDone: (warnings: string[]) => void;
   onClose: () => void;
 }
 
-export function Exchange({ spec: { name, dialect, ...spec }, facts, onDone, onClose }: Props) {
-  const first = { address: spec.address, profile: spec.profile, serial: "", value: "", firstValue: "", unit: energyUnit.value as string };
+export function Exchange({ spec: { name, dialect, ...spec }, isRadio, facts, onDone, onClose }: Props) {
+  const first = { address: isRadio ? "" : spec.address, profile: spec.profile, serial: "", key: "", calibration: "", value: "", firstValue: "", unit: energyUnit.value as string };
   const [form, field] = useForm({ ...first, time: civilText(now(), plantZone.value).slice(0, -3).replace(" ", "T") });
   const check = useImportOne();
-  // If the second of the two changes fails, another attempt must not record the values again.
+  // If the last of the changes fails, another attempt must not record the values again.
   const recorded = useRef<string[]>(undefined);
   const hasValues = Boolean(form.value || form.firstValue);
-  const serial = form.serial.trim();
+  const address = form.address.trim();
+  const serial = isRadio ? address.slice(0, dialect === "mbus" ? SERIAL_DIGITS : undefined) : form.serial.trim();
   const record = async (reason: string) => {
     const at = momentOf(form.time, plantZone.value);
     if (at === undefined) throw new Error(w.noSuchTime(momentText(form.time)));
     const edit = { meter: name, kind: "exchange", at, value: form.value.trim(), firstValue: form.firstValue.trim(), unit: form.unit, serial };
     return (await api.billing.editReadings(edit, because(reason))).warnings.map((warning) => capital(remarkText(warning)));
   };
+  const addKey = (reason: string) => api.radio.addKeys({ keys: [{ scope: { serialNumber: serial }, key: form.key.trim() }] }, because(reason));
   const save = async (reason: string) => {
+    const labels: Record<string, string> = form.calibration ? { calibration_due: form.calibration } : {};
     // A meter that accepts any serial number goes on doing so.
-    const meters = [{ name, address: form.address.trim(), profile: form.profile, identity: spec.identity && serial }];
+    const meters = [{ name, address, profile: form.profile, identity: spec.identity && serial, labels }];
     const send = (options: object) => api.meters.import({ meters, options: { columns: COLUMNS, ...options } }, because(reason));
     const apply = await check({ name, isNew: false, send });
+    // Before the meter is changed: a mistyped key then leaves all as it was.
+    if (form.key.trim()) await addKey(reason);
     if (hasValues) recorded.current ??= await record(reason);
     await apply();
     onDone(recorded.current ?? []);
@@ -53,10 +61,12 @@ export function Exchange({ spec: { name, dialect, ...spec }, facts, onDone, onCl
   return (
     <Ask title={w.exchangeTitle(name)} sub={w.exchangeText} facts={facts} leave={w.cancel} act={w.exchangeAct} needsReason onAct={save} onClose={onClose}>
       <div class="fields ask">
-        <Input label={w.newAddress} required {...field("address")} />
-        <Input label={w.newSerial} required={Boolean(spec.identity)} {...field("serial")} />
+        <Input label={isRadio ? w.newRadioAddress : w.newAddress} required {...field("address")} />
+        {!isRadio && <Input label={w.newSerial} required={Boolean(spec.identity)} {...field("serial")} />}
         <ProfileField dialect={dialect} {...field("profile")} />
+        <ValueInput label={w.calibration} hint={spec.labels.calibration_due && w.oldCalibration} kind="day" {...field("calibration")} />
       </div>
+      {isRadio && dialect === "mbus" && <Input label={w.newKey} hint={w.newKeyHint} class="ask" kind="key" {...field("key")} />}
       <p class="small dim ask">{w.valuesText}</p>
       <div class="fields of-three ask">
         <ValueInput label={w.finalValue} kind="decimal" required={hasValues} {...field("value")} />

@@ -7,7 +7,7 @@ import type { Reading } from "../../api/generated/admin_pb";
 import { isReadByHand } from "../../api/sources";
 import { asked } from "../../browser/address";
 import { Answered } from "../../parts/Answered";
-import { BuildingFindings, HeatSummary, TopFindings } from "../../parts/heat/Summaries";
+import { BuildingFindings, HeatSummary, isHeatAsked, TopFindings } from "../../parts/heat/Summaries";
 import { HomeAccounts } from "../../parts/HomeAccounts";
 import { useTenancy } from "../../parts/household";
 import { About } from "./About";
@@ -15,6 +15,7 @@ import { dueSince, type Found, meterOf, newestReading } from "./calls";
 import { CommandPanel } from "./CommandPanel";
 import { Curves } from "./Curves";
 import { READINGS, example } from "./example";
+import { Exchanges } from "./Exchanges";
 import { LastAnswer } from "./LastAnswer";
 import { RadioPanel } from "./RadioPanel";
 import { useReadings } from "./readings";
@@ -86,12 +87,13 @@ function Known({ meter, isRadio, onChange }: Found & { onChange: () => void }) {
       </Answered>
       <div class="pane r live meter">
         <section>
+          {isHeatAsked() && <HeatSummary meter={name} />}
           <TopFindings meter={name} />
           <BuildingFindings labels={meter.labels} />
           {!isLost && (
             <>
               {due.value || due.failure ? <Curves meter={name} readings={readings.value} span={span} usual={usual} /> : <div class="curves" />}
-              <HeatSummary meter={name} />
+              {!isHeatAsked() && <HeatSummary meter={name} />}
               <Slots due={due.value?.since.slots ?? NONE} readings={readings.value ?? NONE} />
               <LastAnswer meter={meter} isRadio={isRadio} readings={known} />
             </>
@@ -101,6 +103,7 @@ function Known({ meter, isRadio, onChange }: Found & { onChange: () => void }) {
           <ValvePanel readings={known} commands={commands} dialect={meter.spec?.dialect} onCancel={again} />
           {isRadio && !isReadByHand(meter.labels) && <RadioPanel meter={name} source={meter.spec?.line ?? ""} />}
           {(!isRadio || commands.length > 0) && <CommandPanel meter={name} commands={commands} />}
+          <Exchanges meter={meter} device={known.findLast((reading) => !reading.missed)?.identity} />
           <HomeAccounts labels={meter.labels} class="panel small" />
           <About meter={meter} isRadio={isRadio} tenancy={tenancy} readings={known} next={due.value?.next} onChange={changed} />
         </aside>

@@ -1,3 +1,5 @@
+import { moments, twelveMonthsBegin } from "../../format/days";
+
 /** How far back the charts go. */
 export type Span = "day" | "week" | "month" | "year";
 
@@ -11,6 +13,12 @@ const PARTS_OF_A_DAY = [10 * MINUTE, 60 * MINUTE, 360 * MINUTE];
 export function lengthOf(span: Span, sinceFirstSlot = Infinity): number {
   const shorter = span === "day" ? PARTS_OF_A_DAY.find((length) => length >= sinceFirstSlot) : undefined;
   return shorter ?? (DAYS[span] ?? 1) * DAY;
+}
+
+/** A year is twelve months of the calendar, ms. */
+export function yearBegins(now: number, zone: string): number {
+  const first = twelveMonthsBegin(now, zone);
+  return moments({ first, last: first }, zone)?.from ?? now;
 }
 
 /** A curve needs at least so many readings. */

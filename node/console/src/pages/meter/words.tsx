@@ -57,9 +57,9 @@ export const w = words({
     "Das Ventil erhält den Befehl nach seiner nächsten Nachricht. Sobald es offen ist, wird geheizt.",
   ],
   exchangedByRadio: [
-    "The exchange is recorded. Add the new device's key if it has one.",
-    "换表已记录。如新表有密钥，请添加。",
-    "Der Tausch ist erfasst. Hinterlegen Sie den Schlüssel des neuen Geräts, falls es einen hat.",
+    "The exchange is recorded. The first reading comes with the new device's next message.",
+    "换表已记录。新表下一次上报后即有读数。",
+    "Der Tausch ist erfasst. Die erste Ablesung kommt mit der nächsten Nachricht des neuen Geräts.",
   ],
   lastTelegram: ["Last telegram", "最近一条报文", "Letztes Telegramm"],
 
@@ -76,6 +76,7 @@ export const w = words({
   ],
   anHour: (unit: string) => [`${unit} per hour`, `${unit}/小时`, `${unit} pro Stunde`],
   aDay: (unit: string) => [`${unit} per day`, `${unit}/天`, `${unit} pro Tag`],
+  aMonth: (unit: string) => [`${unit} per month`, `${unit}/月`, `${unit} pro Monat`],
   together: (amount: string, hours: number) => [`${amount} in ${hours} h`, `${hours} 小时共 ${amount}`, `${amount} in ${hours} h`],
   gap: (slots: number, reason: string) => [
     `${counted(slots, "slot")} missed, ${reason}`,
@@ -219,6 +220,31 @@ export const w = words({
   ],
   newAddress: ["New address", "新地址", "Neue Adresse"],
   newSerial: ["New serial number", "新表号", "Neue Seriennummer"],
+  newRadioAddress: ["New serial number or radio address", "新表号或无线地址", "Neue Seriennummer oder Funkadresse"],
+  newKey: ["Key of the new device", "新表密钥", "Schlüssel des neuen Geräts"],
+  newKeyHint: [
+    "32 hex digits. Leave it empty if the device sends clear text, or its key is saved already.",
+    "32 位十六进制数。如新表不加密或密钥已保存，可不填。",
+    "32 Hexadezimalziffern. Lassen Sie das Feld leer, wenn das Gerät unverschlüsselt sendet oder sein Schlüssel schon hinterlegt ist.",
+  ],
+  calibration: ["Calibration valid until", "检定有效期至", "Geeicht bis"],
+  oldCalibration: ["The old device's date is removed.", "旧表的日期将被删除。", "Das Datum des alten Geräts entfällt."],
+  exchanges: ["Exchanges", "换表记录", "Zählerwechsel"],
+  exchangedOn: (day: string, serial: string) => [
+    `${day}: exchanged${serial && ` for ${serial}`}`,
+    `${day}：换表${serial && `，新表号 ${serial}`}`,
+    `${day}: getauscht${serial && ` gegen ${serial}`}`,
+  ],
+  exchangeValues: (last: string, first: string) => [
+    `The old device ended at ${last}, and the new one began at ${first}.`,
+    `旧表止数 ${last}，新表起数 ${first}。`,
+    `Endstand des alten Geräts ${last}, Anfangsstand des neuen ${first}.`,
+  ],
+  otherDevice: (at: string, serial: string) => [
+    `${at}: first reading of the device ${serial}`,
+    `${at}：首次抄到表具 ${serial}`,
+    `${at}: erste Ablesung des Geräts ${serial}`,
+  ],
   valuesText: [
     "Enter the heat on both displays, unless the devices are read just before and after the exchange and report their serial numbers.",
     "请填写新旧两表显示的热量。如果换表前后都能抄到读数，且热表会上报表号，可不填。",

@@ -42,7 +42,7 @@ export function Cause({ cause }: { cause: Silence }) {
           <Export list={exportedList(cause)} />
           {isOfRadio(cause) && (
             <a class="btn main" href={at.radio({ tab: cause.parameters.reason === "gateway-silent" ? "gateways" : undefined })}>
-              {w.toRadio}
+              {cause.parameters.reason?.endsWith("-key") ? w.toKeys : w.toRadio}
             </a>
           )}
           {canRead(cause) && (

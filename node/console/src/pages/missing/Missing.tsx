@@ -2,6 +2,7 @@
 import { type StatusReply } from "../../api/generated/admin_pb";
 import { theStatus } from "../../api/status";
 import { asked } from "../../browser/address";
+import { at } from "../../browser/places";
 import { Answered } from "../../parts/Answered";
 import { Head } from "../../parts/Head";
 import { EXAMPLE } from "./example";
@@ -20,6 +21,11 @@ export function Missing() {
     <>
       <Head title={w.title} answer={status.value && answer(status.value)}>
         <Spans chosen={span} />
+        {Boolean(status.value?.reading?.allSilent) && (
+          <a class="btn" href={at.round()}>
+            {w.toRound}
+          </a>
+        )}
         <ReportLinks />
       </Head>
       <Answered of={status} example={EXAMPLE}>
@@ -30,6 +36,6 @@ export function Missing() {
 }
 
 function answer({ reading, meters }: StatusReply): string | undefined {
-  if (reading?.silent) return w.answer(reading.silent, meters);
-  return reading?.causes.length ? w.noneYet : undefined;
+  if (reading?.allSilent) return w.answer(reading.allSilent, meters);
+  return reading?.allCauses.length ? w.noneYet : undefined;
 }

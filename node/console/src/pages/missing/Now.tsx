@@ -1,6 +1,6 @@
 // The meters whose last reading did not come: causes at the left, the meters of one of them beside it.
 import type { Silence, StatusReply } from "../../api/generated/admin_pb";
-import { me } from "../../api/session";
+import { readMeters } from "../../api/readMeters";
 import { asked as said, changed } from "../../browser/address";
 import { at } from "../../browser/places";
 import { causeTitle } from "../../codes/causes";
@@ -12,7 +12,7 @@ import { KINDS, type Kind, asked, keyOf, kindOf } from "./kinds";
 import { w } from "./words";
 
 export function Now({ status }: { status: StatusReply }) {
-  const causes = status.reading?.causes ?? [];
+  const causes = status.reading?.allCauses ?? [];
   if (causes.length === 0) return <Nothing status={status} />;
   const name = said("cause", "");
   const kinds = KINDS.map((kind) => ({ kind, causes: causes.filter((cause) => kindOf(cause) === kind) }));
@@ -82,22 +82,8 @@ function NoMeters() {
 /** Good news, if it is known to be true. */
 function Nothing({ status }: { status: StatusReply }) {
   if (status.meters === 0) return <NoMeters />;
-  const known = status.reading?.counts?.known ?? 0;
-  // Who has an area is told the silent meters in it, and no other numbers.
-  const hasArea = Boolean(me.value?.area);
-  if (status.reading?.pushing === status.meters) {
-    const next = (
-      <a class="btn main" href={changed({ span: "today", cause: undefined, meter: undefined })}>
-        {w.pushingNext}
-      </a>
-    );
-    return (
-      <Blank title={w.pushingTitle} next={next}>
-        {w.pushing}
-      </Blank>
-    );
-  }
-  if ((!known && !hasArea) || !status.reading || status.reading.silent) return <Blank title={w.unknownTitle}>{w.unknownYet}</Blank>;
+  const read = readMeters(status);
+  if (read === 0 || !status.reading) return <Blank title={w.unknownTitle}>{w.unknownYet}</Blank>;
   const next = (
     <a class="btn" href={changed({ span: "week", cause: undefined, meter: undefined })}>
       {w.goodNext}
@@ -105,8 +91,7 @@ function Nothing({ status }: { status: StatusReply }) {
   );
   return (
     <Blank title={w.goodTitle} next={next}>
-      {hasArea ? w.goodArea : w.good(known)}
-      {status.reading.pushing > 0 && ` ${w.pushing}`}
+      {read === undefined ? w.goodArea : w.good(read)}
     </Blank>
   );
 }

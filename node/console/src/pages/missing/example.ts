@@ -11,7 +11,7 @@ const causes = Array.from({ length: 5 }, (_, line) =>
   }),
 );
 
-export const EXAMPLE = message(StatusReplySchema, { meters: 12_480, reading: { silent: 339, causes } });
+export const EXAMPLE = message(StatusReplySchema, { meters: 12_480, reading: { allSilent: 339, allCauses: causes } });
 
 export const EXAMPLE_METERS = {
   total: 12,

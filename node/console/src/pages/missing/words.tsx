@@ -124,6 +124,8 @@ export const w = words({
     "报文是以前报文的重放，已被拒收。",
     "Ihre Nachrichten werden abgelehnt, weil sie frühere wiederholen.",
   ],
+  toRound: ["Plan a round", "安排巡检", "Rundgang planen"],
+  toKeys: ["Add keys", "添加密钥", "Schlüssel hinterlegen"],
   toRadio: ["Open Radio", "打开“无线”页", "Zur Seite „Funk“"],
   restText: ["Only the number of these meters is known.", "这些热表只有总数，没有明细。", "Von diesen Zählern ist nur die Anzahl bekannt."],
   over: ["This cause has cleared", "该原因已消除", "Diese Ursache besteht nicht mehr"],
@@ -216,9 +218,14 @@ export const w = words({
   // nothing is missing
   goodTitle: ["Nothing is missing", "没有缺抄", "Nichts fehlt"],
   good: (n: number) => [
-    n === 1 ? "The meter was read when it was last due." : `All ${number(n)} meters were read when they were last due.`,
-    `${number(n)} 块热表最近一次均已抄到。`,
-    n === 1 ? "Der Zähler wurde zum letzten Termin abgelesen." : `Alle ${number(n)} Zähler wurden zum letzten Termin abgelesen.`,
+    `${counted(n, "meter was", "meters were")} due, and ${n === 1 ? "its" : "each one's"} last reading has come.`,
+    `应抄的 ${number(n)} 块热表最近一次均已抄到。`,
+    n === 1 ? "Der fällige Zähler wurde zum letzten Termin abgelesen." : `Alle ${number(n)} fälligen Zähler wurden zum letzten Termin abgelesen.`,
+  ],
+  unknownYet: [
+    "No meter has been due since the cluster began to count, at its start or at the last change of leader.",
+    "自集群启动或上次主节点变更以来，尚无热表到抄读时间。",
+    "Seit dem Start des Clusters oder dem letzten Leader-Wechsel war noch kein Zähler fällig.",
   ],
   goodArea: ["No meter of your area is silent.", "您的区域内没有缺抄的热表。", "Kein Zähler Ihres Bereichs ist stumm."],
   goodNext: ["Show the last 7 days", "查看最近 7 天", "Letzte 7 Tage zeigen"],
@@ -230,17 +237,5 @@ export const w = words({
     "Fehlende Ablesungen erscheinen hier, sobald es Zähler gibt.",
   ],
   import: ["Import meters", "导入热表", "Zähler importieren"],
-  pushingTitle: ["No meter is polled", "没有轮询的热表", "Kein Zähler wird abgefragt"],
-  pushing: [
-    "Readings of radio meters count as missing once their interval is over: see Today or the last 7 days.",
-    "无线热表的读数在抄读周期结束后才计为缺抄，请查看今日或最近 7 天。",
-    "Ablesungen von Funkzählern gelten als fehlend, sobald ihr Intervall vorbei ist: siehe „Heute“ oder die letzten 7 Tage.",
-  ],
-  pushingNext: ["Show today", "查看今日", "Heute zeigen"],
   unknownTitle: ["Not known yet", "暂时未知", "Noch nicht bekannt"],
-  unknownYet: [
-    "The nodes are recounting after a leader change. This takes a few seconds.",
-    "主节点变更后正在重新统计，需要几秒钟。",
-    "Die Knoten zählen nach einem Leader-Wechsel neu. Das dauert einige Sekunden.",
-  ],
 });

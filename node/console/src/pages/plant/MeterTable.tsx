@@ -1,15 +1,20 @@
+// The meters of a building, or of a place that has no places in it.
+import { useAnswer } from "../../api/answer";
 import type { Meter, Reading } from "../../api/generated/admin_pb";
 import { at } from "../../browser/places";
 import { reason } from "../../codes/reasons";
 import { number } from "../../format/number";
 import { when } from "../../format/time";
+import { Answered } from "../../parts/Answered";
 import { Say } from "../../parts/Mark";
 import { decimalsOf, measured, type Quantity, unitOf } from "../../parts/measured";
-import { placeName, placesAround, placeText } from "../../parts/placeNames";
-import { SortHeading, type SortKeys, sortedBy } from "../../parts/SortHeading";
-import { type House, MOST_METERS } from "./calls";
+import { placesAround, placeText } from "../../parts/placeNames";
+import { askedSort, SortHeading, type SortKeys, sortedBy } from "../../parts/SortHeading";
+import { type House, house, MOST_METERS } from "./calls";
+import { HOUSE } from "./example";
 import { w } from "./words";
 
+const EVERY_MS = 15_000;
 /** What tells most of a meter, a room sensor and an allocator. */
 const MAIN: readonly Quantity[] = ["power", "energy", "room_temp", "allocator_units"];
 
@@ -30,11 +35,22 @@ const keysOf = ({ readings, silent }: House): SortKeys<Meter> => ({
   value: (meter) => mainValue(readings.get(nameOf(meter)))?.value,
 });
 
-export function MeterTable({ title, meters, house }: { title: string; meters: readonly Meter[]; house: House }) {
+export function MeterTable({ selector }: { selector: string }) {
+  // It decides which meters come where there are too many.
+  const sort = /^-?(name|place)$/.exec(askedSort())?.[0] ?? "place";
+  const known = useAnswer((options) => house(selector, sort, options), [selector, sort], EVERY_MS);
+  return (
+    <Answered of={known} example={HOUSE}>
+      {(house) => <Table house={house} selector={selector} />}
+    </Answered>
+  );
+}
+
+function Table({ house, selector }: { house: House; selector: string }) {
   return (
     <div class="sec scroll">
-      <h2 class="h2">{title}</h2>
-      <table class="tbl" data-list>
+      <h2 class="h2">{w.meters}</h2>
+      <table class="tbl place-meters" data-list>
         <thead>
           <tr>
             <SortHeading by="name">{w.meter}</SortHeading>
@@ -44,12 +60,16 @@ export function MeterTable({ title, meters, house }: { title: string; meters: re
           </tr>
         </thead>
         <tbody>
-          {sortedBy(meters, keysOf(house)).map((meter) => (
+          {sortedBy(house.meters, keysOf(house)).map((meter) => (
             <Row key={meter.id} meter={meter} house={house} />
           ))}
         </tbody>
       </table>
-      {house.meters.length === MOST_METERS && <p class="small faint more">{w.most(MOST_METERS)}</p>}
+      {house.meters.length === MOST_METERS && (
+        <a class="btn bare more" href={at.meters({ place: selector })}>
+          {w.most(MOST_METERS)}
+        </a>
+      )}
     </div>
   );
 }
@@ -59,7 +79,7 @@ function Row({ meter, house }: { meter: Meter; house: House }) {
   const silent = house.silent.get(name);
   const reading = house.readings.get(name);
   const main = silent ? undefined : mainValue(reading);
-  const last = placesAround(meter.labels).at(-1);
+  const home = meter.labels.household && placesAround(meter.labels).at(-1);
   return (
     <tr data-href={at.meter(name)}>
       <td>
@@ -67,7 +87,15 @@ function Row({ meter, house }: { meter: Meter; house: House }) {
           {name}
         </a>
       </td>
-      <td class="wide">{last && placeName(last.label, last.value)}</td>
+      <td class="wide">
+        {home ? (
+          <a class="link" href={at.plant(home.selector)}>
+            {placeText(meter.labels, meter.labels.unit ? 2 : 1)}
+          </a>
+        ) : (
+          placeText(meter.labels, 1)
+        )}
+      </td>
       <td>{state(silent?.since, silent?.reason, reading?.readAt)}</td>
       <td class="num nowrap">
         {main ? number(main.value, decimalsOf([main.value])) : <span class="faint">–</span>}
@@ -79,5 +107,5 @@ function Row({ meter, house }: { meter: Meter; house: House }) {
 
 function state(since: number | undefined, why: string | undefined, readAt: number | undefined) {
   if (since !== undefined) return <Say kind="miss">{since ? w.sinceWhen(reason(why ?? ""), when(since)) : reason(why ?? "")}</Say>;
-  return readAt ? <Say kind="ok">{w.readAt(when(readAt))}</Say> : <Say kind="open">{w.notYet}</Say>;
+  return readAt ? <Say kind="sure">{w.readAt(when(readAt))}</Say> : <Say kind="open">{w.notYet}</Say>;
 }

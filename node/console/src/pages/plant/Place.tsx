@@ -1,9 +1,8 @@
-// All about one place: its present state, its findings, its heat and rooms, its meters and their state, and of a home its accounts.
+// All about one place: its present state, its findings and its heat. Then a part of the network lists its places, and a building its meters.
+import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { type Answer, useAnswer } from "../../api/answer";
 import { Commands, type ListPlacesReply, type Place as Listed } from "../../api/generated/admin_pb";
-import { status } from "../../api/status";
-import { changed } from "../../browser/address";
 import { at } from "../../browser/places";
 import { number } from "../../format/number";
 import { when } from "../../format/time";
@@ -14,16 +13,19 @@ import { Blank } from "../../parts/Blank";
 import { CompareLink } from "../../parts/CompareLink";
 import { FlatsLink } from "../../parts/FlatsLink";
 import { Head } from "../../parts/Head";
-import { BuildingFindings, HeatSummary, TopFindings } from "../../parts/heat/Summaries";
+import { BuildingFindings, isHeatAsked, TopFindings } from "../../parts/heat/Summaries";
+import { HeatReport } from "../../parts/heatReport/HeatReport";
 import { HomeAccounts } from "../../parts/HomeAccounts";
 import { NetworkNow } from "../../parts/now/NetworkNow";
 import { Placed } from "../../parts/Placed";
 import { placeName, placesOf } from "../../parts/placeNames";
 import { Redecode } from "../../parts/Redecode";
 import { SortHeading, type SortKeys, sortedBy } from "../../parts/SortHeading";
+import { Tools } from "../../parts/Tools";
 import { placesIn } from "./calls";
 import { PLACES } from "./example";
-import { House } from "./House";
+import { MeterTable } from "./MeterTable";
+import { othersAt } from "./others";
 import { ReadAll } from "./ReadAll";
 import { Relabel } from "./Relabel";
 import { Week } from "./Week";
@@ -42,18 +44,43 @@ export function PlaceView({ selector, places }: { selector: string; places: Answ
   const here = around.at(-1);
   const labels = Object.fromEntries(around.map(({ label, value }) => [label, value]));
   const isHouse = places.value && ["", "unit", "household"].includes(places.value.label);
-  if (places.value?.meters === 0) return <Nobody />;
+  const title = here ? placeName(here.label, here.value) : selector || w.title;
+  const heat = <HeatReport key="heat" place={selector} />;
+  if (places.value?.meters === 0) return isHeatAsked() ? <Former title={title}>{heat}</Former> : <Nobody />;
   return (
     <section>
-      <a class="back link small" href={changed({ place: undefined })}>
+      <a class="back link small" href={at.plant()}>
         {w.back}
       </a>
       <Placed around={around.slice(0, -1)}>
         <Head
-          title={here ? placeName(here.label, here.value) : w.title}
+          title={title}
           answer={places.value && answer(places.value)}
           acts={[Commands.method.submitBatch]}
         >
+          <CompareLink place={selector} />
+          <a class="btn" href={at.round({ place: selector })}>
+            {w.round}
+          </a>
+          <FlatsLink labels={labels} />
+          {isHouse && <AddMeter labels={labels} />}
+        </Head>
+      </Placed>
+      {isHeatAsked() && heat}
+      <NetworkNow place={selector} />
+      {labels.household && <HomeAccounts labels={labels} class="sec" />}
+      <TopFindings place={selector} />
+      <BuildingFindings labels={labels} />
+      {!isHeatAsked() && heat}
+      {isHouse ? (
+        <MeterTable selector={selector} />
+      ) : (
+        <Answered of={places} example={PLACES}>
+          {(places) => <Places within={selector} places={places} />}
+        </Answered>
+      )}
+      <Tools class="sec">
+        <div class="row wrap">
           {selector && (
             <Act call={Commands.method.submitBatch} onClick={() => read(true)}>
               {w.readAll}
@@ -62,35 +89,18 @@ export function PlaceView({ selector, places }: { selector: string; places: Answ
           <a class="btn" href={selector ? `${at.commands()}?${new URLSearchParams({ for: selector })}` : at.commands()}>
             {w.commands}
           </a>
-          <CompareLink place={selector} />
-          <FlatsLink labels={labels} />
-          <AddMeter labels={labels} />
-        </Head>
-      </Placed>
-      <NetworkNow place={selector} />
-      {labels.household && <HomeAccounts labels={labels} class="sec" />}
-      <TopFindings place={selector} />
-      <BuildingFindings labels={labels} />
-      <HeatSummary place={selector} />
-      {isHouse ? (
-        <House selector={selector} isHome={Boolean(labels.household)} />
-      ) : (
-        <Answered of={places} example={PLACES}>
-          {(places) => <Places places={places} />}
-        </Answered>
-      )}
-      {places.value && <Week selector={selector} meters={places.value.meters} />}
-      <div class="sec row wrap">
-        <Relabel place={selector} onChanged={places.again} />
-        <Redecode place={selector} />
-      </div>
+          <Relabel place={selector} onChanged={places.again} />
+          <Redecode place={selector} />
+        </div>
+        <Week selector={selector} />
+      </Tools>
       {isReading && <ReadAll selector={selector} onClose={() => read(false)} />}
     </section>
   );
 }
 
 export function answer({ label, places, meters, silent }: ListPlacesReply) {
-  if (silent === 0) return status.value?.reading?.pushing ? w.polledFine : w.fine(meters);
+  if (silent === 0) return w.fine(meters);
   const dark = places.filter((place) => place.silent > 0);
   const [only] = dark;
   const isOne = places.length > 1 && dark.length === 1 && only?.silent === silent;
@@ -109,10 +119,13 @@ const KEYS: SortKeys<Listed> = {
   since: ({ silentSince }) => silentSince || undefined,
 };
 
-function Places({ places: { label, places } }: { places: ListPlacesReply }) {
+function Places({ within, places: level }: { within: string; places: ListPlacesReply }) {
+  const { label, places } = level;
+  const others = othersAt(within, level);
   return (
     <div class="sec scroll">
-      <table class="tbl" data-list>
+      <h2 class="h2">{w.meters}</h2>
+      <table class="tbl inner-places" data-list>
         <thead>
           <tr>
             <SortHeading by="place" usual="place">{w.place}</SortHeading>
@@ -123,31 +136,45 @@ function Places({ places: { label, places } }: { places: ListPlacesReply }) {
           </tr>
         </thead>
         <tbody>
-          {sortedBy(places, KEYS).map((place) => {
-            const href = changed({ place: place.selector });
-            return (
-              <tr key={place.selector} data-href={href}>
-                <td>
-                  <a class="med" href={href}>
-                    {placeName(label, place.name)}
-                  </a>
-                </td>
-                <td class="num wide">{number(place.lines)}</td>
-                <td class="num">{number(place.meters)}</td>
-                <td class={`num ${place.silent ? "bad b" : "faint"}`}>{number(place.silent)}</td>
-                <td class="num wide moment">{place.silentSince > 0 && when(place.silentSince)}</td>
-              </tr>
-            );
-          })}
+          {sortedBy(places, KEYS).map((place) => (
+            <Row key={place.selector} name={placeName(label, place.name)} href={at.plant(place.selector)} counts={place} />
+          ))}
+          {others && <Row {...others} />}
         </tbody>
       </table>
     </div>
   );
 }
 
+function Row({ name, href, counts }: { name: string; href: string; counts: Listed }) {
+  return (
+    <tr data-href={href}>
+      <td>
+        <a class="med" href={href}>
+          {name}
+        </a>
+      </td>
+      <td class="num wide">{number(counts.lines)}</td>
+      <td class="num">{number(counts.meters)}</td>
+      <td class={`num ${counts.silent ? "bad b" : "faint"}`}>{number(counts.silent)}</td>
+      <td class="num wide moment">{counts.silentSince > 0 && when(counts.silentSince)}</td>
+    </tr>
+  );
+}
+
+/** A place keeps its past when its meters are gone. */
+function Former({ title, children }: { title: string; children: ComponentChildren }) {
+  return (
+    <section>
+      <Head title={title} answer={w.nobodyText} />
+      {children}
+    </section>
+  );
+}
+
 function Nobody() {
   const next = (
-    <a class="btn main" href={changed({ place: undefined })}>
+    <a class="btn main" href={at.plant()}>
       {w.back}
     </a>
   );

@@ -1,11 +1,12 @@
-// Where is it dark, and is it one riser? The tree of places, and one of them.
+// The tree of places, and one of them.
 import "./plant.css";
 import { useAnswer } from "../../api/answer";
-import { asked, changed, go } from "../../browser/address";
+import { asked, changed, go, query } from "../../browser/address";
 import { at } from "../../browser/places";
 import { AddMeter } from "../../parts/AddMeter";
 import { Answered } from "../../parts/Answered";
 import { Blank, Trouble } from "../../parts/Blank";
+import { isHeatAsked } from "../../parts/heat/Summaries";
 import { PLACES } from "./example";
 import { placesIn } from "./calls";
 import { Place, PlaceView, answer } from "./Place";
@@ -16,11 +17,12 @@ const PLACES_EVERY_MS = 10_000;
 
 export function Plant() {
   const selected = asked("place", "");
+  const isPicked = new URLSearchParams(query()).has("place") || isHeatAsked();
   const whole = useAnswer((options) => placesIn("", options), [], PLACES_EVERY_MS);
   if (whole.value?.meters === 0) return <Empty />;
   if (!whole.value && whole.failure) return <Trouble failure={whole.failure} again={whole.again} />;
   return (
-    <div class={`pane plant live ${selected ? "pick" : ""}`}>
+    <div class={`pane plant live ${isPicked ? "pick" : ""}`}>
       <nav class="tree-box" aria-label={w.title}>
         {/* On a phone the tree is a page of its own. */}
         <header>

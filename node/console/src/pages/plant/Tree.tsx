@@ -5,17 +5,21 @@ import { asked, changed } from "../../browser/address";
 import { number } from "../../format/number";
 import { placeName } from "../../parts/placeNames";
 import { placesIn } from "./calls";
+import { othersAt } from "./others";
 import { w } from "./words";
 
 const EVERY_MS = 10_000;
-/** These are shown as a house, and not in the tree. */
+/** These are shown on the page of their building, and not in the tree. */
 const INSIDE = ["unit", "household"];
+
+/** The period stays as it is. On a phone, an empty place opens the whole plant, and none the tree. */
+const linkTo = (place: string): string => changed({ place, offset: undefined });
 
 export function Tree({ whole, selected }: { whole: ListPlacesReply; selected: string }) {
   return (
     <div class="tree" data-list>
-      <Row name={w.whole} selector="" meters={whole.meters} silent={whole.silent} depth={0} sign="▾" isSelected={!selected} />
-      <Level level={whole} selected={selected} depth={1} />
+      <Row name={w.whole} href={linkTo("")} meters={whole.meters} silent={whole.silent} depth={0} sign="▾" isSelected={!selected} />
+      <Level within="" level={whole} selected={selected} depth={1} />
     </div>
   );
 }
@@ -26,22 +30,23 @@ function isWithin(selector: string, place: string): boolean {
   return place.split(",").every((term) => terms.includes(term));
 }
 
-function Level({ level, selected, depth }: { level: ListPlacesReply; selected: string; depth: number }) {
+function Level({ within, level, selected, depth }: { within: string; level: ListPlacesReply; selected: string; depth: number }) {
   const text = asked("find", "").toLowerCase();
-  if (INSIDE.includes(level.label)) return null;
+  if (within && INSIDE.includes(level.label)) return null;
+  const others = othersAt(within, level);
   const isWanted = (place: Place) => placeName(level.label, place.name).toLowerCase().includes(text);
   return (
     <>
       {level.places.map((place) => {
         const isOpen = isWithin(selected, place.selector);
         if (!isOpen && !isWanted(place)) return null;
-        const sign = level.label === "building" ? "" : isOpen ? "▾" : "▸";
+        const sign = ["building", ...INSIDE].includes(level.label) ? "" : isOpen ? "▾" : "▸";
         return (
           <>
             <Row
               key={place.selector}
               name={placeName(level.label, place.name)}
-              selector={place.selector}
+              href={linkTo(place.selector)}
               meters={place.meters}
               silent={place.silent}
               depth={depth}
@@ -52,18 +57,19 @@ function Level({ level, selected, depth }: { level: ListPlacesReply; selected: s
           </>
         );
       })}
+      {others && <Row name={others.name} href={others.href} meters={others.counts.meters} silent={others.counts.silent} depth={depth} sign="" isSelected={false} />}
     </>
   );
 }
 
 function Below({ within, selected, depth }: { within: string; selected: string; depth: number }) {
   const level = useAnswer((options) => placesIn(within, options), [within], EVERY_MS);
-  return level.value ? <Level level={level.value} selected={selected} depth={depth} /> : null;
+  return level.value ? <Level within={within} level={level.value} selected={selected} depth={depth} /> : null;
 }
 
 interface RowProps {
   name: string;
-  selector: string;
+  href: string;
   meters: number;
   silent: number;
   depth: number;
@@ -71,10 +77,10 @@ interface RowProps {
   isSelected: boolean;
 }
 
-function Row({ name, selector, meters, silent, depth, sign, isSelected }: RowProps) {
+function Row({ name, href, meters, silent, depth, sign, isSelected }: RowProps) {
   return (
     <a
-      href={changed({ place: selector || undefined })}
+      href={href}
       aria-current={isSelected ? "true" : undefined}
       style={{ "--d": depth }}
     >

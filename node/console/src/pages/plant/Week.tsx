@@ -9,25 +9,22 @@ import { CountedAt } from "../../parts/CountedAt";
 import { type Day, lastDays } from "./calls";
 import { w } from "./words";
 
-const EVERY_MS = 60_000;
-/** For more meters the database needs seconds: it is asked once, and only if somebody wants it. */
-const FEW_METERS = 3_000;
-
-export function Week({ selector, meters }: { selector: string; meters: number }) {
+/** For many meters the database needs seconds: it is asked once, and only if somebody wants it. */
+export function Week({ selector }: { selector: string }) {
   const [isWanted, want] = useState(false);
-  if (meters <= FEW_METERS || isWanted) return <Days selector={selector} isWanted={isWanted} />;
+  if (isWanted) return <Days selector={selector} />;
   return (
-    <button class="btn sec" onClick={() => want(true)}>
+    <button class="btn ask" onClick={() => want(true)}>
       {w.countWeek}
     </button>
   );
 }
 
-function Days({ selector, isWanted }: { selector: string; isWanted: boolean }) {
-  const days = useAnswer((options) => lastDays(selector, options), [selector], isWanted ? undefined : EVERY_MS);
+function Days({ selector }: { selector: string }) {
+  const days = useAnswer((options) => lastDays(selector, options), [selector]);
   if (!days.value?.days.length) {
     const text = days.failure?.text ?? (days.value ? w.noneDue : w.counting);
-    return isWanted ? <p class="sec dim" role="status">{text}</p> : null;
+    return <p class="sec dim" role="status">{text}</p>;
   }
   return (
     <div class="sec">

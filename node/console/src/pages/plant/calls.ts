@@ -1,7 +1,6 @@
 // What this page asks the cluster for.
 import { api } from "../../api/client";
 import type { LedgerGroup, Meter, Reading, SilentMeter } from "../../api/generated/admin_pb";
-import { codeOf } from "../../codes/missed";
 import { now, plantZone } from "../../format/clock";
 import { dayBegins, dayNumber } from "../../format/zoned";
 
@@ -19,28 +18,16 @@ export interface House {
   meters: Meter[];
   /** By the meter's name: its newest reading that was not missed. */
   readings: Map<string, Reading>;
-  silent: Map<string, Pick<SilentMeter, "reason" | "since">>;
-}
-
-/** `newest` comes first. The cluster counts no radio meter as silent, so one that has missed all its newest slots is added. */
-export function houseOf(meters: Meter[], silent: readonly SilentMeter[], newest: readonly Reading[]): House {
-  const found: House = { meters, readings: new Map(), silent: new Map(silent.map((meter) => [meter.meter, meter])) };
-  for (const reading of newest) if (!reading.missed && !found.readings.has(reading.meter)) found.readings.set(reading.meter, reading);
-  for (const { meter, missed } of newest) {
-    if (!found.readings.has(meter) && !found.silent.has(meter)) found.silent.set(meter, { reason: codeOf(missed), since: 0 });
-  }
-  return found;
+  silent: Map<string, SilentMeter>;
 }
 
 /** The meters of a place, with what they said last. */
 export async function house(selector: string, sort: string, options: Options): Promise<House> {
-  const [{ meters }, silent] = await Promise.all([
-    api.meters.list({ selector, sort, limit: MOST_METERS }, options),
-    api.meters.listSilent({ selector, limit: MOST_METERS }, options),
-  ]);
+  const { meters, silent } = await api.meters.list({ selector, sort, limit: MOST_METERS, withSilent: true }, options);
   const limit = READINGS_EACH * meters.length;
   const newest = limit ? (await api.readings.list({ selector, limit }, options)).readings : [];
-  return houseOf(meters, silent.meters, newest);
+  const read = newest.filter((reading) => !reading.missed).toReversed();
+  return { meters, readings: new Map(read.map((reading) => [reading.meter, reading])), silent: new Map(silent.map((meter) => [meter.meter, meter])) };
 }
 
 export interface Day {

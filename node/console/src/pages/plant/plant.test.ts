@@ -1,9 +1,8 @@
 import { expect, test } from "vitest";
-import { MeterSchema, ReadingSchema } from "../../api/generated/admin_pb";
+import { MeterSchema } from "../../api/generated/admin_pb";
 import { message } from "../../api/numbers";
 import { front } from "../../parts/front";
 import { placesOf } from "../../parts/placeNames";
-import { houseOf } from "./calls";
 
 const meter = (name: string, unit: string, household: string) =>
   message(MeterSchema, { spec: { name }, labels: { unit, household } });
@@ -22,10 +21,4 @@ test("a house has its stairs beside each other, and the highest floor above", ()
 test("a place knows the places around it", () => {
   const around = placesOf("region=north,station=S1,building=12").map((place) => place.selector);
   expect(around).toEqual(["region=north", "region=north,station=S1", "region=north,station=S1,building=12"]);
-});
-
-test("a radio meter is unread once all its newest slots are missed", () => {
-  const slot = (meter: string, missed = "") => message(ReadingSchema, { meter, missed });
-  const { readings, silent } = houseOf([], [], [slot("a", "no-key: 61000001"), slot("b", "not-heard"), slot("a", "not-heard"), slot("b")]);
-  expect([[...readings.keys()], [...silent]]).toEqual([["b"], [["a", { reason: "no-key", since: 0 }]]]);
 });

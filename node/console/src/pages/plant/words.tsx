@@ -19,11 +19,6 @@ export const w = words({
     `${number(n)} 块热表均无缺抄。`,
     n === 1 ? "Der Zähler hier ist nicht stumm." : `Keiner der ${number(n)} Zähler hier ist stumm.`,
   ],
-  polledFine: [
-    "No polled meter is silent. Radio meters: see the last seven days.",
-    "轮询的热表均无缺抄。无线热表的缺抄计入“最近七天”。",
-    "Kein abgefragter Zähler ist stumm. Funkzähler: siehe die letzten sieben Tage.",
-  ],
 
   // empty
   emptyTitle: ["No meters yet", "还没有热表", "Noch keine Zähler"],
@@ -47,20 +42,10 @@ export const w = words({
   lines: ["Lines", "线路", "Linien"],
   meters: ["Meters", "热表", "Zähler"],
   notRead: ["Not read", "缺抄", "Nicht abgelesen"],
+  unplaced: ["No place yet", "尚未设置位置", "Noch ohne Ort"],
+  without: (level: string) => [`No ${level.toLowerCase()}`, `未设置${level}`, `Ohne ${level}`],
+  round: ["Plan a round", "安排巡检", "Rundgang planen"],
   since: ["Since", "开始时间", "Seit"],
-
-  // a house
-  house: ["Building view", "楼栋立面", "Gebäudeansicht"],
-  others: ["Other meters", "其他热表", "Weitere Zähler"],
-  isRead: ["read", "已抄到", "abgelesen"],
-  withPower: [", with its power in kW", "，数字为功率（kW）", ", mit Leistung in kW"],
-  isNot: ["not read", "缺抄", "nicht abgelesen"],
-  silentSince: (at: string) => [`silent since ${at}`, `自 ${at} 起无应答`, `stumm seit ${at}`],
-  drawn: (flats: number, power: string) => [
-    `${counted(flats, "flat")}: ${power} kW now`,
-    `${number(flats)} 户当前共 ${power} kW`,
-    `${counted(flats, "Wohnung", "Wohnungen")}: jetzt ${power} kW`,
-  ],
 
   // meters
   meter: ["Meter", "热表", "Zähler"],
@@ -70,11 +55,7 @@ export const w = words({
   readAt: (at: string) => [`read at ${at}`, `抄读于 ${at}`, `abgelesen am ${at}`],
   notYet: ["not read yet", "尚未抄读", "noch nicht abgelesen"],
   sinceWhen: (what: string, at: string) => [`${what}, since ${at}`, `${what}，自 ${at} 起`, `${what}, seit ${at}`],
-  most: (n: number) => [
-    `Only the first ${number(n)} meters are here. Search finds all by name.`,
-    `仅显示前 ${number(n)} 块热表，其余可按名称搜索。`,
-    `Hier stehen nur die ersten ${number(n)} Zähler. Die Suche findet alle nach Namen.`,
-  ],
+  most: (n: number) => [`These are the first ${number(n)}: see all`, `仅显示前 ${number(n)} 块，查看全部`, `Das sind die ersten ${number(n)}: alle anzeigen`],
 
   // the last days
   countWeek: ["Count the last seven days", "统计最近 7 天", "Letzte sieben Tage zählen"],

@@ -1,5 +1,5 @@
 import type { LedgerGroup, StatusReply } from "../../api/generated/admin_pb";
-import { me } from "../../api/session";
+import { readMeters } from "../../api/readMeters";
 import { number, percent } from "../../format/number";
 import { Say } from "../../parts/Mark";
 import type { History } from "./history";
@@ -13,27 +13,25 @@ interface Props {
 }
 
 export function Numbers({ status, past, isLooking }: Props) {
-  const silent = status.reading?.silent ?? 0;
-  const pushing = status.reading?.pushing ?? 0;
-  const polled = status.meters - pushing;
-  const asked = wereDue(status, polled);
-  const fine = asked ? w.read(asked) : polled ? w.noneDue(polled) : w.pushing(pushing);
+  const silent = status.reading?.allSilent ?? 0;
+  const read = readMeters(status);
+  const others = read === undefined || read + silent === 0 ? 0 : status.meters - read - silent;
   const hasCounts = isLooking || [past?.today, past?.yesterday].some((group) => group && over(group) > 0);
   return (
     <div>
       {silent > 0 && <p class="big bad">{number(silent)}</p>}
-      <h2 class={silent ? "lead" : "h2"}>{silent ? w.unread(polled) : fine}</h2>
-      {asked > 0 && asked < polled && <p class="sub">{w.notDue(polled - asked)}</p>}
-      {pushing > 0 && polled > 0 && <p class="sub">{w.morePushing(pushing)}</p>}
+      <h2 class={silent ? "lead" : "h2"}>{silent ? w.unread(status.meters) : goodNews(read, status.meters)}</h2>
+      {others > 0 && <p class="sub">{w.notDue(others)}</p>}
       <p class="sub compared">{past && compared(silent, past.dayEarlier.at(-1))}</p>
       {hasCounts && <Readings past={past} isLooking={isLooking} />}
     </div>
   );
 }
 
-/** Meters that were due since the nodes hold their lines. For a user with an area the cluster does not count them: all, then. */
-function wereDue({ reading }: StatusReply, polled: number): number {
-  return me.value?.area ? polled : (reading?.counts?.known ?? polled);
+function goodNews(read: number | undefined, all: number): string {
+  if (read === undefined) return w.noneSilent(all);
+  if (read === 0) return w.noneDue;
+  return read < all ? w.someRead(read, all) : w.read(all);
 }
 
 function compared(now: number, dayEarlier: number | undefined): string {

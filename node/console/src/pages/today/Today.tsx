@@ -62,8 +62,8 @@ interface DayProps {
 
 function Day({ status, past, isPastKnown = true }: DayProps) {
   const [lit, light] = useState<number>();
-  const causes = status.reading?.causes ?? [];
-  const hasUnread = Boolean(status.reading?.silent) || [...(past?.columns ?? []), ...(past?.dayEarlier ?? [])].some(Boolean);
+  const causes = status.reading?.allCauses ?? [];
+  const hasUnread = Boolean(status.reading?.allSilent) || [...(past?.columns ?? []), ...(past?.dayEarlier ?? [])].some(Boolean);
   return (
     <div class="day sec live">
       <Numbers status={status} past={past} isLooking={isPastKnown && !past} />

@@ -14,7 +14,7 @@ const cause = message(SilenceSchema, {
 export const EXAMPLE = message(StatusReplySchema, {
   meters: 12_480,
   at: 1,
-  reading: { silent: 339, causes: Array.from({ length: 5 }, () => cause) },
+  reading: { allSilent: 339, allCauses: Array.from({ length: 5 }, () => cause) },
 });
 
 const readings = message(LedgerGroupSchema, { onTime: 386_880, late: 10, missed: 1_024 });

@@ -5,7 +5,7 @@ const list = (comma: string, ...parts: (string | 0)[]) => parts.filter(Boolean).
 
 export const w = words({
   title: ["What needs attention", "待办事项", "Was zu tun ist"],
-  nothing: ["Nothing needs anybody now", "当前没有待办事项", "Im Moment ist nichts zu tun"],
+  nothing: ["Nothing needs attention", "当前没有待办事项", "Im Moment ist nichts zu tun"],
   unknown: (why: string) => [`This list may be incomplete: ${why}`, `列表可能不完整：${why}`, `Die Liste ist vielleicht unvollständig: ${why}`],
   atLeast: (text: string) => [`At least ${text}`, `至少 ${text}`, `Mindestens ${text}`],
 
@@ -16,6 +16,12 @@ export const w = words({
     `${counted(n, "Zähler wurde", "Zähler wurden")} nicht abgelesen`,
   ],
   toCauses: ["See why", "查看原因", "Ursachen"],
+  unplaced: (n: number) => [
+    `${counted(n, "meter has", "meters have")} no place yet`,
+    `${number(n)} 块热表尚未设置位置`,
+    `${counted(n, "Zähler hat", "Zähler haben")} noch keinen Ort`,
+  ],
+  toUnplaced: ["See which", "查看热表", "Anzeigen"],
   alarms: (n: number) => [
     `${counted(n, "open alarm")} that nobody has acknowledged`,
     `${number(n)} 个报警无人确认`,
@@ -25,10 +31,10 @@ export const w = words({
   findings: (n: number) => [
     `${counted(n, "finding")} that nobody has taken`,
     `${number(n)} 条诊断无人处理`,
-    `${counted(n, "Befund", "Befunde")} hat noch niemand übernommen`,
+    `${n === 1 ? "Einen Befund" : `${number(n)} Befunde`} hat noch niemand übernommen`,
   ],
   openFindings: (n: number) => [`${counted(n, "open finding")}`, `${number(n)} 条未关闭的诊断`, counted(n, "offener Befund", "offene Befunde")],
-  takeOn: ["Take on", "去处理", "Übernehmen"],
+  toFindings: ["See findings", "查看诊断", "Zu den Befunden"],
 
   // billing
   toReview: (run: number, period: string, held: number, problems: number) => [

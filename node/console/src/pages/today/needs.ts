@@ -1,7 +1,7 @@
 // What waits for a person: in the plant, and in billing.
 import type { DescMethod } from "@bufbuild/protobuf";
 import { api } from "../../api/client";
-import { Alarms, Commands, type StatusReply } from "../../api/generated/admin_pb";
+import { Alarms, Commands, Meters, type StatusReply } from "../../api/generated/admin_pb";
 import { Billing, type Run } from "../../api/generated/billing_pb";
 import { Delivery, type MailingSummary } from "../../api/generated/delivery_pb";
 import { Heat } from "../../api/generated/heat_pb";
@@ -32,8 +32,14 @@ const LOOKED_AT = 200;
 const MONTH_MS = 31 * 86_400_000;
 
 export function unread({ reading }: StatusReply): Need[] {
-  const silent = reading?.silent ?? 0;
+  const silent = reading?.allSilent ?? 0;
   return silent ? [{ mark: "miss", text: () => w.unread(silent), href: at.missing(), act: () => w.toCauses, call: Commands.method.submitBatch }] : [];
+}
+
+export async function unplaced(options: Options): Promise<Need[]> {
+  const meters = (await api.meters.listPlaces({}, options)).unplaced;
+  const href = at.meters({ without: "place" });
+  return meters ? [{ mark: "fill", text: () => w.unplaced(meters), href, act: () => w.toUnplaced, call: Meters.method.import }] : [];
 }
 
 export async function alarms(options: Options): Promise<Need[]> {
@@ -50,7 +56,7 @@ export async function findings(options: Options): Promise<Need[]> {
   const isCut = total > findings.length;
   if (untaken === 0 && !isCut) return [];
   const text = () => (untaken ? atLeast(w.findings(untaken), isCut) : w.openFindings(total));
-  return [{ mark: "late", text, href: at.findings(), act: () => w.takeOn, call: Heat.method.acknowledgeFinding }];
+  return [{ mark: "late", text, href: at.findings(), act: () => w.toFindings, call: Heat.method.acknowledgeFinding }];
 }
 
 const atLeast = (text: string, isCut: boolean): string => (isCut ? w.atLeast(text) : text);

@@ -11,22 +11,22 @@ export const w = words({
     `块热表未抄到（共 ${number(of)} 块）`,
     `von ${number(of)} Zählern nicht abgelesen`,
   ],
-  read: (n: number) => [`All ${number(n)} meters were read`, `${number(n)} 块热表均已抄到`, `Alle ${number(n)} Zähler wurden abgelesen`],
-  noneDue: (of: number) => [
-    `None of ${number(of)} meters was due yet`,
-    `${number(of)} 块热表均未到抄读时间`,
-    `Keiner von ${number(of)} Zählern war bisher fällig`,
+  read: (n: number) => [
+    `${n === 1 ? "The meter was" : `All ${number(n)} meters were`} read when last due`,
+    `${number(n)} 块热表最近一次均已抄到`,
+    `${n === 1 ? "Der Zähler wurde" : `Alle ${number(n)} Zähler wurden`} zum letzten Termin abgelesen`,
   ],
+  someRead: (n: number, of: number) => [
+    `${number(n)} of ${number(of)} meters ${n === 1 ? "was" : "were"} read when last due`,
+    `${number(of)} 块热表中 ${number(n)} 块最近一次已抄到`,
+    `${number(n)} von ${number(of)} Zählern ${n === 1 ? "wurde" : "wurden"} zum letzten Termin abgelesen`,
+  ],
+  noneSilent: (of: number) => [`No meter of ${number(of)} is silent`, `${number(of)} 块热表均无缺抄`, `Kein Zähler von ${number(of)} ist stumm`],
+  noneDue: ["No reading was due yet", "尚未到抄读时间", "Bisher war keine Ablesung fällig"],
   notDue: (n: number) => [
-    n === 1 ? "1 more was not due yet" : `${number(n)} more were not due yet`,
-    `另有 ${number(n)} 块未到抄读时间`,
-    `${counted(n, "weiterer war", "weitere waren")} noch nicht fällig`,
-  ],
-  pushing: (n: number) => [`${number(n)} meters send their readings`, `${number(n)} 块热表主动上报`, `${number(n)} Zähler senden ihre Ablesungen`],
-  morePushing: (n: number) => [
-    n === 1 ? "1 more sends its readings" : `${number(n)} more send their readings`,
-    `另有 ${number(n)} 块主动上报`,
-    `${counted(n, "weiterer sendet seine", "weitere senden ihre")} Ablesungen`,
+    `${counted(n, "other meter was", "other meters were")} not due`,
+    `另有 ${number(n)} 块无需抄读或未到抄读时间`,
+    `${counted(n, "weiterer Zähler war", "weitere Zähler waren")} nicht fällig`,
   ],
   more: (n: number) => [
     `about ${number(n)} more than yesterday at this time`,

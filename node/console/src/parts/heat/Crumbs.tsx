@@ -1,4 +1,4 @@
-// The way back from a place to the whole plant, on pages that show the same for every place.
+// The way back from a place to the whole plant.
 import type { ComponentChildren } from "preact";
 import { changed } from "../../browser/address";
 import { words } from "../../language/words";

@@ -28,6 +28,8 @@ export interface Plot {
 
 interface Props {
   days: readonly string[];
+  /** Where `days` are longer steps, such as months. */
+  nameOf?: (day: string) => string;
   plots: readonly Plot[];
   /** Days that stand out, from the first to the last, and why. */
   marked?: { first: string; last: string; text: string };
@@ -39,10 +41,12 @@ export const TOP = 10;
 const DAY_NAME = 96;
 const MARK_NAME = 120;
 const LINE_GAP = 36;
+/** The width of a letter, with some room to spare. */
+const LETTER = 8;
 
 const isKnown = (value?: number): value is number => value !== undefined;
 
-export function DayCharts({ days, plots, marked }: Props) {
+export function DayCharts({ days, nameOf = dayText, plots, marked }: Props) {
   const [pointed, point] = useState<number>();
   const shown = plots.map((plot) => ({ ...plot, series: plot.series.filter(({ values }) => values.some(isKnown)) })).filter(({ series }) => series.length > 0);
   const move = (event: PointerEvent) => {
@@ -60,8 +64,8 @@ export function DayCharts({ days, plots, marked }: Props) {
           </Drawing>
         </figure>
       ))}
-      <Drawing height={16}>{(width) => <DayNames days={days} width={width} />}</Drawing>
-      {pointed !== undefined && days[pointed] && <Tip day={days[pointed]} index={pointed} plots={shown} isLeft={pointed > days.length / 2} />}
+      <Drawing height={16}>{(width) => <DayNames days={days.map((day) => nameOf(day))} width={width} />}</Drawing>
+      {pointed !== undefined && days[pointed] && <Tip day={nameOf(days[pointed])} index={pointed} plots={shown} isLeft={pointed > days.length / 2} />}
     </div>
   );
 }
@@ -137,8 +141,9 @@ function Drawn({ plot, width, days, marked, pointed }: Omit<Props, "plots"> & { 
 /** Counted back from the last day, so that the newest one is near a name. */
 function DayNames({ days, width }: { days: readonly string[]; width: number }) {
   const step = (width - LEFT) / days.length;
-  const each = Math.ceil(DAY_NAME / step);
-  const last = days.length - 1 - Math.floor(DAY_NAME / 2 / step);
+  const room = Math.max(DAY_NAME, ...days.map((name) => name.length * LETTER));
+  const each = Math.ceil(room / step);
+  const last = days.length - 1 - Math.floor(room / 2 / step);
   return (
     <>
       {days.map(
@@ -146,7 +151,7 @@ function DayNames({ days, width }: { days: readonly string[]; width: number }) {
           index <= last &&
           (last - index) % each === 0 && (
             <text key={day} x={LEFT + step * (index + 0.5)} y={12} text-anchor="middle">
-              {dayText(day)}
+              {day}
             </text>
           ),
       )}
@@ -159,7 +164,7 @@ function Tip({ day, index, plots, isLeft }: { day: string; index: number; plots:
   const rows = plots.flatMap(({ unit, series }) => series.map(({ name, values }) => ({ name, unit, value: values[index] })));
   return (
     <div class={`tip day-tip ${isLeft ? "left" : ""}`}>
-      <b>{dayText(day)}</b>
+      <b>{day}</b>
       {rows.map(
         ({ name, unit, value }) =>
           isKnown(value) && (

@@ -1,33 +1,39 @@
-// The figures of a place or meter, each with that of the period before and its estimated share.
+// The figures of a place or meter, each with its estimated share.
 import "./heat.css";
 import type { GetHeatReply } from "../../api/generated/heat_pb";
 import { decimalsFor, FIGURES, type Figure, figureName, shareText, shown, valueIn } from "./figures";
 import { changeText } from "./figures";
 import { w } from "./words";
 
-export function FigureRow({ heat }: { heat: GetHeatReply }) {
+interface Props {
+  heat: GetHeatReply;
+  /** With the figures of the period before, which the text around has to name. */
+  isCompared?: boolean;
+}
+
+export function FigureRow({ heat, isCompared }: Props) {
   return (
     <dl class="figures live">
       {FIGURES.map((figure) => (
-        <OfHeat key={figure.key} figure={figure} heat={heat} />
+        <OfHeat key={figure.key} figure={figure} heat={heat} isCompared={isCompared} />
       ))}
-      {heat.outdoorCelsius !== undefined && <Cell name={w.outdoor} unit="°C" value={heat.outdoorCelsius} before={heat.previousOutdoorCelsius} basis={w.mean} />}
+      {heat.outdoorCelsius !== undefined && <Cell name={w.outdoor} unit="°C" value={heat.outdoorCelsius} before={isCompared ? heat.previousOutdoorCelsius : undefined} basis="" />}
     </dl>
   );
 }
 
-function OfHeat({ figure, heat: { total, unit } }: { figure: Figure; heat: GetHeatReply }) {
+function OfHeat({ figure, heat: { total, unit }, isCompared }: Props & { figure: Figure }) {
   const value = valueIn(total?.figures, figure);
   const share = total?.figures && figure.estimated?.(total.figures);
-  const known = share === undefined ? w.byFlow : share > 0 ? w.estimated(shareText(share)) : w.measured;
+  const known = share ? w.estimated(shareText(share)) : "";
   return (
     <Cell
       name={figureName(figure)}
       unit={figure.unit || unit}
       value={value}
-      before={valueIn(total?.previous, figure)}
+      before={isCompared ? valueIn(total?.previous, figure) : undefined}
       // The change is that of the energy per day, and periods differ in length.
-      change={figure.key === "power" ? total?.change : undefined}
+      change={isCompared && figure.key === "power" ? total?.change : undefined}
       basis={value !== undefined ? known : figure.key === "area" ? w.noArea : ""}
       isEstimated={Boolean(share) && value !== undefined}
     />
@@ -40,7 +46,7 @@ interface CellProps {
   value?: number;
   before?: number;
   change?: number;
-  /** What it rests on. */
+  /** Why it is not simply what was measured. */
   basis: string;
   isEstimated?: boolean;
 }

@@ -2,7 +2,7 @@
 import "./period.css";
 import { asked, changed, go } from "../../browser/address";
 import { now, plantZone } from "../../format/clock";
-import { dayAfter, dayBefore, lastMonth } from "../../format/days";
+import { dayAfter, dayBefore, lastMonth, twelveMonthsBegin } from "../../format/days";
 import { words } from "../../language/words";
 import { ValueInput } from "../ValueInput";
 
@@ -37,7 +37,7 @@ export function Period({ shown }: { shown?: { from: string; to: string } }) {
     [w.week, { days: "7" }],
     [w.month, {}],
     [w.lastMonth, { from: month.first, to: month.last }],
-    [w.year, { days: "365" }],
+    [w.year, { from: twelveMonthsBegin(now(), plantZone.value) }],
   ];
   const days = { from: asked("from", shown?.from ?? ""), to: asked("to", dayBefore(shown?.to ?? "")) };
   const day = (name: "from" | "to", label: string) => (

@@ -1,11 +1,13 @@
-// Heat on pages about something else. They show nothing until there is something to show: the Heat page says why.
+// Heat on pages about something else. They show nothing until there is something to show.
 import type { ComponentChildren } from "preact";
 import { useAnswer } from "../../api/answer";
 import { api } from "../../api/client";
 import { energyUnit } from "../../api/plant";
+import { asked } from "../../browser/address";
 import { at, type Subject } from "../../browser/places";
 import { BUILDING_KINDS } from "../../codes/findings";
 import { period } from "../../format/days";
+import { HeatReport } from "../heatReport/HeatReport";
 import { placesAround } from "../placeNames";
 import { FigureRow } from "./FigureRow";
 import { FindingTable } from "./FindingTable";
@@ -15,8 +17,15 @@ import { w } from "./words";
 
 const FINDINGS_SHOWN = 5;
 
-/** The last 30 days. */
-export function HeatSummary({ place, meter }: Subject) {
+/** Whether the address asks for all about the heat of its place or meter. */
+export const isHeatAsked = (): boolean => asked<string>("show", "") === "heat";
+
+/** The last 30 days, or the whole report where the address asks for it. */
+export function HeatSummary(subject: Subject) {
+  return isHeatAsked() ? <HeatReport {...subject} /> : <LastDays {...subject} />;
+}
+
+function LastDays({ place, meter }: Subject) {
   const heat = useAnalysed((options) => api.heat.getHeat({ selector: place, meter, limit: 1 }, options), [place, meter]).value;
   const figures = heat?.total?.figures;
   if (!heat || !(figures?.days || figures?.rooms)) return null;

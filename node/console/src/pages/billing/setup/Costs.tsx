@@ -12,12 +12,15 @@ import { Head } from "../../../parts/Head";
 import { Pager } from "../../../parts/Pager";
 import { COSTS } from "../example";
 import { Buttons, List } from "../List";
-import { Find, wanted } from "../Paged";
+import { Find } from "../../../parts/Find";
+import { wanted } from "../Paged";
 import { w as billing } from "../words";
 import { SetCost } from "./SetCost";
 import { costKindName, w } from "./words";
 
 const { setCost, removeCost } = Billing.method;
+
+const SORTS = /^-?(place|name|part|from|amount)$/;
 
 /** Without a cost a new one is added. */
 interface Open {
@@ -26,7 +29,9 @@ interface Open {
 }
 
 export function Costs() {
-  const request = wanted();
+  const asked = wanted();
+  // The order in the address may be that of the tariffs above.
+  const request = { ...asked, sort: SORTS.test(asked.sort) ? asked.sort : "" };
   const answer = useAnswer((options) => api.billing.listCosts(request, options), [JSON.stringify(request)]);
   const [open, setOpen] = useState<Open>();
   const [last, setLast] = useState<Cost>();

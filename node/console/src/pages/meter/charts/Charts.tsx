@@ -16,7 +16,7 @@ import { type Block, type Frame, LEFT, ROOM, drawBlocks, drawLines } from "./dra
 import { type Gap, gaps } from "./gaps";
 import { Tip } from "./Tip";
 import { times } from "../../../parts/times";
-import type { Used } from "./used";
+import type { Step, Used } from "./used";
 
 const HEIGHT = 112;
 /** From this width on there is room for names at the lines' ends. */
@@ -28,14 +28,14 @@ export interface ChartsProps {
   readings: readonly Reading[];
   /** Whether the readings are the means of days. */
   isOfDays: boolean;
-  /** What was used on each day, or in each hour. */
+  /** What was used in each hour, day or month. */
   used: readonly Used[];
-  isOfHours: boolean;
+  step: Step;
   from: number;
   to: number;
 }
 
-export function Charts({ readings: all, isOfDays, used, isOfHours, from, to }: ChartsProps) {
+export function Charts({ readings: all, isOfDays, used, step, from, to }: ChartsProps) {
   const box = useRef<HTMLDivElement>(null);
   const [width, setWidth] = useState(0);
   useLayoutEffect(() => {
@@ -48,12 +48,12 @@ export function Charts({ readings: all, isOfDays, used, isOfHours, from, to }: C
   const readings = useMemo(() => all.filter(({ slot }) => slot >= from && slot <= to), [all, from, to]);
   return (
     <div class="charts" ref={box}>
-      {width > 0 && <All readings={readings} isOfDays={isOfDays} used={used} isOfHours={isOfHours} from={from} to={to} width={width} />}
+      {width > 0 && <All readings={readings} isOfDays={isOfDays} used={used} step={step} from={from} to={to} width={width} />}
     </div>
   );
 }
 
-function All({ readings, isOfDays, used, isOfHours, from, to, width }: ChartsProps & { width: number }) {
+function All({ readings, isOfDays, used, step, from, to, width }: ChartsProps & { width: number }) {
   const [pointed, point] = useState<number>();
   const right = width > WIDE ? 96 : 52;
   const inner = width - LEFT - right;
@@ -68,7 +68,7 @@ function All({ readings, isOfDays, used, isOfHours, from, to, width }: ChartsPro
   return (
     <div onPointerMove={move} onPointerDown={move} onPointerLeave={() => point(undefined)}>
       <div class="plots" role="img" aria-label={w.chartLabel(missed.length)}>
-        <Energy used={used} isOfHours={isOfHours} frame={frame} />
+        <Energy used={used} step={step} frame={frame} />
         {drawn.map((plot) => (
           <Lines key={plot.title} plot={plot} readings={readings} frame={frame} />
         ))}
@@ -83,7 +83,7 @@ function All({ readings, isOfDays, used, isOfHours, from, to, width }: ChartsPro
           </span>
         ))}
       </div>
-      {pointed !== undefined && <Tip readings={readings} plots={drawn} isOfDays={isOfDays} days={isOfHours ? undefined : used} moment={pointed} x={x} width={width} />}
+      {pointed !== undefined && <Tip readings={readings} plots={drawn} isOfDays={isOfDays} used={step === "hour" ? undefined : used} isOfMonths={step === "month"} moment={pointed} x={x} width={width} />}
     </div>
   );
 }
@@ -154,17 +154,17 @@ function apart(tops: number[]): number[] {
   return first <= second ? [middle - 8, middle + 8] : [middle + 8, middle - 8];
 }
 
-function Energy({ used, isOfHours, frame }: { used: readonly Used[]; isOfHours: boolean; frame: Sizes }) {
-  const { from } = frame;
+function Energy({ used, step, frame }: { used: readonly Used[]; step: Step; frame: Sizes }) {
+  const { from, to } = frame;
   const blocks = useMemo(() => {
-    const shown = used.filter((step) => step.from >= from);
-    return isOfHours ? hourBlocks(shown) : shown.map((day) => ({ ...day, text: "", height: day.amount }));
-  }, [used, isOfHours, from]);
+    const shown = used.filter((one) => one.from >= from);
+    return step === "hour" ? hourBlocks(shown) : shown.map((one) => ({ ...one, to: Math.min(one.to, to), text: "", height: one.amount }));
+  }, [used, step, from, to]);
   if (!blocks.length) return null;
   const ticks = scale(blocks.map((block) => block.height), true);
   return (
     <div class="plot">
-      <Title title={w.energy} unit={(isOfHours ? w.anHour : w.aDay)(unitOf("energy"))}>
+      <Title title={w.energy} unit={{ hour: w.anHour, day: w.aDay, month: w.aMonth }[step](unitOf("energy"))}>
         <span class="legend">
           {MARKED.filter((status) => blocks.some((block) => block.status === status)).map((status) => (
             <Status key={status} status={status} />

@@ -5,6 +5,9 @@ import { statusName } from "../../../codes/bills";
 import { missedName } from "../../../codes/missed";
 import { when } from "../../../format/time";
 import { type Quantity, decimalsOf, measured, unitOf } from "../../../parts/measured";
+import { monthText } from "../../../format/calendar";
+import { plantZone } from "../../../format/clock";
+import { dayOf } from "../../../format/days";
 import { number } from "../../../format/number";
 import { dayName } from "../../../parts/dayName";
 import { w } from "../words";
@@ -16,8 +19,9 @@ interface Props {
   plots: readonly Plot[];
   /** Whether the readings are the means of days. */
   isOfDays: boolean;
-  /** What was used on each day. */
-  days?: readonly Used[];
+  /** What was used on each day, or in each month. */
+  used?: readonly Used[];
+  isOfMonths: boolean;
   moment: number;
   x: (moment: number) => number;
   width: number;
@@ -38,8 +42,9 @@ function said(reading: Reading, quantity: Quantity): string | undefined {
   return value === undefined ? undefined : `${number(value, decimalsOf([value]))} ${unitOf(quantity)}`;
 }
 
-function usedText({ from, amount, status = "measured" }: Used): string {
-  const text = `${dayName(from)}: ${number(amount, decimalsOf([amount]))} ${unitOf("energy")}`;
+function usedText({ from, amount, status = "measured" }: Used, isMonth: boolean): string {
+  const name = isMonth ? monthText(dayOf(from, plantZone.value).slice(0, -3)) : dayName(from);
+  const text = `${name}: ${number(amount, decimalsOf([amount]))} ${unitOf("energy")}`;
   return status === "measured" ? text : `${text} (${statusName(status)})`;
 }
 
@@ -51,11 +56,11 @@ function readText(reading: Reading, plots: readonly Plot[], isOfDays: boolean): 
   return text && `${time}   ${text}`;
 }
 
-export function Tip({ readings, plots, isOfDays, days, moment, x, width }: Props) {
-  const used = days?.find(({ from, to }) => moment >= from && moment < to);
+export function Tip({ readings, plots, isOfDays, used: steps, isOfMonths, moment, x, width }: Props) {
+  const used = steps?.find(({ from, to }) => moment >= from && moment < to);
   // An imported or estimated day has no reading.
   const reading = near(used ? readings.filter(({ slot }) => slot >= used.from && slot < used.to) : readings, moment);
-  const lines = [reading && readText(reading, plots, isOfDays), used && usedText(used)].filter(Boolean);
+  const lines = [reading && readText(reading, plots, isOfDays), used && usedText(used, isOfMonths)].filter(Boolean);
   if (!lines.length) return null;
   const left = Math.round(x(reading ? bookedAt(reading) : moment));
   return (

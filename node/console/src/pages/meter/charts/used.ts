@@ -1,4 +1,6 @@
-/** What was used in an hour or on a day, as the cluster has validated it. */
+export type Step = "hour" | "day" | "month";
+
+/** What was used in an hour, a day or a month, as the cluster has validated it. */
 export interface Used {
   from: number;
   to: number;

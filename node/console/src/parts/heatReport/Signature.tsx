@@ -2,11 +2,11 @@
 import type { GetHeatReply, HeatDay } from "../../api/generated/heat_pb";
 import { dayText } from "../../format/calendar";
 import { number } from "../../format/number";
-import { Drawing } from "../../parts/Drawing";
-import { Caption, LEFT, valueAxis } from "../../parts/heat/DayCharts";
-import { amount } from "../../parts/heat/figures";
-import { decimalsOf } from "../../parts/measured";
-import { gridLines } from "../../parts/scale";
+import { Drawing } from "../Drawing";
+import { Caption, LEFT, valueAxis } from "../heat/DayCharts";
+import { amount } from "../heat/figures";
+import { decimalsOf } from "../measured";
+import { gridLines } from "../scale";
 import { w } from "./words";
 
 const HEIGHT = 340;

@@ -1,13 +1,7 @@
 // The search in a long list. What is searched for stands in the address, as the order and the page do.
 import { useEffect, useState } from "preact/hooks";
-import { asked, changed, go } from "../../browser/address";
-import { askedPage } from "../../parts/Pager";
-import { useSettled } from "../../parts/useSettled";
-
-/** The part of a list that the address asks for. */
-export function wanted(): { search: string; sort: string; offset: number; limit: number } {
-  return { search: asked<string>("q", "").trim(), ...askedPage() };
-}
+import { asked, changed, go } from "../browser/address";
+import { useSettled } from "./useSettled";
 
 export function Find({ label }: { label: string }) {
   const inAddress = asked<string>("q", "");
@@ -19,7 +13,7 @@ export function Find({ label }: { label: string }) {
   }, [settled]);
   return (
     <input
-      class="in billing-find"
+      class="in list-find"
       type="search"
       name="q"
       aria-label={label}

@@ -1,10 +1,11 @@
 // The days of the period: energy against the period before, the weather, and the temperatures of water and rooms.
 import type { GetHeatReply, HeatDay } from "../../api/generated/heat_pb";
-import { at } from "../../browser/places";
+import { at, type Subject } from "../../browser/places";
 import { said } from "../../language/words";
-import { DayCharts, type Plot, type Series } from "../../parts/heat/DayCharts";
-import { figureName, ROOM } from "../../parts/heat/figures";
-import { ROOM_CLASSES } from "../../parts/heat/Rooms";
+import { DayCharts, type Plot, type Series } from "../heat/DayCharts";
+import { figureName, ROOM } from "../heat/figures";
+import { ROOM_CLASSES } from "../heat/Rooms";
+import { Months } from "./Months";
 import { Signature } from "./Signature";
 import { w } from "./words";
 
@@ -68,12 +69,19 @@ function roomPlots({ days }: GetHeatReply): Plot[] {
   return hasSeveral ? [temperature, { title: w.spread, unit: "", height: 120, fromZero: true, series }] : [temperature];
 }
 
-export function Charts({ heat }: { heat: GetHeatReply }) {
+/** A longer period is drawn by the month. */
+const DAYS_MAX = 100;
+
+export function Charts({ heat, subject }: { heat: GetHeatReply; subject: Subject }) {
   const figures = heat.total?.figures;
   if (!figures?.days && !figures?.rooms) return null;
   return (
     <div class="sec heat-charts">
-      <DayCharts days={heat.days.map(({ day }) => day)} plots={[...plots(heat), ...roomPlots(heat)]} />
+      {heat.days.length > DAYS_MAX ? (
+        <Months heat={heat} subject={subject} />
+      ) : (
+        <DayCharts days={heat.days.map(({ day }) => day)} plots={[...plots(heat), ...roomPlots(heat)]} />
+      )}
       {heat.outdoorCelsius === undefined ? (
         <p class="small dim">
           {w.noWeather}{" "}

@@ -1,12 +1,13 @@
 // A building's homes as they lie, coloured by one figure.
 import type { GetHeatReply, HeatOfPlace } from "../../api/generated/heat_pb";
 import { asked, changed, go } from "../../browser/address";
-import { front } from "../../parts/front";
-import { decimalsFor, ENERGY, FIGURES, type Figure, figureName, ROOM, shareText, shown, valueIn } from "../../parts/heat/figures";
-import { RoomLegend, usualClass } from "../../parts/heat/Rooms";
-import { Mark, Say } from "../../parts/Mark";
-import { placeText } from "../../parts/placeNames";
-import { StairView } from "../../parts/StairView";
+import { at } from "../../browser/places";
+import { front } from "../front";
+import { decimalsFor, ENERGY, FIGURES, type Figure, figureName, ROOM, shareText, shown, valueIn } from "../heat/figures";
+import { RoomLegend, usualClass } from "../heat/Rooms";
+import { Mark, Say } from "../Mark";
+import { placeText } from "../placeNames";
+import { StairView } from "../StairView";
 import { limitsOf, SHADES, shadeOf } from "./shades";
 import { w } from "./words";
 
@@ -35,7 +36,7 @@ export function Homes({ heat }: { heat: GetHeatReply }) {
   return (
     <div class="sec heat-homes live">
       <div class="between">
-        <h2 class="h2">{w.homes}</h2>
+        <h3 class="h2">{w.homes}</h3>
         <label class="row small dim nowrap">
           {w.colourBy}
           <select class="in" name="colour" value={colouring.figure.key} onChange={(event) => go(changed({ colour: event.currentTarget.value }), true)}>
@@ -71,7 +72,7 @@ function Home({ home, name, colouring: { figure, limits, decimals } }: { home: H
   const room = figure === ROOM && home.figures?.rooms ? usualClass(home.figures.rooms) : undefined;
   const shade = value === undefined ? "" : `shade-${shadeOf(value, limits, figure.isLowBad)}`;
   return (
-    <a class={`home ${room ? `room in-${room.key}` : shade}`} href={changed({ place: home.selector })} title={title}>
+    <a class={`home ${room ? `room in-${room.key}` : shade}`} href={at.plant(home.selector)} title={title}>
       <span class="say">
         {name}
         {home.openFindings > 0 && <Mark kind="late" />}

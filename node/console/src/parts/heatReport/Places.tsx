@@ -4,12 +4,13 @@ import { useAnswer } from "../../api/answer";
 import { api } from "../../api/client";
 import type { GetHeatReply, HeatOfPlace } from "../../api/generated/heat_pb";
 import { asked, changed } from "../../browser/address";
+import { at } from "../../browser/places";
 import { number } from "../../format/number";
-import { changeText, decimalsFor, ENERGY, FIGURES, figureName, ROOM, shareText, shown, valueIn } from "../../parts/heat/figures";
-import { RoomBar } from "../../parts/heat/Rooms";
-import { Say } from "../../parts/Mark";
-import { placeName, placeText } from "../../parts/placeNames";
-import { askedSort, SortHeading, sortedBy } from "../../parts/SortHeading";
+import { changeText, decimalsFor, ENERGY, FIGURES, figureName, ROOM, shareText, shown, valueIn } from "../heat/figures";
+import { RoomBar } from "../heat/Rooms";
+import { Say } from "../Mark";
+import { placeName, placeText } from "../placeNames";
+import { askedSort, SortHeading, sortedBy } from "../SortHeading";
 import { askedOffset, PAGE, pageSize } from "./pages";
 import { w } from "./words";
 
@@ -83,7 +84,7 @@ function Table({ heat }: { heat: GetHeatReply }) {
   const most = Math.max(...places.map((place) => place.figures?.energy ?? 0));
   return (
     <div class="sec scroll live">
-      <h2 class="h2">{w.within}</h2>
+      <h3 class="h2">{w.within}</h3>
       <table class="tbl heat-places" data-list>
         <thead>
           <tr>
@@ -122,7 +123,7 @@ function Table({ heat }: { heat: GetHeatReply }) {
 }
 
 function Row({ place, name, columns, hasRooms, most }: { place: HeatOfPlace; name: string; columns: readonly Column[]; hasRooms: boolean; most: number }) {
-  const href = changed({ place: place.selector, offset: undefined });
+  const href = place.place.household ? at.plant(place.selector) : changed({ place: place.selector, offset: undefined, show: "heat" });
   const isEstimated = Boolean(estimatedShare(place));
   return (
     <tr data-href={href}>

@@ -2,6 +2,9 @@ import { counted, number } from "../../format/number";
 import { words } from "../../language/words";
 
 export const w = words({
+  title: ["Heat", "热量", "Wärme"],
+  settings: ["Analysis and unit", "分析与单位", "Auswertung und Einheit"],
+
   // the answer
   used: (energy: string, period: string) => [`${energy}, ${period}.`, `${period}用热 ${energy}。`, `${energy}, ${period}.`],
   more: (percent: number, period: string) => [
@@ -42,10 +45,8 @@ export const w = words({
     `总表计量 ${main}，其下各处合计 ${below}。`,
     `Die Hauptzähler zählen ${main}, die Zähler darunter ${below}.`,
   ],
-  meters: ["Meters here:", "此处的热表：", "Zähler hier:"],
 
   // empty
-  notYetTitle: ["No day has been analysed yet", "还没有分析结果", "Noch wurde kein Tag ausgewertet"],
   notYetText: [
     "Heat is worked out for each day once it is over. To see earlier days now, import their readings.",
     "每天结束后才会计算当天的热量。如需查看更早的日期，请导入历史读数。",
@@ -56,8 +57,6 @@ export const w = words({
 
   // the period
   first: ["First day", "开始日期", "Erster Tag"],
-  readings: ["Overview", "概览", "Übersicht"],
-  meterPage: ["Open meter", "查看热表", "Zum Zähler"],
 
   // the unit
   unitButton: (unit: string) => [`Unit: ${unit}…`, `单位：${unit}…`, `Einheit: ${unit}…`],
@@ -84,6 +83,9 @@ export const w = words({
 
   // charts
   perDay: ["Energy per day", "每日热量", "Energie pro Tag"],
+  perMonth: ["Energy per month", "每月热量", "Energie pro Monat"],
+  yearBefore: ["year before", "去年同期", "Vorjahr"],
+  partialMonths: (months: string) => [`Some days have no figure in: ${months}.`, `以下月份只有部分日期有数据：${months}。`, `Nicht alle Tage haben Werte in: ${months}.`],
   energy: ["energy", "热量", "Energie"],
   estimated: ["of it estimated", "其中估算", "davon geschätzt"],
   previous: ["period before", "上期", "Vorzeitraum"],

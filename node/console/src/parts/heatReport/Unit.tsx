@@ -3,9 +3,9 @@ import { useState } from "preact/hooks";
 import { api, because } from "../../api/client";
 import { Heat } from "../../api/generated/heat_pb";
 import { energyUnit, JOULES, takeUnit } from "../../api/plant";
-import { Act } from "../../parts/Act";
-import { Ask } from "../../parts/Ask";
-import { Select } from "../../parts/Field";
+import { Act } from "../Act";
+import { Ask } from "../Ask";
+import { Select } from "../Field";
 import { w } from "./words";
 
 export function Unit() {

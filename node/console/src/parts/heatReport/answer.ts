@@ -2,7 +2,7 @@
 import type { GetHeatReply } from "../../api/generated/heat_pb";
 import { period } from "../../format/days";
 import { number } from "../../format/number";
-import { amount } from "../../parts/heat/figures";
+import { amount } from "../heat/figures";
 import { w } from "./words";
 
 /** A smaller difference explains nothing. */
