@@ -20,6 +20,8 @@ type Change = "edit" | "exchange" | "address" | "raw" | "switch" | "remove";
 interface Props {
   spec: MeterSpec;
   isRadio: boolean;
+  /** Its line listens, too, but nothing comes from it. */
+  isByHand: boolean;
   /** Whose meter it is. */
   facts: readonly (Fact | undefined)[];
   onChange: () => void;
@@ -28,7 +30,7 @@ interface Props {
 type DialogProps = Props & { onClose: () => void };
 
 export function Changes(props: Props) {
-  const { spec, isRadio, facts, onChange } = props;
+  const { spec, isRadio, isByHand, facts, onChange } = props;
   const [open, setOpen] = useState<Change | undefined>(asked<string>("do", "") === "exchange" ? "exchange" : undefined);
   const [warnings, setWarnings] = useState<string[]>();
   const onClose = () => {
@@ -61,11 +63,11 @@ export function Changes(props: Props) {
       </Tools>
       {warnings && (
         <p class={`note ask said ${warnings.length > 0 ? "late" : "fill"}`} role="status">
-          {[isRadio ? w.exchangedByRadio : w.exchanged, ...warnings].join(" ")}
+          {[isByHand ? w.exchangedByHand : isRadio ? w.exchangedByRadio : w.exchanged, ...warnings].join(" ")}
         </p>
       )}
       {open === "edit" && <EditMeter spec={spec} onSaved={onChange} onClose={onClose} />}
-      {open === "exchange" && <Exchange spec={spec} isRadio={isRadio} facts={facts} onDone={exchanged} onClose={onClose} />}
+      {open === "exchange" && <Exchange spec={spec} isRadio={isRadio && !isByHand} isByHand={isByHand} facts={facts} onDone={exchanged} onClose={onClose} />}
       {open === "address" && <SetAddress {...props} onClose={onClose} />}
       {open === "raw" && <SendBytes {...props} onClose={onClose} />}
       {open === "switch" && <Switch {...props} onClose={onClose} />}

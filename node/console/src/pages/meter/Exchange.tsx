@@ -24,19 +24,21 @@ const UNITS = ["kWh", "MWh", "GJ", "MJ", "Gcal"];
 interface Props {
   spec: MeterSpec;
   isRadio: boolean;
+  /** No reading will show the exchange, so both values are needed. */
+  isByHand: boolean;
   facts: readonly (Fact | undefined)[];
   /** With the cluster's doubts about the values. */
   onDone: (warnings: string[]) => void;
   onClose: () => void;
 }
 
-export function Exchange({ spec: { name, dialect, ...spec }, isRadio, facts, onDone, onClose }: Props) {
+export function Exchange({ spec: { name, dialect, ...spec }, isRadio, isByHand, facts, onDone, onClose }: Props) {
   const first = { address: isRadio ? "" : spec.address, profile: spec.profile, serial: "", key: "", calibration: "", value: "", firstValue: "", unit: energyUnit.value as string };
   const [form, field] = useForm({ ...first, time: civilText(now(), plantZone.value).slice(0, -3).replace(" ", "T") });
   const check = useImportOne();
   // If the last of the changes fails, another attempt must not record the values again.
   const recorded = useRef<string[]>(undefined);
-  const hasValues = Boolean(form.value || form.firstValue);
+  const hasValues = isByHand || Boolean(form.value || form.firstValue);
   const address = form.address.trim();
   const serial = isRadio ? address.slice(0, dialect === "mbus" ? SERIAL_DIGITS : undefined) : form.serial.trim();
   const record = async (reason: string) => {

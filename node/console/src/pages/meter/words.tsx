@@ -56,6 +56,7 @@ export const w = words({
     "阀门在下一次上报后收到指令，打开后开始供热。",
     "Das Ventil erhält den Befehl nach seiner nächsten Nachricht. Sobald es offen ist, wird geheizt.",
   ],
+  exchangedByHand: ["The exchange is recorded.", "换表已记录。", "Der Tausch ist erfasst."],
   exchangedByRadio: [
     "The exchange is recorded. The first reading comes with the new device's next message.",
     "换表已记录。新表下一次上报后即有读数。",

@@ -5,6 +5,7 @@ import { current, useAnswer } from "../../api/answer";
 import { api } from "../../api/client";
 import { type ListMetersReply, ListMetersReplySchema, type Meter, Meters, type SilentMeter } from "../../api/generated/admin_pb";
 import { message } from "../../api/numbers";
+import { isReadByHand } from "../../api/sources";
 import { status } from "../../api/status";
 import { asked, changed } from "../../browser/address";
 import { at } from "../../browser/places";
@@ -152,7 +153,7 @@ function Row({ meter: { spec, labels }, silent, onPlace }: { meter: Meter; silen
       </td>
       <td class="wide">{spec?.line}</td>
       <td class="wide mono">{spec?.address}</td>
-      <td class="own">{silent ? <Say kind="miss">{w.silent(missedName(silent.reason))}</Say> : spec?.disabled && <Say kind="open">{w.disabled}</Say>}</td>
+      <td class="own">{silent ? <Say kind="miss">{w.silent(missedName(silent.reason))}</Say> : spec?.disabled && <Say kind="open">{isReadByHand(labels) ? w.byHand : w.disabled}</Say>}</td>
     </tr>
   );
 }

@@ -23,6 +23,7 @@ export const w = words({
   remark: ["Remark", "备注", "Hinweis"],
   givePlace: ["Give it a place…", "设置位置…", "Ort angeben…"],
   silent: (why: string) => [`Not read${why && `: ${why}`}`, `缺抄${why && `：${why}`}`, `Nicht abgelesen${why && `: ${why}`}`],
+  byHand: ["Read by hand", "人工抄表", "Von Hand abgelesen"],
   disabled: ["Disabled", "已停用", "Deaktiviert"],
   previous: ["Previous", "上一页", "Zurück"],
   next: ["Next", "下一页", "Weiter"],

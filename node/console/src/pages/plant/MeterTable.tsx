@@ -1,6 +1,7 @@
 // The meters of a building, or of a place that has no places in it.
 import { useAnswer } from "../../api/answer";
 import type { Meter, Reading } from "../../api/generated/admin_pb";
+import { isReadByHand } from "../../api/sources";
 import { at } from "../../browser/places";
 import { reason } from "../../codes/reasons";
 import { number } from "../../format/number";
@@ -96,7 +97,7 @@ function Row({ meter, house }: { meter: Meter; house: House }) {
           placeText(meter.labels, 1)
         )}
       </td>
-      <td>{state(silent?.since, silent?.reason, reading?.readAt)}</td>
+      <td>{meter.spec?.disabled ? <Say kind="open">{isReadByHand(meter.labels) ? w.byHand : w.disabled}</Say> : state(silent?.since, silent?.reason, reading?.readAt)}</td>
       <td class="num nowrap">
         {main ? number(main.value, decimalsOf([main.value])) : <span class="faint">–</span>}
         <span class="u">{main?.unit}</span>

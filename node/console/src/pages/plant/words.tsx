@@ -53,6 +53,8 @@ export const w = words({
   value: ["Last value", "最新值", "Letzter Wert"],
   state: ["State", "状态", "Zustand"],
   readAt: (at: string) => [`read at ${at}`, `抄读于 ${at}`, `abgelesen am ${at}`],
+  byHand: ["read by hand", "人工抄表", "von Hand abgelesen"],
+  disabled: ["disabled", "已停用", "deaktiviert"],
   notYet: ["not read yet", "尚未抄读", "noch nicht abgelesen"],
   sinceWhen: (what: string, at: string) => [`${what}, since ${at}`, `${what}，自 ${at} 起`, `${what}, seit ${at}`],
   most: (n: number) => [`These are the first ${number(n)}: see all`, `仅显示前 ${number(n)} 块，查看全部`, `Das sind die ersten ${number(n)}: alle anzeigen`],

@@ -31,7 +31,7 @@ export function Numbers({ status, past, isLooking }: Props) {
 function goodNews(read: number | undefined, all: number): string {
   if (read === undefined) return w.noneSilent(all);
   if (read === 0) return w.noneDue;
-  return read < all ? w.someRead(read, all) : w.read(all);
+  return read < all ? w.someRead(read) : w.read(all);
 }
 
 function compared(now: number, dayEarlier: number | undefined): string {

@@ -16,10 +16,10 @@ export const w = words({
     `${number(n)} 块热表最近一次均已抄到`,
     `${n === 1 ? "Der Zähler wurde" : `Alle ${number(n)} Zähler wurden`} zum letzten Termin abgelesen`,
   ],
-  someRead: (n: number, of: number) => [
-    `${number(n)} of ${number(of)} meters ${n === 1 ? "was" : "were"} read when last due`,
-    `${number(of)} 块热表中 ${number(n)} 块最近一次已抄到`,
-    `${number(n)} von ${number(of)} Zählern ${n === 1 ? "wurde" : "wurden"} zum letzten Termin abgelesen`,
+  someRead: (n: number) => [
+    `${counted(n, "meter was", "meters were")} read when last due`,
+    `${number(n)} 块热表最近一次已抄到`,
+    `${counted(n, "Zähler wurde", "Zähler wurden")} zum letzten Termin abgelesen`,
   ],
   noneSilent: (of: number) => [`No meter of ${number(of)} is silent`, `${number(of)} 块热表均无缺抄`, `Kein Zähler von ${number(of)} ist stumm`],
   noneDue: ["No reading was due yet", "尚未到抄读时间", "Bisher war keine Ablesung fällig"],
