@@ -59,7 +59,11 @@ test("a building of twelve flats takes a scan, one form and six clicks, one of t
   await expect.poll(() => column(page, "area")).toHaveLength(12);
   const offered = await page.$$eval(".flats-form > datalist option", (options) => options.map(({ value }) => value));
   expect(offered.toSorted()).toEqual(suggested.toSorted());
-  await paste(page, `${row(1)} [name=meter]`, SERIALS.slice(0, 11).map((serial) => [serial]));
+  await paste(
+    page,
+    `${row(1)} [name=meter]`,
+    SERIALS.slice(0, 11).map((serial) => [serial]),
+  );
   await expect.poll(() => column(page, "meter")).toHaveLength(11);
   await fill(page, row(12), { meter: `house-${SERIALS[0]}` });
   await press(page, "Save the building");

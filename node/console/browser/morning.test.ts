@@ -78,7 +78,7 @@ test("a radio meter without its key is missing in every headline, and goes on a 
   expect(radio).toMatch(/Hazel Tower.*Serial number\d{8}Meterradio-m001.*ask the supplier for the key/);
   await isFine(page);
   await page.emulateMediaType("print");
-  expect(await page.evaluate(() => document.body.innerText)).not.toMatch(/Print|Today|Exchange/);
+  expect(await page.$$eval("nav, button", (controls) => controls.filter((control) => control.checkVisibility()).length)).toBe(0);
   await page.emulateMediaType("screen");
   expect(visitor.demo.hearth("finding", "round", "--meter", "radio-m001")).toContain("ask the supplier for the key");
 

@@ -76,7 +76,9 @@ test("a meter without a place has a row and a task, until it is given one in the
   await reads(page, ".all-meters", "loose-1Building 8");
   await press(page, "All", ".meter-filters");
   await page.type("[name=q]", "m003");
-  await expect.poll(() => page.$$eval(".all-meters .med", (names) => names.map((name) => name.textContent)), { timeout: 20_000 }).toEqual([1, 2, 3].map((line) => `line-00${line}-m003`));
+  await expect
+    .poll(() => page.$$eval(".all-meters .med", (names) => names.map((name) => name.textContent)), { timeout: 20_000 })
+    .toEqual([1, 2, 3].map((line) => `line-00${line}-m003`));
 });
 
 test("a meter is told another address, after one that no meter can have, and is read there", async () => {

@@ -28,7 +28,9 @@ try {
   await page.locator(".findings a::-p-text(Poor cooling)").click();
   await page.waitForSelector("aside ::-p-text(Compare with neighbours)");
   await take("finding.png", 840, ".day-charts .marked");
-  await page.goto(new URL(`/plant?${new URLSearchParams({ show: "heat", place: "region=north,station=Harbour,community=Quay Road,building=Alder House" })}`, link).href);
+  await page.goto(
+    new URL(`/plant?${new URLSearchParams({ show: "heat", place: "region=north,station=Harbour,community=Quay Road,building=Alder House" })}`, link).href,
+  );
   await take("heat.png", 1205, ".as-dots");
 } finally {
   await browser.close();

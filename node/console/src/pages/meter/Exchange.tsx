@@ -33,7 +33,16 @@ interface Props {
 }
 
 export function Exchange({ spec: { name, dialect, ...spec }, isRadio, isByHand, facts, onDone, onClose }: Props) {
-  const first = { address: isRadio ? "" : spec.address, profile: spec.profile, serial: "", key: "", calibration: "", value: "", firstValue: "", unit: energyUnit.value as string };
+  const first = {
+    address: isRadio ? "" : spec.address,
+    profile: spec.profile,
+    serial: "",
+    key: "",
+    calibration: "",
+    value: "",
+    firstValue: "",
+    unit: energyUnit.value as string,
+  };
   const [form, field] = useForm({ ...first, time: civilText(now(), plantZone.value).slice(0, -3).replace(" ", "T") });
   const check = useImportOne();
   // If the last of the changes fails, another attempt must not record the values again.

@@ -85,7 +85,13 @@ function List({ filter }: { filter: ReturnType<typeof askedFilter> }) {
   return (
     <>
       <Answered of={current(page)} example={EXAMPLE}>
-        {(reply) => (reply.meters.length > 0 ? <Table reply={reply} isSortable={!filter.search} onChange={page.again} /> : <p class="sec dim">{next ? w.noneSoFar : w.none}</p>)}
+        {(reply) =>
+          reply.meters.length > 0 ? (
+            <Table reply={reply} isSortable={!filter.search} onChange={page.again} />
+          ) : (
+            <p class="sec dim">{next ? w.noneSoFar : w.none}</p>
+          )
+        }
       </Answered>
       <div class="row ask">
         {tokens.length > 0 && (
@@ -112,9 +118,13 @@ function Table({ reply, isSortable, onChange }: { reply: ListMetersReply; isSort
       <table class="tbl stacked all-meters" data-list>
         <thead>
           <tr>
-            <Heading by="name" usual="name">{w.meter}</Heading>
+            <Heading by="name" usual="name">
+              {w.meter}
+            </Heading>
             <Heading by="place">{w.place}</Heading>
-            <Heading by="line" class="wide">{w.line}</Heading>
+            <Heading by="line" class="wide">
+              {w.line}
+            </Heading>
             <th class="wide">{w.address}</th>
             <th>{w.remark}</th>
           </tr>
@@ -153,7 +163,13 @@ function Row({ meter: { spec, labels }, silent, onPlace }: { meter: Meter; silen
       </td>
       <td class="wide">{spec?.line}</td>
       <td class="wide mono">{spec?.address}</td>
-      <td class="own">{silent ? <Say kind="miss">{w.silent(missedName(silent.reason))}</Say> : spec?.disabled && <Say kind="open">{isReadByHand(labels) ? w.byHand : w.disabled}</Say>}</td>
+      <td class="own">
+        {silent ? (
+          <Say kind="miss">{w.silent(missedName(silent.reason))}</Say>
+        ) : (
+          spec?.disabled && <Say kind="open">{isReadByHand(labels) ? w.byHand : w.disabled}</Say>
+        )}
+      </td>
     </tr>
   );
 }

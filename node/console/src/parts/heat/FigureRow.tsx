@@ -17,7 +17,9 @@ export function FigureRow({ heat, isCompared }: Props) {
       {FIGURES.map((figure) => (
         <OfHeat key={figure.key} figure={figure} heat={heat} isCompared={isCompared} />
       ))}
-      {heat.outdoorCelsius !== undefined && <Cell name={w.outdoor} unit="°C" value={heat.outdoorCelsius} before={isCompared ? heat.previousOutdoorCelsius : undefined} basis="" />}
+      {heat.outdoorCelsius !== undefined && (
+        <Cell name={w.outdoor} unit="°C" value={heat.outdoorCelsius} before={isCompared ? heat.previousOutdoorCelsius : undefined} basis="" />
+      )}
     </dl>
   );
 }

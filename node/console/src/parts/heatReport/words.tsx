@@ -85,7 +85,11 @@ export const w = words({
   perDay: ["Energy per day", "每日热量", "Energie pro Tag"],
   perMonth: ["Energy per month", "每月热量", "Energie pro Monat"],
   yearBefore: ["year before", "去年同期", "Vorjahr"],
-  partialMonths: (months: string) => [`Some days have no figure in: ${months}.`, `以下月份只有部分日期有数据：${months}。`, `Nicht alle Tage haben Werte in: ${months}.`],
+  partialMonths: (months: string) => [
+    `Some days have no figure in: ${months}.`,
+    `以下月份只有部分日期有数据：${months}。`,
+    `Nicht alle Tage haben Werte in: ${months}.`,
+  ],
   energy: ["energy", "热量", "Energie"],
   estimated: ["of it estimated", "其中估算", "davon geschätzt"],
   previous: ["period before", "上期", "Vorzeitraum"],

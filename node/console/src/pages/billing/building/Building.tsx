@@ -163,7 +163,9 @@ function BuildingForm({ place, stored, onSaved }: { place: Labels; stored: GetBu
           <option key={name} value={name} />
         ))}
       </datalist>
-      {free.length > 0 && <p class="small dim ask flats-free">{w.free(free.length, free.slice(0, FREE_SHOWN).join(", ") + (free.length > FREE_SHOWN ? " …" : ""))}</p>}
+      {free.length > 0 && (
+        <p class="small dim ask flats-free">{w.free(free.length, free.slice(0, FREE_SHOWN).join(", ") + (free.length > FREE_SHOWN ? " …" : ""))}</p>
+      )}
       <div class="flats-foot">
         <div role="alert">
           {[failure, verdict, ...ofBuilding, ...notes].filter(Boolean).map((text) => (

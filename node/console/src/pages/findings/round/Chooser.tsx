@@ -33,7 +33,11 @@ async function openFindings(selector: string, options: Options): Promise<Offers>
 
 async function unreadMeters(selector: string, options: Options): Promise<Offers> {
   const { meters, total } = await api.meters.listSilent({ selector, limit: CHOSEN_MAX, sort: "place" }, options);
-  const offers = meters.map(({ meter, labels, reason }) => ({ value: meter, title: meter, about: [placeText(labels, 4), missedName(reason)].filter(Boolean).join(" · ") }));
+  const offers = meters.map(({ meter, labels, reason }) => ({
+    value: meter,
+    title: meter,
+    about: [placeText(labels, 4), missedName(reason)].filter(Boolean).join(" · "),
+  }));
   return { total, offers };
 }
 
@@ -75,7 +79,7 @@ function Group({ kind, title, none, found, failure }: { kind: Kind; title: strin
   const box = (values: readonly string[]) => {
     const isTicked = values.every((value) => ticked.includes(value));
     const next = isTicked ? ticked.filter((value) => !values.includes(value)) : [...ticked, ...values];
-    return <input type="checkbox" checked={isTicked} onChange={() => go(withChosen({ [kind]: next }), true)} />;
+    return { checked: isTicked, onChange: () => go(withChosen({ [kind]: next }), true) };
   };
   return (
     <fieldset class={`of-${kind}s`} aria-busy={!found && !failure}>
@@ -83,13 +87,13 @@ function Group({ kind, title, none, found, failure }: { kind: Kind; title: strin
       {offers.length === 0 && <p class="dim">{found ? none : failure?.text}</p>}
       {offers.length > 1 && (
         <label class="all">
-          {box(offers.map(({ value }) => value))}
+          <input type="checkbox" {...box(offers.map(({ value }) => value))} />
           <span class="dim">{w.all(offers.length)}</span>
         </label>
       )}
       {offers.map(({ value, title, about }) => (
         <label key={value}>
-          {box([value])}
+          <input type="checkbox" {...box([value])} />
           <span>
             <b class="med">{title}</b> <span class="small dim">{about}</span>
           </span>

@@ -22,7 +22,9 @@ import { w } from "./words";
 const EXAMPLE = message(RoundSchema, { buildings: [{ place: { building: "Alder House" }, stops: [{ meter: "line-001-m001", serialNumber: "12345678" }] }] });
 
 export function Sheet() {
-  const findings = chosen("finding").filter((id) => /^\d{1,15}$/.test(id)).map(Number);
+  const findings = chosen("finding")
+    .filter((id) => /^\d{1,15}$/.test(id))
+    .map(Number);
   const round = useAnswer((options) => api.heat.getRound({ findings, meters: chosen("meter") }, options), [query()]);
   const buildings = round.value?.buildings;
   return (
@@ -67,7 +69,12 @@ function Stop({ stop: { meter, line, labels, serialNumber, resident, postalAddre
             resident ? [w.resident, resident] : undefined,
             postalAddress ? [w.address, postalAddress.split("\n").join(", ")] : undefined,
             [w.serial, serialNumber ? <b class="b">{serialNumber}</b> : w.unknown],
-            [w.meter, <a class="link" href={at.meter(meter)}>{meter}</a>],
+            [
+              w.meter,
+              <a class="link" href={at.meter(meter)}>
+                {meter}
+              </a>,
+            ],
             [w.line, line],
           ]}
         />
@@ -75,7 +82,15 @@ function Stop({ stop: { meter, line, labels, serialNumber, resident, postalAddre
       <div class="stack">
         {findings.map((finding) => {
           const [what, check] = findingText(finding);
-          return <Task key={finding.id} title={kindName(finding.kind)} href={at.finding(finding.id)} what={finding.state === "open" ? what : w.closed} check={check} />;
+          return (
+            <Task
+              key={finding.id}
+              title={kindName(finding.kind)}
+              href={at.finding(finding.id)}
+              what={finding.state === "open" ? what : w.closed}
+              check={check}
+            />
+          );
         })}
         {silent && (
           <Task
