@@ -72,7 +72,7 @@ describe("in one town", () => {
     const walk = await begin("engineer");
     const { page } = walk;
     await walk.open("Heat › Findings");
-    await reads(page, ".findings tbody tr:first-child", "Stuck meter");
+    await reads(page, ".findings tbody tr:first-child", "Cold home");
     await walk.picture("walk-findings");
     await walk.choose("Stuck meter", ".findings");
     await reads(page, ".check", "check the flow sensor");
