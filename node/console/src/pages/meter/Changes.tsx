@@ -1,6 +1,6 @@
 // What can be changed about a meter: its entry, its device, its address on the bus, whether it is polled, whether it exists.
 import type { DescMethod } from "@bufbuild/protobuf";
-import { useState } from "preact/hooks";
+import { useContext, useState } from "preact/hooks";
 import { api, because } from "../../api/client";
 import { Commands, type MeterSpec, Meters } from "../../api/generated/admin_pb";
 import { asked, changed, go } from "../../browser/address";
@@ -10,6 +10,7 @@ import { Ask } from "../../parts/Ask";
 import { EditMeter } from "../../parts/EditMeter";
 import type { Fact } from "../../parts/Facts";
 import { Input, useForm } from "../../parts/Field";
+import { IsExample } from "../../parts/Greyed";
 import { Redecode } from "../../parts/Redecode";
 import { Tools } from "../../parts/Tools";
 import { Exchange } from "./Exchange";
@@ -31,7 +32,9 @@ type DialogProps = Props & { onClose: () => void };
 
 export function Changes(props: Props) {
   const { spec, isRadio, isByHand, facts, onChange } = props;
-  const [open, setOpen] = useState<Change | undefined>(asked<string>("do", "") === "exchange" ? "exchange" : undefined);
+  // The grey example of a page that is loading opens no form.
+  const isExample = useContext(IsExample);
+  const [open, setOpen] = useState<Change | undefined>(!isExample && asked<string>("do", "") === "exchange" ? "exchange" : undefined);
   const [warnings, setWarnings] = useState<string[]>();
   const onClose = () => {
     setOpen(undefined);
