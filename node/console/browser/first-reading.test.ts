@@ -24,6 +24,14 @@ async function counted(): Promise<Page> {
   return page;
 }
 
+async function opened(path: string): Promise<Page> {
+  const page = await visitor.newPage();
+  await page.goto(visitor.demo.link);
+  await page.waitForSelector(".top");
+  await page.goto(new URL(path, visitor.demo.link).href);
+  return page;
+}
+
 const row = (number: number) => `.flats-table tbody:nth-of-type(${number})`;
 
 async function paste(page: Page, selector: string, rows: readonly (readonly unknown[])[]): Promise<void> {
@@ -111,10 +119,7 @@ test("Today leads from there to an issued bill, twenty clicks after the empty co
 }, 120_000);
 
 test("a building's table is opened again, for a flat whose meter is read by hand", async () => {
-  const page = await visitor.newPage();
-  await page.goto(visitor.demo.link);
-  await page.waitForSelector(".needs[aria-busy=false]");
-  await page.goto(new URL("/plant?place=building%3DElm+Road+3", visitor.demo.link).href);
+  const page = await opened("/plant?place=building%3DElm+Road+3");
   await press(page, "Edit flats");
   await expect.poll(() => column(page, "area")).toEqual(SERIALS.map((_, index) => `${60 + index}.5`));
   await fill(page, row(13), { household: "Attic", area: "40", name: "Ada", account: "A-1", meter: "W-13" });
@@ -133,10 +138,7 @@ test("a building's table is opened again, for a flat whose meter is read by hand
 }, 120_000);
 
 test("a household may be the first thing that a building has", async () => {
-  const page = await visitor.newPage();
-  await page.goto(visitor.demo.link);
-  await page.waitForSelector(".top");
-  await page.goto(new URL("/billing?tab=households", visitor.demo.link).href);
+  const page = await opened("/billing?tab=households");
   await press(page, "Set a household…");
   await click(page, "summary::-p-text(Name a place that has no meter)");
   await fill(page, "dialog", { building: "Oak Lane 1" });
@@ -145,10 +147,7 @@ test("a household may be the first thing that a building has", async () => {
 });
 
 test("a second line leads to its first reading, past a wrong port, a wrong speed, a reload and a wrong meter address", async () => {
-  const page = await visitor.newPage();
-  await page.goto(visitor.demo.link);
-  await page.waitForSelector(".top");
-  await page.goto(new URL("/lines", visitor.demo.link).href);
+  const page = await opened("/lines");
   await press(page, "Find meters");
   await fill(page, "main", { scheme: "rfc2217", address: "127.0.0.1", name: "cellar", extraAnswerMs: "100" });
   await press(page, "Scan");

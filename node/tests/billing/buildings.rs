@@ -41,6 +41,12 @@ async fn a_building_is_saved_as_a_whole_or_not_at_all_and_its_meter_that_is_read
     assert_eq!(admin.list("billing rows 1", "rows", "row/status row/used_in_unit"), ["manual|650"]);
     assert_eq!(office.sql("SELECT COUNT(*) FROM duty JOIN meter USING (meter_id) WHERE name = '87654321'"), "0");
 
+    admin.write("more.csv", "flat,meter,by_hand\n3,attic,yes\n");
+    let oak = office.user("oak", "--role engineer --area community=Oak");
+    oak.is_refused("household import more.csv community=Oak building=1", "have somebody without an area enter");
+    let elm = office.user("elm", "--role engineer --area community=Elm");
+    elm.says("household import more.csv community=Elm building=3", &["0 households and 1 meter changed"]);
+
     admin.is_refused("household set building=New household=1 --account N-1", "first enter the flats of a new building");
     admin.run("household set building=New household=1 --account N-1 --new-building");
     admin.run("cost set Repair building=New --from 2025-01-01 --last-day 2025-12-31 --amount 6 --currency EUR");

@@ -416,6 +416,7 @@ export const ERRORS: Table = {
   "flats-too-many": [{ zh: "表格有 {rows} 行，最多允许 {most} 行：请分批登记", de: "Die Tabelle hat {rows} Zeilen, erlaubt sind {most}: Erfassen Sie das Gebäude in Teilen" }],
   "building-place-too-narrow": [{ zh: "{label} 应填写在各行中：此处只填写楼栋", de: "{label} gehört in die Zeilen: Nennen Sie hier nur das Gebäude" }],
   "hand-line-taken": [{ zh: "人工抄读的热表需要使用线路名称 {line}，但该名称已被占用：请将其热表移到新线路，并删除该线路", de: "Von Hand abgelesene Zähler brauchen den Namen {line} für ihre Linie, und eine andere Linie trägt ihn: Verlegen Sie deren Zähler auf eine neue Linie, und entfernen Sie sie" }],
+  "hand-line-missing": [{ zh: "您的区域内还没有人工抄读的热表：请由不限区域的用户登记第一块", de: "In Ihrem Bereich gibt es noch keinen von Hand abgelesenen Zähler: Lassen Sie den ersten von jemandem ohne Bereich erfassen" }],
   "out-of-date": [{ zh: "数据已过期（{what}）：请重试", de: "{what} ist veraltet" }],
   "machine-not-retired": [{ zh: "云主机 {machine} 仍在使用：请先让它退出", de: "Maschine {machine} soll bleiben: Legen Sie sie zuerst still" }],
   "machines-too-many": [{ zh: "云主机已有 {most} 台：请先退出一台", de: "Es gibt schon {most} Maschinen: Legen Sie zuerst eine still" }],

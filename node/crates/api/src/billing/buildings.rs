@@ -11,7 +11,7 @@
 use std::collections::HashMap;
 
 use base::clock::cluster_now;
-use billing::{HouseholdEntry, Households, Place};
+use billing::{Account, HouseholdEntry, Households, Place};
 use billing_store::BillingStore;
 use imports::building::{self, BuildingPlan, Known, MeterChanges};
 use protocol::api::admin as api;
@@ -122,7 +122,7 @@ impl Admin {
                 plan.faults.error(*row, "account", fault);
                 continue;
             }
-            let mut homes = accounts.get(account).into_iter().flat_map(|account| account.homes());
+            let mut homes = accounts.get(account).into_iter().flat_map(Account::homes);
             let is_other = |home: &&Place| **home != entry.place && self.place_fault(home, None).is_none();
             if let Some(other) = in_table.insert(account, &entry.place).or_else(|| homes.find(is_other)) {
                 plan.faults.warn(*row, "account", coded!(error::FlatAccountShared { account, path: other.path() }));

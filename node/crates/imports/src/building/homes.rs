@@ -37,6 +37,10 @@ pub(super) fn entries(
         first_rows.insert(&row.place, (row.number, given.clone()));
         let entry = match known.households.get(&row.place).filter(|stored| stored.has_tenancies()) {
             Some(stored) => change(&given, stored, from, known.today),
+            // Such a row is more likely a note below the table than a flat.
+            None if !has_values(row.flat) && !has_meter(row.flat) && !known.households.contains_key(&row.place) => {
+                Err(coded!(error::BillingFieldMissing { field: "account, name or area" }))
+            }
             None => {
                 faults.check(row.number, "household", check_zeros(&row.place, known));
                 first_entry(given, row, from)
@@ -90,8 +94,7 @@ fn check_account(name: &str, account: &str) -> Result<(), Message> {
 fn first_entry(given: HouseholdEntry, row: &Row<'_>, from: Option<Date>) -> Result<Option<HouseholdEntry>, Message> {
     let account = given.account.clone().unwrap_or_default();
     check_account(given.name.as_deref().unwrap_or_default(), &account)?;
-    let is_entered = has_values(row.flat) || !has_meter(row.flat);
-    Ok(is_entered.then_some(HouseholdEntry { from, account: Some(account), ..given }))
+    Ok(has_values(row.flat).then_some(HouseholdEntry { from, account: Some(account), ..given }))
 }
 
 /// What of `given` differs from a tenancy. A new account keeps no name, so it comes with the given one.

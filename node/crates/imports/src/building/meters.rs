@@ -11,7 +11,7 @@ use protocol::coded;
 use protocol::codes::Message;
 use protocol::meter::{Address, Dialect};
 use raft_store::state::level::FeatureLevel;
-use raft_store::state::registry::{LineSpec, LineUpdate, Meter, MeterUpdate, PLACES, READ_BY_HAND, Registry};
+use raft_store::state::registry::{Line, LineSpec, LineUpdate, Meter, MeterUpdate, PLACES, READ_BY_HAND, Registry};
 use raft_store::state::{Entry, LogPosition, State, UnixMillis, apply};
 
 use super::rows::{Faults, Known, Row, has_meter};
@@ -146,7 +146,9 @@ struct Finder<'a> {
     state: &'a State,
     /// The meters that have a serial number of the table, by [`serial_key`].
     by_serial: HashMap<String, Vec<&'a Meter>>,
-    hand_line: api::LineSpec,
+    /// The line for new meters that are read by hand, if the caller has one.
+    hand_line: Option<&'a Line>,
+    may_add_line: bool,
     new_line: Option<LineSpec>,
     /// Those given to new meters of the hand line.
     new_addresses: Vec<Address>,
@@ -165,8 +167,14 @@ impl<'a> Finder<'a> {
                 }
             }
         }
-        let hand_line = hand_line(known.has_area.then_some(building));
-        Self { state: known.state, by_serial, hand_line, new_line: None, new_addresses: Vec::new() }
+        Self {
+            state: known.state,
+            by_serial,
+            hand_line: registry.lines.values().find(|line| is_hand_line(&line.spec, building)),
+            may_add_line: !known.has_area,
+            new_line: None,
+            new_addresses: Vec::new(),
+        }
     }
 
     fn spec(&mut self, named: &Named<'_>) -> Result<api::MeterSpec, Message> {
@@ -213,14 +221,14 @@ impl<'a> Finder<'a> {
         }
         let level = self.state.level.require(FeatureLevel::READ_BY_HAND, "a meter that is read by hand");
         level.map_err(|refused| refused.message())?;
-        let line = self.hand_line.name.clone();
-        match self.state.registry.line_spec(&line) {
-            Some(known) if known.endpoint.listener().is_none() || !known.labels.contains_key(READ_BY_HAND.0) => {
-                return Err(coded!(error::HandLineTaken { line }));
+        let line = match self.hand_line {
+            Some(line) => line.spec.name.clone(),
+            None if !self.may_add_line => return Err(coded!(error::HandLineMissing)),
+            None if self.state.registry.line_named(HAND_LINE).is_some() => {
+                return Err(coded!(error::HandLineTaken { line: HAND_LINE }));
             }
-            Some(_) => {}
-            None => self.new_line = Some(crate::checked_line(self.hand_line.clone()).map_err(Message::uncoded)?),
-        }
+            None => self.new_line.insert(new_hand_line()?).name.clone(),
+        };
         Ok(api::MeterSpec {
             name: name.to_owned(),
             dialect: Dialect::Mbus.name().to_owned(),
@@ -235,7 +243,7 @@ impl<'a> Finder<'a> {
     /// The secondary address of the serial number `name`, or else of the lowest free number.
     fn free_address(&mut self, name: &str) -> String {
         let registry = &self.state.registry;
-        let line = registry.line_named(&self.hand_line.name);
+        let line = self.hand_line;
         let is_free = |address: &Address| {
             !self.new_addresses.contains(address)
                 && line.is_none_or(|line| registry.meter_at(line.id, *address).is_none())
@@ -249,13 +257,19 @@ impl<'a> Finder<'a> {
     }
 }
 
-/// That of the whole plant, or of one building.
-fn hand_line(building: Option<&Place>) -> api::LineSpec {
+/// Whether it is for meters that are read by hand, and is not at another place than `building`.
+fn is_hand_line(line: &LineSpec, building: &Place) -> bool {
     let (label, value) = READ_BY_HAND;
-    let mut labels = building.map(Place::labels).unwrap_or_default();
-    labels.insert(label.to_owned(), value.to_owned());
-    let name = building.map_or_else(|| HAND_LINE.to_owned(), |building| format!("{HAND_LINE}-{:x}", building.id()));
-    api::LineSpec { name, endpoint: "push://".to_owned(), labels, ..api::LineSpec::default() }
+    let is_marked = line.labels.get(label).is_some_and(|its| its == value);
+    is_marked && Place::of(&line.labels).levels().all(|(level, name)| building.label(level) == Some(name))
+}
+
+fn new_hand_line() -> Result<LineSpec, Message> {
+    let (label, value) = READ_BY_HAND;
+    let labels = [(label.to_owned(), value.to_owned())].into();
+    let row =
+        api::LineSpec { name: HAND_LINE.to_owned(), endpoint: "push://".to_owned(), labels, ..Default::default() };
+    crate::checked_line(row).map_err(Message::uncoded)
 }
 
 /// Without the zeros in front, which spreadsheets remove.

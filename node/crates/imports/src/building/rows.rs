@@ -21,7 +21,7 @@ pub struct Known<'a> {
     /// Of the building.
     pub households: &'a Households,
     pub today: Date,
-    /// The caller has an area, and so cannot share a line with the whole plant.
+    /// The caller has an area, and so cannot add a line.
     pub has_area: bool,
 }
 

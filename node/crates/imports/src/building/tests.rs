@@ -115,12 +115,14 @@ fn every_fault_is_told_by_its_row_and_column() {
         "6||||far",
         "7,8||||",
         "9|-3|||",
+        "as of May",
     ];
     let mut errors = told(&Plant::new().check(&rows, "").faults.errors);
     errors.sort();
     #[rustfmt::skip]
     let expected = [
-        "10 area decimal-wrong", "2 household flat-number-missing", "3 household flat-twice", "4 area decimal-unreadable",
+        "10 area decimal-wrong", "11 account billing-field-missing",
+        "2 household flat-number-missing", "3 household flat-twice", "4 area decimal-unreadable",
         "4 meter flat-meter-twice", "5 account flat-account-missing", "5 meter flat-meter-unknown", "6 area decimal-ambiguous",
         "6 meter flat-meter-on-line", "7 meter flat-meter-unnamed", "8 meter flat-meter-inherits", "9 household label-signs",
     ];
