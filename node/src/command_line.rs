@@ -3,8 +3,8 @@
 use clap::{Parser, Subcommand};
 use cli::{
     account, alarm, audit, authority, billing, calendar, command, completion, context, cost, decode, demo, finding,
-    fleet, heat, household, issuer, ledger, line, login, mail, meter, node, profile, reading, report, scan, schedule,
-    status, tariff, token, top, user,
+    fleet, heat, home, household, issuer, ledger, line, login, mail, meter, node, profile, reading, report, scan,
+    schedule, status, tariff, token, top, user,
 };
 use client::Global;
 
@@ -133,6 +133,9 @@ pub enum Command {
     /// Draft, review, issue, correct, explain and export billing runs; import histories
     #[command(subcommand, after_long_help = billing::AFTER_HELP)]
     Billing(billing::Command),
+    /// Find a caller's home, and show why it is cold
+    #[command(subcommand)]
+    Home(home::Command),
     /// Set and list the accounts and floor areas of households
     #[command(subcommand)]
     Household(household::Command),

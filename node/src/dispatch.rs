@@ -5,8 +5,8 @@ use std::process::ExitCode;
 use clap::{CommandFactory as _, FromArgMatches as _};
 use cli::{
     account, alarm, audit, authority, billing, calendar, command, completion, context, cost, decode, demo, finding,
-    fleet, heat, household, issuer, ledger, line, login, mail, meter, node, profile, reading, report, scan, schedule,
-    status, tariff, token, top, user,
+    fleet, heat, home, household, issuer, ledger, line, login, mail, meter, node, profile, reading, report, scan,
+    schedule, status, tariff, token, top, user,
 };
 use client::failure::Failure;
 use client::output::Out;
@@ -91,6 +91,7 @@ pub fn run_once(cli: Cli, out: Out) -> Result<(), Failure> {
         Command::Ledger(args) => with_session(global, async |session| ledger::run(args, session, out).await),
         Command::Report(command) => with_session(global, async |session| report::run(command, session, out).await),
         Command::Billing(command) => with_session(global, async |session| billing::run(command, session, out).await),
+        Command::Home(command) => with_session(global, async |session| home::run(command, session, out).await),
         Command::Household(command) => {
             with_session(global, async |session| household::run(command, session, out).await)
         }

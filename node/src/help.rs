@@ -7,7 +7,7 @@ use clap::Command;
 const GROUPS: [(&str, &[&str]); 7] = [
     ("to begin with", &["up", "demo", "read", "scan", "status"]),
     ("for meters", &["line", "meter", "radio", "schedule", "calendar", "command", "profile", "decode"]),
-    ("for readings and heat", &["reading", "ledger", "heat", "finding", "alarm", "outlet"]),
+    ("for readings and heat", &["reading", "ledger", "heat", "home", "finding", "alarm", "outlet"]),
     ("for bills", &["billing", "household", "account", "tariff", "cost", "issuer", "mail", "report"]),
     ("for access", &["login", "logout", "context", "user", "token", "audit", "authority", "completions"]),
     ("for the cluster", &["config", "init", "join", "serve", "doctor", "top", "node", "fleet", "cloud"]),

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use clap::Parser as _;
 use cli::{
-    account, alarm, billing, calendar, command, cost, finding, heat, household, issuer, line, mail, meter, node,
+    account, alarm, billing, calendar, command, cost, finding, heat, home, household, issuer, line, mail, meter, node,
     reading, schedule, tariff,
 };
 use client::failure::Failure;
@@ -59,6 +59,7 @@ const fn only_shows(command: &Command) -> bool {
             use billing::Command::{Edits, List, Rows, Show, Statements};
             matches!(command, List | Show(_) | Rows(_) | Statements(_) | Edits(_))
         }
+        Command::Home(command) => matches!(command, home::Command::Show { .. }),
         Command::Household(command) => matches!(command, household::Command::List { .. }),
         Command::Cost(command) => matches!(command, cost::Command::List { .. }),
         Command::Account(command) => {

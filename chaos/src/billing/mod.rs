@@ -23,6 +23,7 @@ use protocol::api::admin::{
 use serde::Serialize;
 use tokio::time::{interval, sleep, timeout};
 
+use crate::pages::{Pages, Times};
 use crate::programs::{Cluster, LOOK_EVERY, MariaDb, Node};
 use crate::town::analysis::until_idle;
 
@@ -32,6 +33,8 @@ const LIMIT: Duration = Duration::from_secs(600);
 const PROGRESS_EVERY: Duration = Duration::from_secs(2);
 /// That are timed.
 const PDF_FILES: u64 = 10_000;
+/// How often each call for a home is made.
+const CALL_ROUNDS: usize = 5;
 /// A silent meter needs neighbours, and the households have to fit into one file.
 const METERS: std::ops::RangeInclusive<i64> = 100..=500_000;
 
@@ -80,6 +83,8 @@ struct Row {
     totals: RunTotals,
     /// Of the first statements.
     pdf: Option<Files>,
+    /// The search and the page of a home, after the run.
+    calls: Times,
 }
 
 #[derive(Debug, Clone, Copy, Serialize)]
@@ -131,7 +136,12 @@ async fn bill(cluster: &Cluster, meters: u32, url: String) -> Result<(Row, Truth
     )
     .await?;
     plant.store_readings().await?;
-    Ok((draft(node(cluster)?, plant.period(), meters).await?.0, plant.truth()))
+    let (mut row, run) = draft(node(cluster)?, plant.period(), meters).await?;
+    let calls = Pages::of_homes(&node(cluster)?.console(), run).await?;
+    for _ in 0..CALL_ROUNDS {
+        calls.open_once(&mut row.calls).await;
+    }
+    Ok((row, plant.truth()))
 }
 
 async fn share(cluster: &Cluster, homes: u32, url: String) -> Result<(Row, Truth)> {
@@ -225,7 +235,16 @@ async fn draft(node: &Node, (from, to): (String, String), meters: u32) -> Result
     let (seconds, peak) = (began.elapsed().as_secs_f64(), peak.max(resident()?));
     let [peak_mb, rise_mb] = [peak, peak - before].map(|bytes| bytes / 1_000_000);
     Ok((
-        Row { meters, seconds, peak_mb, rise_mb, progress_messages, totals: run.totals.unwrap_or_default(), pdf: None },
+        Row {
+            meters,
+            seconds,
+            peak_mb,
+            rise_mb,
+            progress_messages,
+            totals: run.totals.unwrap_or_default(),
+            pdf: None,
+            calls: Times::default(),
+        },
         run.id,
     ))
 }
@@ -255,7 +274,12 @@ impl Row {
                 .filter(|most| self.pdf.is_none_or(|pdf| pdf.seconds > *most))
                 .map(|most| format!("its PDF files took more than {most} s")),
         ];
-        wrong.chain(missed.into_iter().flatten()).map(|failure| format!("size {meters}: {failure}")).collect()
+        let failed = self.calls.slower_than(u64::MAX).map(|call| format!("the call for {call} failed"));
+        wrong
+            .chain(failed)
+            .chain(missed.into_iter().flatten())
+            .map(|failure| format!("size {meters}: {failure}"))
+            .collect()
     }
 }
 
@@ -275,7 +299,12 @@ impl Report {
             format!("{count} PDF files took {seconds:.1} s, and have {} MB\n", bytes / 1_000_000)
         };
         let files: String = self.rows.iter().filter_map(|row| row.pdf).map(files).collect();
-        format!("{head}{rows}\n{files}the last run took {:.1} times as long as the first\n{verdict}\n", self.ratio)
+        let calls =
+            String::from_iter(self.rows.last().into_iter().flat_map(|row| row.calls.table()).map(|line| line + "\n"));
+        format!(
+            "{head}{rows}\n{files}{calls}the last run took {:.1} times as long as the first\n{verdict}\n",
+            self.ratio
+        )
     }
 
     pub const fn is_kept(&self) -> bool {

@@ -35,6 +35,7 @@ macro_rules! call {
 
 mod billing;
 mod heat;
+mod homes;
 mod ledger;
 mod meters;
 

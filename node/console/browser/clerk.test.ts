@@ -151,6 +151,8 @@ describe.each(HOUSES)("at $width px", ({ width, building, line, code }) => {
     await click(page, ".top .find");
     await page.locator(".search input").fill(`${code}-7003`);
     await press(page, `Account ${code}-7003`, ".hits");
+    await reads(page, ".home-statements", "1 Nov 2024 to 30 Nov 2024");
+    await press(page, `${code}-7003`, ".resident");
     await reads(page, "tbody tr:first-child", "1 Nov 2024 to 30 Nov 2024");
     await reads(page, "tbody tr:first-child", "Left to pay125.00EUR");
     await reads(page, ".billing-meters", `${line}-m003`);

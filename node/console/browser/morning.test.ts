@@ -12,6 +12,7 @@ const PHONE = { width: 390, height: 844 };
 
 beforeAll(async () => {
   for (const role of ["engineer", "clerk", "viewer"]) visitor.demo.addUser(role, role);
+  visitor.demo.addUser("harbour-clerk", "clerk", "station=Harbour");
   await visitor.demo.prints("the past is analysed");
 });
 
@@ -138,10 +139,36 @@ test("on a phone, another is dismissed as false, and the kinds are counted", asy
   await reads(page, ".of-findings", "about findings");
 });
 
+test.each([
+  { user: "viewer", size: DESK },
+  { user: "harbour-clerk", size: PHONE },
+])("$user gets from a caller's name to the reason for a cold flat in two clicks", async ({ user, size }) => {
+  visitor.demo.hearth("command", "submit", "line-001-m001", "valve-close", "--yes", "--wait", "--reason", "a leak <b>below</b>");
+  const page = await begin(user, size);
+  const clicks = await page.evaluateHandle(() => {
+    const counted = { count: 0 };
+    addEventListener("click", () => counted.count++, true);
+    return counted;
+  });
+  await search(page, "horvath");
+  await press(page, "B. Horváth", ".hits");
+  await reads(page, ".verdict .first", "The valve is closed.");
+  expect(await textOf(page, ".verdict")).toMatch(/Ordered by admin on .*\. Reason: a leak <b>below<\/b>/);
+  expect(await clicks.evaluate(({ count }) => count)).toBe(2);
+  await reads(page, ".home-history", "Close valve, line-001-m001: verified");
+  await isFine(page);
+
+  await search(page, "petrovic");
+  if (user === "harbour-clerk") return reads(page, ".search", "No matches");
+  await press(page, "D. Petrović", ".hits");
+  await reads(page, ".verdict .first", "and the neighbours' are not");
+  await isFine(page);
+});
+
 test.each([DESK, PHONE])("at $width px, the search finds a building, and its rooms lead to the cold home", async (size) => {
   const page = await begin("engineer", size);
   await search(page, "hazel");
-  await page.waitForSelector('.hits a[href^="/meters/"] ~ a[href*="A-1"]');
+  await page.waitForSelector('.hits a[href*="household"] ~ a[href^="/meters/"]');
   await isFine(page);
   await page.keyboard.press("Enter");
   await reads(page, "section h1", "Hazel Tower");
@@ -153,7 +180,7 @@ test.each([DESK, PHONE])("at $width px, the search finds a building, and its roo
   await isFine(page);
   await click(page, ".home.in-cold");
   await reads(page, "h1", "Flat 1-102");
-  await reads(page, ".home-accounts", "A-1");
+  await reads(page, ".resident", "A-1");
 });
 
 test("a building gets another target, and its homes show the finding that follows", async () => {
@@ -172,7 +199,6 @@ test("a building gets another target, and its homes show the finding that follow
   await expect.poll(() => visitor.demo.hearth("finding", "list"), { timeout: 30_000 }).toContain("cold-building");
   await search(page, "hazel 201");
   await press(page, "Flat 1-201", ".hits");
-  await reads(page, "main", "Findings of its building");
   await reads(page, ".findings", "against a target of 25.0 °C");
 });
 

@@ -3,6 +3,7 @@
 mod commands;
 mod comparison;
 mod derived;
+mod homes;
 mod labels;
 mod names;
 mod now;

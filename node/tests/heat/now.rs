@@ -19,7 +19,7 @@ const MORE_METERS: &str = "name,station,building,household,line,dialect,address,
                            fast,W,3,1,nowhere,mbus,23,every 1m\n";
 
 /// The [`COLUMNS`] of a meter that reports everything, and cools its water to 40 °C.
-fn reported(kilowatts: i64, litres: i64, supply: i64) -> String {
+pub(super) fn reported(kilowatts: i64, litres: i64, supply: i64) -> String {
     format!("1, 1, {kilowatts}000000, {litres}000, {supply}000, 40000, 1, NULL")
 }
 
@@ -28,7 +28,7 @@ fn registers(kwh: i64) -> String {
 }
 
 /// Stores readings, each with its meter, the minutes that have passed since, and its [`COLUMNS`].
-fn store(town: &Town, readings: &[(&str, i64, String)]) {
+pub(super) fn store(town: &Town, readings: &[(&str, i64, String)]) {
     let insert = |(meter, minutes, values): &(&str, i64, String)| {
         let at = format!("@now - INTERVAL {minutes} MINUTE");
         format!(

@@ -13,7 +13,9 @@ impl Profile {
     pub fn fault(&self) -> Option<String> {
         let of_read = || match &self.read {
             Some(read) => read.fault().or_else(|| self.conflict_with(read)).map(|fault| format!("[read] {fault}")),
-            None => self.read_di.is_none().then(|| "neither read_di nor [read]: write how it is read".to_owned()),
+            None => {
+                self.standard_read().is_none().then(|| "neither read_di nor [read]: write how it is read".to_owned())
+            }
         };
         let of_valve = || self.valve_fault().map(|fault| format!("[valve] {fault}"));
         self.slot_fault().map(str::to_owned).or_else(of_read).or_else(of_valve).or_else(|| self.recognition_fault())
@@ -31,7 +33,7 @@ impl Profile {
         let is_own = self.own_data().is_some();
         let code = read.reply.header(&read.request).code;
         let conflicts = [
-            (self.read_di.is_some(), "takes the place of read_di: remove one of them"),
+            (self.standard_read().is_some(), "takes the place of read_di: remove one of them"),
             (self.months.is_some(), "cannot be combined with [months]: remove one of them"),
             (!is_own && read.has_offsets(), "has fields, points or status beside [[column]]: remove the columns"),
             (
@@ -49,7 +51,7 @@ impl Profile {
 
     fn valve_fault(&self) -> Option<String> {
         let valve = self.valve.as_ref()?;
-        if self.valve_di.is_some() && valve.command(&Action::ValveOpen).is_some() {
+        if self.standard_valve().is_some() && valve.command(&Action::ValveOpen).is_some() {
             return Some("open and close take the place of valve_di: remove it".to_owned());
         }
         let own = self.own_data();
@@ -82,8 +84,8 @@ impl Profile {
             ))
         };
         let mut keys = Vec::new();
-        keys.extend(of_di("read_di", self.read_di, di::CURRENT, "[read]"));
-        keys.extend(of_di("valve_di", self.valve_di, di::VALVE, "[valve]"));
+        keys.extend(of_di("read_di", self.standard_read(), di::CURRENT, "[read]"));
+        keys.extend(of_di("valve_di", self.standard_valve(), di::VALVE, "[valve]"));
         if self.layout != Some(Layout::D) {
             return keys;
         }

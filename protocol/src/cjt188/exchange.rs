@@ -187,11 +187,11 @@ pub(super) fn request(profile: &Profile, address: [u8; 7], action: &Action) -> O
         });
     }
     let valve = |order| {
-        let request = standard(profile, address, di::VALVE, profile.valve_di?);
+        let request = standard(profile, address, di::VALVE, profile.standard_valve()?);
         Some(Request { control: control::WRITE, tail: vec![order], ..request })
     };
     match action {
-        Action::ReadNow => Some(standard(profile, address, di::CURRENT, profile.read_di?)),
+        Action::ReadNow => Some(standard(profile, address, di::CURRENT, profile.standard_read()?)),
         Action::ValveOpen => valve(OPEN),
         Action::ValveClose => valve(CLOSE),
         _ => None,

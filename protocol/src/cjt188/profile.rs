@@ -38,10 +38,12 @@ pub struct Profile {
     pub recognise: Option<Recognise>,
     /// T of the requests; what T the answer has is not looked at.
     pub meter_type: u8,
-    /// The wire order of the DI of the standard's read that is tried first.
-    pub read_di: Option<[u8; 2]>,
-    /// The wire order of the DI of the standard's valve command that is tried first; absent: that is not sent.
-    pub valve_di: Option<[u8; 2]>,
+    /// The wire order of the DI of the standard's read that is tried first; zeros: that is not sent.
+    #[serde(default)]
+    pub read_di: [u8; 2],
+    /// The wire order of the DI of the standard's valve command that is tried first; zeros: that is not sent.
+    #[serde(default)]
+    pub valve_di: [u8; 2],
     /// The model's own read, in place of `read_di`.
     pub read: Option<Readout>,
     /// The model's own valve commands, and where it tells the position.
@@ -164,6 +166,16 @@ impl named::Column for Column {
 }
 
 impl Profile {
+    /// Returns `read_di`, if the profile has one.
+    pub(crate) fn standard_read(&self) -> Option<[u8; 2]> {
+        Some(self.read_di).filter(|di| *di != [0; 2])
+    }
+
+    /// Returns `valve_di`, if the profile has one.
+    pub(crate) fn standard_valve(&self) -> Option<[u8; 2]> {
+        Some(self.valve_di).filter(|di| *di != [0; 2])
+    }
+
     /// Whether it knows the meter at `address` as its model; `answered` is T of its answer, once there is one.
     pub fn knows(&self, address: [u8; 7], answered: Option<u8>) -> bool {
         self.recognise.as_ref().is_some_and(|recognise| recognise.fits(address, answered))
@@ -188,7 +200,7 @@ impl Profile {
     pub(super) fn position(&self) -> &Position {
         match &self.valve {
             Some(valve) => &valve.position,
-            None if self.valve_di.is_some() && self.own_data().is_none() => &Position::Status,
+            None if self.standard_valve().is_some() && self.own_data().is_none() => &Position::Status,
             None => &Position::Untold,
         }
     }

@@ -170,8 +170,8 @@ impl ServiceDialogue {
 
     fn request(&self, control: u8, code: u16, way: Way, tail: Vec<u8>, first_ser: u8) -> Request {
         let tried = self.profile.as_deref().and_then(|profile| match code {
-            di::VALVE => profile.valve_di.map(|wire| Order::of(wire, code)),
-            _ => profile.read_di.map(|wire| Order::of(wire, di::CURRENT)),
+            di::VALVE => profile.standard_valve().map(|wire| Order::of(wire, code)),
+            _ => profile.standard_read().map(|wire| Order::of(wire, di::CURRENT)),
         });
         // Most published requests have 1F 90 and A0 17.
         let usual = if code == di::VALVE { Order::HighFirst } else { Order::LowFirst };

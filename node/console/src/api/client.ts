@@ -5,6 +5,7 @@ import * as messages from "./generated/admin_pb";
 import { Billing } from "./generated/billing_pb";
 import { Delivery } from "./generated/delivery_pb";
 import { Heat } from "./generated/heat_pb";
+import { Homes } from "./generated/homes_pb";
 import { Radio } from "./generated/radio_pb";
 import { toNumbers } from "./numbers";
 
@@ -35,6 +36,7 @@ export const api = {
   delivery: createClient(Delivery, transport),
   fleet: createClient(messages.Fleet, transport),
   heat: createClient(Heat, transport),
+  homes: createClient(Homes, transport),
   ledger: createClient(messages.Ledger, transport),
   lines: createClient(messages.Lines, transport),
   lists: createClient(messages.Lists, transport),

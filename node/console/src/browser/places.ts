@@ -34,6 +34,8 @@ export const at = {
   plant: (place?: string) => where("/plant", { place }),
   /** `without` is a label that they lack, or `place` for all kinds of place. */
   meters: (of: { place?: string; without?: string } = {}) => where("/meters", of),
+  /** A home, which may be a whole building. */
+  home: (place: string) => where("/plant", { place, as: /(^|,)household=/.test(place) ? undefined : "home" }),
   meter: (meter: string) => `/meters/${name(meter)}`,
   /** The meter's page, with the form for an exchange open. */
   exchange: (meter: string) => `/meters/${name(meter)}?do=exchange`,

@@ -2,16 +2,16 @@ import { useEffect, useState } from "preact/hooks";
 import { go } from "../browser/address";
 import { words } from "../language/words";
 import { Dialog } from "../parts/Dialog";
-import { type Hit, find } from "./find";
+import { type Found, find } from "./find";
 import { areKeysShown, isSearching } from "./open";
 
 const w = words({
   search: ["Search", "搜索", "Suchen"],
-  short: ["Place, meter, account", "位置、热表、户号", "Ort, Zähler, Konto"],
+  short: ["Name, place, meter", "姓名、位置、热表", "Name, Ort, Zähler"],
   long: [
-    "Meter, serial number, street or flat, resident, line, page…",
-    "热表、表号、小区、楼号、户号、户主、线路、页面…",
-    "Zähler, Seriennummer, Straße oder Wohnung, Nutzer, Linie, Seite…",
+    "Name, street, flat, account, statement, serial number, line, page…",
+    "姓名、小区、楼号、户号、账单号、表号、线路、页面…",
+    "Name, Straße, Wohnung, Konto, Abrechnung, Seriennummer, Linie, Seite…",
   ],
   nothing: [
     "No matches. Part of a name or number is enough.",
@@ -44,17 +44,17 @@ export function SearchButton() {
 
 function Search() {
   const [text, setText] = useState("");
-  const [hits, setHits] = useState<Hit[]>(() => []);
+  const [{ hits, note }, setFound] = useState<Found>({ hits: [] });
   const [chosen, setChosen] = useState(0);
   const close = () => (isSearching.value = false);
   useEffect(() => {
     const stop = new AbortController();
-    const take = (hits: Hit[]) => {
+    const take = (found: Found) => {
       if (stop.signal.aborted) return;
-      setHits(hits);
+      setFound(found);
       setChosen(0);
     };
-    const timer = setTimeout(() => void find(text.trim(), stop.signal).then(take), TYPING_MS);
+    const timer = setTimeout(() => void find(text.trim(), stop.signal, take), TYPING_MS);
     return () => {
       clearTimeout(timer);
       stop.abort();
@@ -99,7 +99,7 @@ function Search() {
           </a>
         ))}
       </div>
-      {text.trim() && !hits.length && <p class="hits h">{w.nothing}</p>}
+      {text.trim() && (note || !hits.length) && <p class="hits h">{note ?? w.nothing}</p>}
       <p class="search-keys">
         <span>
           <kbd>↑</kbd> <kbd>↓</kbd> {w.choose}

@@ -1,9 +1,10 @@
-// What the search finds: places, meters, accounts and lines by whatever is known of them, and pages and nodes by name.
+// What the search finds: homes, places, meters and lines by whatever is known of them, and pages and nodes by name.
 import { api } from "../api/client";
 import type { Line, Meter, Place } from "../api/generated/admin_pb";
-import type { Account } from "../api/generated/delivery_pb";
+import type { FoundHome } from "../api/generated/homes_pb";
 import { status } from "../api/status";
 import { at } from "../browser/places";
+import { dayText } from "../format/calendar";
 import { number } from "../format/number";
 import { said, words } from "../language/words";
 import { PAGES } from "../pages";
@@ -15,15 +16,28 @@ export interface Hit {
   href: string;
 }
 
-/** Of each kind. */
+export interface Found {
+  hits: Hit[];
+  /** What they leave out. */
+  note?: string;
+}
+
+/** Of each kind but homes. */
 const MOST = 5;
 /** The narrowest ones around a meter. */
 const PLACES = 3;
+const HOMES = 10;
+/** Residents are in the database, which may be slow or away. The other hits wait so long for them. */
 const DATABASE_MS = 1_000;
 
 const w = words({
   page: ["Page", "页面", "Seite"],
   account: (account: string) => [`Account ${account}`, `户号 ${account}`, `Konto ${account}`],
+  statement: (number: string) => [`Statement ${number}`, `账单 ${number}`, `Abrechnung ${number}`],
+  left: (day: string) => [`moved out on ${day}`, `已于 ${day} 迁出`, `ausgezogen am ${day}`],
+  moreHomes: ["More homes match. Add the street or the flat.", "还有更多匹配的住户，请补充小区或户号。", "Weitere Wohnungen passen. Ergänzen Sie Straße oder Wohnung."],
+  noResidents: ["Residents cannot be searched now: the database does not answer.", "数据库无应答，暂时无法搜索住户。", "Nutzer lassen sich gerade nicht suchen: Die Datenbank antwortet nicht."],
+  searching: ["Looking for residents…", "正在搜索住户…", "Nutzer werden gesucht…"],
   node: ["Node", "节点", "Knoten"],
   line: (meters: number) => [`Line, ${number(meters)} meters`, `线路，${number(meters)} 块热表`, `Linie, ${number(meters)} Zähler`],
   meter: (line: string) => [`Meter on ${line}`, `热表，线路 ${line}`, `Zähler an ${line}`],
@@ -48,26 +62,41 @@ function place({ selector, labels }: Place): Hit {
   return { name: placeName(label, value), what: around || levelName(label), href: at.plant(selector) };
 }
 
-function account({ account, name, homes }: Account): Hit {
-  const home = homes.at(-1)?.split(" / ").slice(-PLACES).join(" · ");
-  return { name: name || account, what: [w.account(account), home].filter(Boolean).join(" · "), href: at.account(account) };
+function home({ place, selector, account, name, leftOn, statement }: FoundHome): Hit {
+  const where = placeText(place, PLACES);
+  const details = [name && where, account && w.account(account), statement && w.statement(statement), leftOn && w.left(dayText(leftOn))];
+  return { name: name || where, what: details.filter(Boolean).join(" · ") || levelName("household"), href: at.home(selector) };
 }
 
 const meter = (meter: Meter): Hit => ({ name: meter.spec?.name ?? "", what: about(meter), href: at.meter(meter.spec?.name ?? "") });
 const line = ({ spec, meters }: Line): Hit => ({ name: spec?.name ?? "", what: w.line(meters), href: at.line(spec?.name ?? "") });
 
-export async function find(search: string, signal: AbortSignal): Promise<Hit[]> {
-  if (!search) return near("").slice(0, 2 * MOST);
+async function homes(search: string, signal: AbortSignal): Promise<Found> {
+  const reply = await api.homes.findHomes({ search, limit: HOMES }, { signal }).catch(() => undefined);
+  if (!reply || reply.databaseError) return { hits: reply?.homes.map(home) ?? [], note: w.noResidents };
+  return { hits: reply.homes.map(home), note: reply.hasMore ? w.moreHomes : undefined };
+}
+
+/** Calls `take` with what is found. If the homes are late, it is called without them first. */
+export async function find(search: string, signal: AbortSignal, take: (found: Found) => void): Promise<void> {
+  if (!search) return take({ hits: near("").slice(0, 2 * MOST) });
   const asked = { search, limit: MOST };
-  const found = await Promise.allSettled([
-    api.meters.listPlaces({ search }, { signal }).then(({ places }) => places.slice(0, MOST).map(place)),
-    api.meters.list(asked, { signal }).then(({ meters }) => meters.map(meter)),
-    // They are in the database, which may be slow or away.
-    api.delivery.listAccounts(asked, { signal, timeoutMs: DATABASE_MS }).then(({ accounts }) => accounts.map(account)),
-    api.lines.list(asked, { signal }).then(({ lines }) => lines.map(line)),
-  ]);
   // A search that cannot be answered finds only what this browser knows; the page says why.
-  const hits = [...found.flatMap((one) => (one.status === "fulfilled" ? one.value : [])), ...near(search).slice(0, MOST)];
+  const none = (): Hit[] => [];
+  const awaited = homes(search, signal);
+  const [places, meters, lines] = await Promise.all([
+    api.meters.listPlaces({ search }, { signal }).then(({ places }) => places.slice(0, MOST).map(place), none),
+    api.meters.list(asked, { signal }).then(({ meters }) => meters.map(meter), none),
+    api.lines.list(asked, { signal }).then(({ lines }) => lines.map(line), none),
+  ]);
   const isExact = ({ name }: Hit) => Number(name.toLowerCase() === search.toLowerCase());
-  return hits.sort((a, b) => isExact(b) - isExact(a));
+  const takeWith = (found: Found) => {
+    const otherPlaces = places.filter(({ href }) => found.hits.every((home) => home.href !== href));
+    const hits = [...otherPlaces, ...found.hits, ...meters, ...lines, ...near(search).slice(0, MOST)];
+    take({ ...found, hits: hits.sort((a, b) => isExact(b) - isExact(a)) });
+  };
+  const impatience = setTimeout(() => takeWith({ hits: [], note: w.searching }), DATABASE_MS);
+  const found = await awaited;
+  clearTimeout(impatience);
+  takeWith(found);
 }

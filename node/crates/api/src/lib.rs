@@ -37,6 +37,7 @@ mod feed;
 mod fleet;
 mod for_caller;
 mod heat;
+mod homes;
 mod import;
 mod kept_answers;
 mod ledger;
@@ -220,7 +221,7 @@ impl Admin {
                 api::ledger_server::LedgerServer<_>, api::reports_server::ReportsServer<_>, api::commands_server::CommandsServer<_>,
                 api::workbooks_server::WorkbooksServer<_>;
             ACCESS_BYTES_MAX: api::heat_server::HeatServer<_>, api::delivery_server::DeliveryServer<_>,
-                api::access_server::AccessServer<_>,
+                api::homes_server::HomesServer<_>, api::access_server::AccessServer<_>,
                 api::backups_server::BackupsServer<_>, api::alarms_server::AlarmsServer<_>,
                 api::database_server::DatabaseServer<_>, api::fleet_server::FleetServer<_>, api::audit_server::AuditServer<_>,
                 api::outlets_server::OutletsServer<_>;

@@ -69,7 +69,7 @@ impl Admin {
         self.import(meters, options).await
     }
 
-    async fn list_meters(&self, request: api::ListMetersRequest) -> Result<api::ListMetersReply, Status> {
+    pub(crate) async fn list_meters(&self, request: api::ListMetersRequest) -> Result<api::ListMetersReply, Status> {
         let state = self.read().await?.state;
         let needs_silent = request.only_silent || request.with_silent;
         let silent = if needs_silent { self.all_silent_meters().await? } else { Arc::default() };

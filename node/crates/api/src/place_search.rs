@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 
+use base::spelling::Spellings;
 use protocol::api::admin as api;
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::{PLACES, Registry};
@@ -13,20 +14,19 @@ const FOUND_MAX: usize = 20;
 const WORDS_MAX: usize = 16;
 
 /// A number has to stand alone: 12 is not in 112.
-fn has_word(name: &str, word: &str) -> bool {
-    let is_number = word.bytes().all(|digit| digit.is_ascii_digit());
-    if is_number {
-        name.as_bytes().split(|it| !it.is_ascii_digit()).any(|number| number == word.as_bytes())
+fn has_word(name: &str, word: &Spellings) -> bool {
+    let typed = word.text().as_bytes();
+    if typed.iter().all(u8::is_ascii_digit) {
+        name.as_bytes().split(|it| !it.is_ascii_digit()).any(|number| number == typed)
     } else {
-        name.contains(word)
+        word.is_in(name)
     }
 }
 
 /// The outermost places whose paths have all words of `text`.
 pub fn find(registry: &Registry, text: &str) -> api::ListPlacesReply {
-    let text = text.to_lowercase();
     let words = text.split(|it: char| it.is_whitespace() || "/,".contains(it)).filter(|word| !word.is_empty());
-    let words = Vec::from_iter(words.take(WORDS_MAX));
+    let words = Vec::from_iter(words.take(WORDS_MAX).map(Spellings::of));
     // A bit for each word that a name has.
     let words_in = |name: &str| {
         let is_lowercase = name.bytes().all(|byte| byte.is_ascii() && !byte.is_ascii_uppercase());
@@ -90,12 +90,13 @@ mod tests {
     }
 
     #[test]
-    fn capitals_are_ignored_in_every_script() {
+    fn capitals_and_accents_are_ignored() {
         let mut registry = testing::cluster_of_three().registry;
         for (meter, community) in [(1, "Östring"), (2, "ЮГ"), (3, "ostring")] {
             registry.change_meter(MeterId(meter), |meter| meter.labels = [("community", community)].into());
         }
         let found = |text| Vec::from_iter(find(&registry, text).places.into_iter().map(|place| place.name));
-        assert_eq!([found("öst"), found("юг"), found("OST")], [["Östring"], ["ЮГ"], ["ostring"]]);
+        assert_eq!([found("öst"), found("OEST"), found("ost")], [["Östring", "ostring"]; 3]);
+        assert_eq!(found("юг"), ["ЮГ"]);
     }
 }

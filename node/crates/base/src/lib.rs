@@ -1,4 +1,4 @@
-//! What every part of a node uses: settings, identity, clocks, schedules and metrics.
+//! What every part of a node uses: settings, identity, clocks, schedules, metrics, and the spellings that searches accept.
 
 pub mod clock;
 pub mod config;
@@ -8,4 +8,5 @@ pub mod identity;
 pub mod metrics;
 pub mod open_files;
 pub mod profiles;
+pub mod spelling;
 pub mod timetable;

@@ -24,17 +24,17 @@ pub fn places_for(texts: &[impl AsRef<str>]) -> (String, Vec<Value>) {
     ("?, ".repeat(texts.len()) + "NULL", texts.iter().map(|text| text.as_ref().into()).collect())
 }
 
-/// A condition that `text` is a part of one of `columns`, in any case; it has one place, for the value.
+/// Returns the condition that `text` is a part of one of `columns`, in any case and spelling. It has one place, for the value.
 pub fn containing(columns: &str, text: &str) -> (String, Value) {
     let text = text.trim().to_lowercase();
-    // Every row has the empty text, and looking for it would take as long as any search.
-    let sql = if text.is_empty() {
-        "? = ''".to_owned()
-    } else {
+    let searched = format!("LOWER(CONCAT_WS('\\n', {columns}))");
+    match base::spelling::pattern(&text) {
+        Some(pattern) => (format!("{searched} REGEXP ?"), pattern.into()),
+        // Every row has the empty text, and looking for it would take as long as any search.
+        None if text.is_empty() => ("? = ''".to_owned(), text.into()),
         // Bytes are searched faster than characters, and in UTF-8 with the same result.
-        format!("LOCATE(CAST(? AS BINARY), CAST(LOWER(CONCAT_WS('\\n', {columns})) AS BINARY)) > 0")
-    };
-    (sql, text.into())
+        None => (format!("LOCATE(CAST(? AS BINARY), CAST({searched} AS BINARY)) > 0"), text.into()),
+    }
 }
 
 /// For a table that waits for the migration which adds that column.

@@ -92,7 +92,7 @@ impl BillingStore {
         Ok(())
     }
 
-    async fn messages<T: Stored>(
+    pub(super) async fn messages<T: Stored>(
         &mut self,
         table: &str,
         run: u64,

@@ -12,6 +12,7 @@ use sql::connection::{DatabaseError, cell, only};
 
 use super::stored::Stored;
 use crate::cells::{containing, key_list, places_for};
+use crate::statement_numbers::StatementNumber;
 use crate::store::BillingStore;
 use mysql::Page;
 use mysql::meter_sets::list;
@@ -276,12 +277,9 @@ impl BillingStore {
             StatementFilter::Problems => "has_problem",
             StatementFilter::Changed => "changed",
         };
-        // Only the message has the number.
-        let run = query.run.id;
-        let serial = query.search.trim().strip_prefix(&format!("{run}-")).filter(|serial| serial.len() >= 6);
-        let selected = match serial.filter(|serial| serial.bytes().all(|digit| digit.is_ascii_digit())) {
-            Some(serial) => {
-                let numbered = format!("{filter} AND LOCATE('{run}-{serial}', message) > 0");
+        let selected = match StatementNumber::parse(query.search).filter(|number| number.run == query.run.id) {
+            Some(number) => {
+                let numbered = format!("{filter} AND {}", number.condition());
                 Selected::new(&STATEMENTS, &RunQuery { search: "", ..query }, &numbered)
             }
             None => Selected::new(&STATEMENTS, &query, filter),

@@ -94,6 +94,11 @@ impl Place {
         self.top(BUILDING).labels().into_iter().collect()
     }
 
+    /// Returns its labels as a selector, from the top. Where it lacks a level, that selects other places too.
+    pub fn to_selector(&self) -> Selector {
+        self.levels().map(|(name, value)| (name.to_owned(), value.to_owned())).collect()
+    }
+
     pub fn is_selected_by(&self, selector: &Selector) -> bool {
         selector.selects_by(|name| self.label(name))
     }

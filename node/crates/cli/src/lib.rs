@@ -26,6 +26,7 @@ pub mod finding;
 mod first_reading;
 pub mod fleet;
 pub mod heat;
+pub mod home;
 pub mod household;
 mod import;
 pub mod issuer;

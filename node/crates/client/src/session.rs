@@ -13,6 +13,7 @@ use protocol::api::admin::database_client::DatabaseClient;
 use protocol::api::admin::delivery_client::DeliveryClient;
 use protocol::api::admin::fleet_client::FleetClient;
 use protocol::api::admin::heat_client::HeatClient;
+use protocol::api::admin::homes_client::HomesClient;
 use protocol::api::admin::ledger_client::LedgerClient;
 use protocol::api::admin::lines_client::LinesClient;
 use protocol::api::admin::meters_client::MetersClient;
@@ -132,6 +133,10 @@ impl Session {
     /// As with billing, a file takes as long as it needs.
     pub fn heat(&self) -> HeatClient<Console> {
         HeatClient::new(self.unlimited.clone()).max_decoding_message_size(ANSWER_BYTES_MAX)
+    }
+
+    pub fn homes(&self) -> HomesClient<Console> {
+        HomesClient::new(self.console()).max_decoding_message_size(ANSWER_BYTES_MAX)
     }
 
     pub fn radio(&self) -> RadioClient<Console> {

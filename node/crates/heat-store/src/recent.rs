@@ -7,7 +7,7 @@ use heat::present::PresentValues;
 use mysql::extra;
 use mysql::meter_sets::{among, around};
 use mysql_async::{Row, Value};
-use protocol::meter::Quality;
+use protocol::meter::{Quality, ValveState};
 use protocol::wmbus::ExtraQuantity;
 use sql::connection::{DatabaseError, as_ms, cell, millis};
 
@@ -33,6 +33,16 @@ fn present_values(row: &Row) -> Option<PresentValues> {
     Some(PresentValues { room: values.room.filter(|_| !is_allocator), ..values })
 }
 
+/// Returns the position that a value of the column `valve` stands for.
+const fn valve_state(stored: u8) -> Option<ValveState> {
+    match stored {
+        1 => Some(ValveState::Open),
+        CLOSED => Some(ValveState::Closed),
+        3 => Some(ValveState::Fault),
+        _ => None,
+    }
+}
+
 /// A reading with its meter.
 fn reading(row: &Row) -> Option<(u64, Reading)> {
     let reading = Reading {
@@ -42,7 +52,7 @@ fn reading(row: &Row) -> Option<(u64, Reading)> {
         energy: cell(row, "energy_joule")?,
         volume: cell(row, "volume_millilitre")?,
         has_cooling_energy: cell::<Option<i64>>(row, "cooling_energy_joule")?.is_some(),
-        is_closed: cell::<Option<u8>>(row, "valve")? == Some(CLOSED),
+        valve: cell::<Option<u8>>(row, "valve")?.and_then(valve_state),
         ..Reading::of(&present_values(row)?)
     };
     Some((cell(row, "meter_id")?, reading))

@@ -13,9 +13,8 @@ import { Blank } from "../../parts/Blank";
 import { CompareLink } from "../../parts/CompareLink";
 import { FlatsLink } from "../../parts/FlatsLink";
 import { Head } from "../../parts/Head";
-import { BuildingFindings, isHeatAsked, TopFindings } from "../../parts/heat/Summaries";
+import { isHeatAsked, TopFindings } from "../../parts/heat/Summaries";
 import { HeatReport } from "../../parts/heatReport/HeatReport";
-import { HomeAccounts } from "../../parts/HomeAccounts";
 import { NetworkNow } from "../../parts/now/NetworkNow";
 import { Placed } from "../../parts/Placed";
 import { placeName, placesOf } from "../../parts/placeNames";
@@ -24,6 +23,7 @@ import { SortHeading, type SortKeys, sortedBy } from "../../parts/SortHeading";
 import { Tools } from "../../parts/Tools";
 import { placesIn } from "./calls";
 import { PLACES } from "./example";
+import { Home, isHome } from "./home/Home";
 import { MeterTable } from "./MeterTable";
 import { othersAt } from "./others";
 import { ReadAll } from "./ReadAll";
@@ -34,6 +34,10 @@ import { w } from "./words";
 const EVERY_MS = 10_000;
 
 export function Place({ selector }: { selector: string }) {
+  return isHome(selector) ? <Home selector={selector} /> : <WiderPlace selector={selector} />;
+}
+
+function WiderPlace({ selector }: { selector: string }) {
   const places = useAnswer((options) => placesIn(selector, options), [selector], EVERY_MS);
   return <PlaceView selector={selector} places={places} />;
 }
@@ -68,9 +72,7 @@ export function PlaceView({ selector, places }: { selector: string; places: Answ
       </Placed>
       {isHeatAsked() && heat}
       <NetworkNow place={selector} />
-      {labels.household && <HomeAccounts labels={labels} class="sec" />}
       <TopFindings place={selector} />
-      <BuildingFindings labels={labels} />
       {!isHeatAsked() && heat}
       {isHouse ? (
         <MeterTable selector={selector} />

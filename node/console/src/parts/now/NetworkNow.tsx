@@ -4,17 +4,15 @@ import { useRef } from "preact/hooks";
 import { useAnswer } from "../../api/answer";
 import { api } from "../../api/client";
 import { failureTitle } from "../../api/failure";
-import type { Alarm } from "../../api/generated/admin_pb";
 import type { GetHeatNowReply } from "../../api/generated/heat_pb";
 import { isStale } from "../../api/status";
 import { asked } from "../../browser/address";
-import { at } from "../../browser/places";
-import { alarmText } from "../../codes/alarms";
-import { ago, atSecond, when } from "../../format/time";
+import { atSecond, when } from "../../format/time";
 import { Greyed } from "../Greyed";
-import { Mark, Say } from "../Mark";
-import { placeName, placesOf, placeText } from "../placeNames";
+import { Say } from "../Mark";
+import { placeName, placesOf } from "../placeNames";
 import { Controller } from "../points/Controller";
+import { AlarmList } from "./AlarmList";
 import { Curve } from "./Curve";
 import { EXAMPLE } from "./example";
 import { PresentValues } from "./PresentValues";
@@ -69,32 +67,12 @@ function State({ place, now }: { place: string; now: GetHeatNowReply }) {
     <>
       <PresentValues of={now.total} />
       <Remarks of={now.total} isComplete />
-      {now.alarms.length > 0 && (
-        <ul class="now-alarms">
-          {now.alarms.map((alarm) => (
-            <AlarmRow key={alarm.number} alarm={alarm} />
-          ))}
-        </ul>
-      )}
+      {now.alarms.length > 0 && <AlarmList alarms={now.alarms} />}
       <Curve place={place} />
       <Tiles now={now} />
       {now.controllers.map((controller) => (
         <Controller key={controller.meter} of={controller} />
       ))}
     </>
-  );
-}
-
-function AlarmRow({ alarm }: { alarm: Alarm }) {
-  const isCritical = alarm.severity === "critical";
-  const details = [placeText(alarm.place, 3), ago(alarm.since), alarm.acknowledgedBy && w.taken(alarm.acknowledgedBy)];
-  return (
-    <li>
-      <a href={at.alarm(alarm.number)}>
-        <Mark kind={isCritical ? "miss" : "late"} />
-        <span class={isCritical ? "bad b" : "med"}>{alarmText(alarm)[0]}</span>
-        <span class="dim">{details.filter(Boolean).join(" · ")}</span>
-      </a>
-    </li>
   );
 }

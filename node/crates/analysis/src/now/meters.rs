@@ -132,6 +132,14 @@ impl<'s> Paces<'s> {
         });
         Pace { interval: *interval }
     }
+
+    /// Whether a slot of `meter` has begun after `moment` and is over.
+    pub fn was_due_after(&self, meter: &Meter, moment: u64) -> bool {
+        let plant = &self.state.plant;
+        let (schedule, _) = plant.schedule_of(&self.state.registry, meter);
+        let timetable = Timetable::new(&schedule, &plant.calendar, &Zone::or_utc(&plant.calendar.zone));
+        timetable.after(moment).is_some_and(|slot| slot.end <= self.now)
+    }
 }
 
 /// The length of the open slot or of the one before it, whichever is longer.

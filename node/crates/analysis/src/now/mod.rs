@@ -2,14 +2,17 @@
 //!
 //! ```text
 //!   meters    the selected meters of the registry, in the order of their places
-//!   survey    reads their last readings, some thousands at a time; aggregation: adds them up from the homes to the plant
+//!   survey    takes their last_readings, some thousands at a time; aggregation: adds them up from the homes to the plant
 //!   reply     the message; tiles: which place is the worst; alarms: which open alarms concern a place
 //!   curve     the last two days of the meters that count, or of a sample of them
+//!   home      the verdict on one home, from its own meters, its neighbours' and its supply
 //! ```
 
 mod aggregation;
 mod alarms;
 mod curve;
+pub mod home;
+mod last_readings;
 mod meters;
 mod reply;
 mod survey;

@@ -20,8 +20,8 @@ fn present(value: Value, number: Option<f64>) -> Option<api::PresentValue> {
     Some(api::PresentValue { value: number?, meters: value.meters, oldest_at: value.oldest, newest_at: value.newest })
 }
 
-/// Without its place.
-fn message(tally: &Tally, alarms: OpenAlarms) -> api::PlaceNow {
+/// Returns the message of a place, without its name.
+pub(super) fn message(tally: &Tally, alarms: OpenAlarms) -> api::PlaceNow {
     let values = tally.values;
     let mean = |value: Value| present(value, value.mean().map(thousandths));
     api::PlaceNow {

@@ -215,7 +215,7 @@ impl Admin {
     }
 
     /// Those that the caller may see, the newest first.
-    pub(super) fn seen<'s>(&'s self, state: &'s State) -> impl Iterator<Item = (u64, Alarm)> + 's {
+    pub(crate) fn seen<'s>(&'s self, state: &'s State) -> impl Iterator<Item = (u64, Alarm)> + 's {
         let alarms = state.alarms.alarms.iter().rev();
         alarms.filter_map(|(number, alarm)| Some((*number, visible(state, self.area(), alarm)?)))
     }

@@ -2,7 +2,9 @@
 
 use std::cmp::Reverse;
 
+use base::spelling::Spellings;
 use billing::{Account, Advance, Contact, Place, Reach, Run, RunState};
+use billing_store::BillingStore;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
@@ -17,25 +19,35 @@ impl Admin {
         let mut store = self.delivery_store().await?;
         let account = self.visible_account(&mut store, &request.account).await?;
         let keys = Vec::from_iter(account.entered.iter().map(|home| home.statement_key(&account.number)));
+        let statements = self.statements_with_keys(&mut store, &keys).await?;
+        let households = store.households_at(&Vec::from_iter(account.homes().map(Place::key))).await.map_err(failed)?;
+        let advances = store.advances_of_statements(&keys, PAGE_MAX).await.map_err(failed)?;
+        Ok(api::AccountHistory {
+            account: Some(account.message(self.today())),
+            households: households.iter().map(|(place, household)| household.message(place)).collect(),
+            statements,
+            advances: advances.iter().map(Advance::message).collect(),
+        })
+    }
+
+    /// Returns the statements with these keys in the issued runs and drafts that the caller sees, the newest period first.
+    pub(crate) async fn statements_with_keys(
+        &self,
+        store: &mut BillingStore,
+        keys: &[String],
+    ) -> Result<Vec<api::StatementOfRun>, Status> {
         let mut runs = store.runs().await.map_err(failed)?;
         runs.retain(|run| matches!(run.state, RunState::Draft | RunState::Issued) && self.covers(&run.selector()));
         runs.sort_by_key(|run| Reverse((run.period.to, run.id)));
         let ids = Vec::from_iter(runs.iter().map(|run| run.id));
-        let found = store.statements_in_runs(&ids, &keys).await.map_err(failed)?;
+        let found = store.statements_in_runs(&ids, keys).await.map_err(failed)?;
         let of_run = |run: &Run| {
             let statements =
                 found.iter().filter(|(id, _)| *id == run.id).map(|(_, statement)| Some(statement.message()));
             let run = Some(api::Run { totals: None, ..run.clone().into() });
             Vec::from_iter(statements.map(|statement| api::StatementOfRun { run: run.clone(), statement }))
         };
-        let households = store.households_at(&Vec::from_iter(account.homes().map(Place::key))).await.map_err(failed)?;
-        let advances = store.advances_of_statements(&keys, PAGE_MAX).await.map_err(failed)?;
-        Ok(api::AccountHistory {
-            account: Some(account.message(self.today())),
-            households: households.iter().map(|(place, household)| household.message(place)).collect(),
-            statements: runs.iter().flat_map(of_run).collect(),
-            advances: advances.iter().map(Advance::message).collect(),
-        })
+        Ok(runs.iter().flat_map(of_run).collect())
     }
 
     /// Begins a transaction.
@@ -118,8 +130,8 @@ impl Admin {
             .await;
         let (numbers, total) = found.map_err(failed)?;
         let mut stored = store.accounts(&Vec::from_iter(numbers.iter().map(String::as_str))).await.map_err(failed)?;
-        let search = request.search.trim().to_lowercase();
-        let is_found_in = |text: &str| !search.is_empty() && text.to_lowercase().contains(&search);
+        let search = Spellings::of(request.search.trim());
+        let is_found_in = |text: &str| !search.text().is_empty() && search.is_in(&text.to_lowercase());
         // Of one that has a home outside the area, the number alone. A search does not tell its e-mail address either.
         let shown = |number: &String| {
             let account = stored.remove(number)?;

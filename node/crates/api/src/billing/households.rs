@@ -169,13 +169,17 @@ impl Admin {
         if is_checked { store.begin_change().await } else { store.begin().await }.map_err(failed)
     }
 
+    /// Whether `place` is in the caller's area.
+    pub(crate) fn has_place(&self, place: &Place) -> bool {
+        self.area().is_none_or(|area| place.is_selected_by(area))
+    }
+
     pub(super) fn check_in_area(&self, place: &Place, act: &Message) -> Result<(), Status> {
-        let is_within = self.area().is_none_or(|area| place.is_selected_by(area));
-        if is_within { Ok(()) } else { Err(self.outside_area(act, &place.path())) }
+        if self.has_place(place) { Ok(()) } else { Err(self.outside_area(act, &place.path())) }
     }
 
     /// For the places that `selector` selects of the caller's area; `None` if no place can be in that.
-    pub(super) fn place_conditions(&self, selector: &str) -> Result<Option<Vec<MeterCondition>>, Status> {
+    pub(crate) fn place_conditions(&self, selector: &str) -> Result<Option<Vec<MeterCondition>>, Status> {
         let asked = imports::fields::selector(selector).map_err(Message::invalid_argument)?;
         asked.iter().flat_map(Selector::names).try_for_each(Place::check_label).map_err(Message::invalid_argument)?;
         let is_of_places = self.area().is_none_or(|area| area.names().all(|name| Place::check_label(name).is_ok()));

@@ -27,7 +27,7 @@ mod tariffs;
 
 use protocol::api::admin as api;
 use protocol::api::admin::billing_server::Billing;
-pub(super) use shared::{CONNECTIONS_MAX, Store, page};
+pub(super) use shared::{CONNECTIONS_MAX, Store, failed, page};
 use tonic::{Request, Response, Status};
 
 use super::Admin;

@@ -12,7 +12,7 @@ use super::shared::failed;
 use crate::Admin;
 
 impl Admin {
-    pub(super) fn reach(&self, account: &Account) -> Reach {
+    pub(crate) fn reach(&self, account: &Account) -> Reach {
         self.area().map_or(Reach::Inside, |area| account.reach(area))
     }
 

@@ -49,7 +49,7 @@ impl<S> DerefMut for Store<S> {
     }
 }
 
-pub(super) fn failed(error: DatabaseError) -> Status {
+pub(crate) fn failed(error: DatabaseError) -> Status {
     if error.is_missing_table() { coded!(error::BillingNotReady).failed_precondition() } else { database_error(error) }
 }
 
@@ -157,7 +157,7 @@ impl Admin {
     }
 
     /// Whether all that `selector` selects is in the caller's area.
-    pub(super) fn covers(&self, selector: &Selector) -> bool {
+    pub(crate) fn covers(&self, selector: &Selector) -> bool {
         let is_implied = |(name, wanted): (&str, &str)| {
             selector.terms().any(|(other, value)| other == name && allows(wanted, value))
         };

@@ -236,6 +236,7 @@ impl Filter {
     fn query(&self, limit: u32) -> CommandQuery {
         CommandQuery {
             ids: None,
+            is_change: false,
             order: None,
             meters: self.meters.as_ref().map(|meters| meters.iter().copied().collect()),
             state: self.state.clone(),

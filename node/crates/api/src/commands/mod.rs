@@ -12,6 +12,7 @@ mod batches;
 mod chosen;
 mod history;
 mod messages;
+mod orders;
 mod rules;
 mod submissions;
 

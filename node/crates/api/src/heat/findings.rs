@@ -82,7 +82,7 @@ impl Admin {
         Ok(Asked { filter: FindingFilter { meters, is_open }, kind, order })
     }
 
-    pub(super) async fn findings(&self, request: api::ListFindingsRequest) -> Result<api::ListFindingsReply, Status> {
+    pub(crate) async fn findings(&self, request: api::ListFindingsRequest) -> Result<api::ListFindingsReply, Status> {
         let state = self.read().await?.state;
         let asked = self.asked_findings(&state, &request).await?;
         let store = &mut *self.heat_store().await?;

@@ -59,7 +59,7 @@ impl Admin {
         Ok(now)
     }
 
-    pub(super) async fn heat_curve(&self, request: api::GetHeatCurveRequest) -> Result<api::GetHeatCurveReply, Status> {
+    pub(crate) async fn heat_curve(&self, request: api::GetHeatCurveRequest) -> Result<api::GetHeatCurveReply, Status> {
         let state = self.read().await?.state;
         let asked = selection::selector(&state, &request.selector)?;
         let make = async {
@@ -80,7 +80,7 @@ impl Admin {
         format!("{:?}", (self.area(), asked))
     }
 
-    async fn survey(&self, state: &Arc<State>, asked: Option<&Selector>) -> Result<Arc<Survey>, Status> {
+    pub(crate) async fn survey(&self, state: &Arc<State>, asked: Option<&Selector>) -> Result<Arc<Survey>, Status> {
         let life = |survey: &Survey, _| {
             if survey.meters > FEW_METERS { LIFE_PER_METER * survey.meters as u32 } else { Duration::ZERO }
         };

@@ -18,7 +18,7 @@ use imbl::ordmap::DiffItem;
 use protocol::meter::{LineId, MeterId};
 use raft_store::state::registry::{Line, Meter, Meters, Registry};
 use texts::{SoughtWord, Texts};
-use words::Word;
+pub use words::Word;
 
 /// Meters that have the words and are looked at closely for one page. If that does not fill the page, the next one goes on.
 const LOOKED_AT_MAX: usize = 100_000;

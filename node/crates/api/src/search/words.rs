@@ -1,25 +1,46 @@
 //! What somebody types to find a meter, word by word: `garden 12 301`, `花园小区12号楼301`.
 
+use base::spelling::Spellings;
+
 /// More are not looked at.
 const WORDS_MAX: usize = 8;
 /// A number of up to so many digits is mostly a house or a flat. It has to stand alone: 12 does not find 312. Longer ones are mostly a
 /// part of the number on a device.
 const SHORT_NUMBER: usize = 3;
+const SEPARATORS: [char; 7] = [' ', '\t', '\u{a0}', '\u{3000}', ',', '，', '·'];
+/// From here on, Unicode has the scripts that are written without spaces.
+const UNSPACED: char = '\u{2e80}';
 /// What people say beside a number, and what no label has in it.
-const KINDS_OF_PLACE: [&str; 12] =
-    ["region", "station", "community", "building", "unit", "flat", "区域", "换热站", "小区", "号楼", "单元", "室"];
+const KINDS_OF_PLACE: [&str; 17] = [
+    "region",
+    "station",
+    "community",
+    "building",
+    "unit",
+    "flat",
+    "区域",
+    "换热站",
+    "小区",
+    "号楼",
+    "单元",
+    "室",
+    "liegenschaft",
+    "gebäude",
+    "aufgang",
+    "wohnung",
+    "whg.",
+];
 
-/// In small letters.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone)]
 pub struct Word {
-    text: String,
-    stands_alone: bool,
+    pub spellings: Spellings,
+    pub stands_alone: bool,
 }
 
 impl Word {
     pub fn all_of(text: &str) -> Vec<Self> {
         let text = text.to_lowercase();
-        let words: Vec<&str> = text.split([' ', '\t', '\u{3000}', ',', '，']).flat_map(parts).collect();
+        let words: Vec<&str> = text.split(SEPARATORS).flat_map(parts).filter(|word| *word != "/").collect();
         let is_kind = |word: &&&str| KINDS_OF_PLACE.contains(*word);
         let has_others = words.iter().any(|word| !is_kind(&word));
         let searched = words.iter().filter(|word| !has_others || !is_kind(word));
@@ -28,12 +49,12 @@ impl Word {
 
     fn new(text: &str) -> Self {
         let stands_alone = text.len() <= SHORT_NUMBER && text.bytes().all(|c| c.is_ascii_digit());
-        Self { text: text.to_owned(), stands_alone }
+        Self { spellings: Spellings::of(text), stands_alone }
     }
 
     /// Whether it may be in `text`, which is in small letters. Much faster than `is_in`.
     pub fn may_be_in(&self, text: &str) -> bool {
-        text.contains(&self.text)
+        self.spellings.is_in(text)
     }
 
     /// A short number is a house, not a part of an IP address.
@@ -46,7 +67,7 @@ impl Word {
         if !self.stands_alone {
             return self.may_be_in(text);
         }
-        text.match_indices(&self.text).any(|(begin, found)| {
+        text.match_indices(self.spellings.text()).any(|(begin, found)| {
             let before = text.get(..begin).and_then(|before| before.chars().next_back());
             let after = text.get(begin + found.len()..).and_then(|after| after.chars().next());
             !before.into_iter().chain(after).any(|c| c.is_ascii_alphanumeric())
@@ -58,8 +79,8 @@ impl Word {
 fn parts(word: &str) -> impl Iterator<Item = &str> {
     let mut rest = word;
     std::iter::from_fn(move || {
-        let is_ascii = rest.chars().next()?.is_ascii();
-        let end = rest.find(|c: char| c.is_ascii() != is_ascii).unwrap_or(rest.len());
+        let is_spaced = rest.chars().next()? < UNSPACED;
+        let end = rest.find(|c: char| (c < UNSPACED) != is_spaced).unwrap_or(rest.len());
         let (part, others) = rest.split_at(end);
         rest = others;
         Some(part)
@@ -71,12 +92,13 @@ mod tests {
     use super::*;
 
     fn texts(text: &str) -> Vec<String> {
-        Word::all_of(text).into_iter().map(|word| word.text).collect()
+        Word::all_of(text).into_iter().map(|word| word.spellings.text().to_owned()).collect()
     }
 
     #[test]
     fn places_are_found_as_people_write_them() {
         assert_eq!(texts("Garden, Building 12"), ["garden", "12"]);
+        assert_eq!(texts("Müller · Gebäude 3 / Wohnung 7"), ["müller", "3", "7"]);
         assert_eq!(texts("花园12号楼2单元301室"), ["花园", "12", "2", "301"]);
         assert_eq!(
             (texts("S07-2"), texts("building"), texts(" ,")),

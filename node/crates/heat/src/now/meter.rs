@@ -1,6 +1,6 @@
 //! What the last readings of one meter say about the present.
 
-use protocol::meter::{Quality, booked_at, true_at};
+use protocol::meter::{Quality, ValveState, booked_at, true_at};
 
 use super::values::{Value, Values};
 use crate::present::{PresentValues, Quantity};
@@ -44,7 +44,7 @@ pub struct Reading {
     pub difference: Option<i64>,
     /// Only of a room sensor.
     pub room: Option<i64>,
-    pub is_closed: bool,
+    pub valve: Option<ValveState>,
     /// Its energy register stands still then, whatever heat passes.
     pub has_broken_sensor: bool,
 }
@@ -103,6 +103,10 @@ impl Reading {
 
     pub(super) const fn booked_at(&self) -> u64 {
         booked_at(self.quality, self.slot, self.read_at)
+    }
+
+    pub fn is_closed(&self) -> bool {
+        self.valve == Some(ValveState::Closed)
     }
 
     pub fn is_present(&self, pace: Pace, now: u64) -> bool {
@@ -166,6 +170,18 @@ impl Reading {
         Some(Rates { power: hourly(|it| it.energy).map(|joules| joules * MILLIWATT), flow: hourly(|it| it.volume) })
     }
 
+    /// Returns its `values` for a look at this meter alone. Within an hour, a home's energy register moves by a whole step or not at all,
+    /// so flow and delta T tell the power better. In a sum of many meters the steps even out.
+    pub fn values_alone(&self, values: Values, pace: Pace) -> Values {
+        let implied =
+            values.flow.total().zip(self.difference).map(|(flow, difference)| implied_power(flow, difference as f64));
+        let is_coarse = self.power.is_none() && pace.interval <= SPAN_RECENT && values.power.is_known();
+        match implied.filter(|_| is_coarse) {
+            Some(power) => Values { power: Value::of(Some(power), 1.0, self.at()), ..values },
+            None => values,
+        }
+    }
+
     /// What the meter reports, or else what its registers give since one of the `earlier` readings.
     pub(super) fn values(&self, earlier: &[Self], pace: Pace) -> Values {
         let total = |value| Value::of(value, 1.0, self.at());
@@ -179,11 +195,10 @@ impl Reading {
         let rates = self.needs_earlier().then(|| self.rates(earlier, pace)).flatten().unwrap_or_default();
         let flow = number(self.flow).or(rates.flow);
         let measured = number(self.difference);
-        let implied_power = || Some(physics::energy(flow?, measured?.max(0.0)) * MILLIWATT);
-        let power = number(self.power).or(rates.power).or_else(implied_power);
+        let power = number(self.power).or(rates.power).or_else(|| Some(implied_power(flow?, measured?)));
         let difference = measured.or_else(|| physics::cooling(rates.power? / MILLIWATT, rates.flow?));
         let implied_flow = || physics::volume(power? / MILLIWATT, difference?);
-        let weight = if self.is_closed { 0.0 } else { flow.or_else(implied_flow).unwrap_or(USUAL_FLOW) };
+        let weight = if self.is_closed() { 0.0 } else { flow.or_else(implied_flow).unwrap_or(USUAL_FLOW) };
         let mean = |value| Value::of(value, weight, self.at());
         Values {
             power: total(power),
@@ -193,6 +208,11 @@ impl Reading {
             difference: mean(difference),
         }
     }
+}
+
+/// Returns the power in mW of a flow in mL/h that cools by `difference`, mK.
+fn implied_power(flow: f64, difference: f64) -> f64 {
+    physics::energy(flow, difference.max(0.0)) * MILLIWATT
 }
 
 #[cfg(test)]
@@ -265,8 +285,16 @@ pub(super) mod tests {
     }
 
     #[test]
+    fn one_meter_whose_energy_has_not_made_a_step_has_the_power_of_its_water() {
+        let last = Reading { volume: Some(25_000), difference: Some(30_000), ..registers(HOUR, 0) };
+        let values = last.values(&[registers(0, 0)], HOURLY);
+        let watts = |values: Values| values.power.total().map(|power| (power / 1e4).round() * 10.0);
+        assert_eq!([values, last.values_alone(values, HOURLY)].map(watts), [Some(0.0), Some(860.0)]);
+    }
+
+    #[test]
     fn standing_water_has_no_temperature() {
-        let closed = Reading { is_closed: true, ..reading(0, 0, 1, 45) };
+        let closed = Reading { valve: Some(ValveState::Closed), ..reading(0, 0, 1, 45) };
         let all = [reading(0, 9, 300, 70), reading(0, 3, 100, 66), reading(0, 0, 0, 21), closed];
         let sum = all.iter().fold(Values::default(), |sum, it| sum + it.values(&[], HOURLY));
         assert_eq!((sum.supply.mean(), sum.supply.meters, sum.power.meters), (Some(69_000.0), 2, 4));

@@ -38,7 +38,7 @@ impl Tally {
     pub fn of_meter(last: &Reading, earlier: &[Reading], pace: Pace, now: u64) -> Self {
         let values = if last.is_present(pace, now) { last.values(earlier, pace) } else { Values::default() };
         let is_stale = last.is_of_heat_meter() && !values.power.is_known();
-        Self { values, stale: is_stale.into(), closed_valves: last.is_closed.into(), ..Self::default() }
+        Self { values, stale: is_stale.into(), closed_valves: last.is_closed().into(), ..Self::default() }
     }
 
     /// Of a room sensor in a home, by a reading that is present.
@@ -59,6 +59,11 @@ impl Tally {
                 Self { values, stale: below.stale, stale_mains: below.stale_mains + own.stale, ..both }
             }
         }
+    }
+
+    /// Returns the mean target of the rooms, m°C.
+    pub fn room_target(&self) -> Option<i64> {
+        self.rooms.means().map(|(_, target)| target)
     }
 
     pub fn cold_homes(&self) -> u32 {

@@ -1,5 +1,7 @@
 //! The record of who changed what, for the console.
 
+use std::ops::Range;
+
 use mysql_async::{Row, Value};
 use protocol::codes::Message;
 use raft_store::state::UnixMillis;
@@ -45,6 +47,20 @@ impl ActQuery {
 impl Reader {
     pub async fn acts(&self, query: &ActQuery) -> Result<Vec<ActRow>, DatabaseError> {
         self.connection.run(async |session| acts(session, query).await).await
+    }
+
+    /// Returns the result and the reason of each act that was done in one of these spans of time and has a reason, the oldest first.
+    pub async fn reasons_during(&self, spans: &[Range<u64>]) -> Result<Vec<(String, String)>, DatabaseError> {
+        let during = " OR at >= ? AND at < ?".repeat(spans.len());
+        let sql = format!(
+            "SELECT result, reason FROM audit WHERE (FALSE{during}) AND is_done AND reason <> '' ORDER BY act_id"
+        );
+        let select = async |session: &mut Session| {
+            let bounds = spans.iter().flat_map(|span| [span.start, span.end]);
+            let values = bounds.map(|bound| session.moment(bound)).collect::<Result<_, _>>()?;
+            session.select(&sql, values, |row| cell(row, "result").zip(cell(row, "reason"))).await
+        };
+        self.connection.run(select).await
     }
 }
 

@@ -1,6 +1,7 @@
 //! Commands that have ended, for the console.
 
 use mysql_async::{Row, Value};
+use protocol::meter::Action;
 use serde::Deserialize;
 use sql::connection::{DatabaseError, Session, as_ms, cell, moment, only};
 
@@ -26,6 +27,8 @@ pub struct CommandQuery {
     pub batch: Option<u64>,
     /// Only ids below this one.
     pub before: Option<u64>,
+    /// Without those that only read a meter.
+    pub is_change: bool,
     /// Ties and `None`: the newest first.
     pub order: Option<Order<CommandColumn>>,
     /// Rows, at most.
@@ -137,7 +140,10 @@ async fn counts(session: &mut Session, query: &CommandQuery) -> Result<Vec<Comma
 
 fn conditions(query: &CommandQuery) -> Result<(String, Vec<Value>), String> {
     let (mut conditions, mut values) = ("1 = 1".to_owned(), Vec::new());
-    let CommandQuery { ids, meters, state, from, to, asked_by, batch, before, order: _, limit: _ } = query;
+    let CommandQuery { ids, meters, state, from, to, asked_by, batch, before, is_change, order: _, limit: _ } = query;
+    if *is_change {
+        conditions.push_str(&format!(" AND c.action <> '{}'", Action::ReadNow.name()));
+    }
     let numbers = [("c.batch_id =", batch), ("c.command_id <", before)];
     for (condition, number) in numbers {
         if let Some(number) = number {

@@ -1,0 +1,100 @@
+//! Meters with their last readings.
+
+use std::collections::BTreeMap;
+
+use heat::now::{Pace, Reading, Tally};
+use heat_store::HeatStore;
+use mysql::DatabaseError;
+use protocol::labels::{MEASURES, RATING_FACTOR};
+use protocol::meter::MeterId;
+use raft_store::state::registry::{Meter, Registry};
+
+use super::meters::{Paces, Path};
+use crate::labels;
+use crate::tree::HOME;
+
+/// Earlier readings that are in memory at once, about.
+const READINGS_AT_ONCE: u64 = 50_000;
+
+/// A meter with its last readings.
+pub(super) struct Surveyed<'r> {
+    pub meter: &'r Meter,
+    pub pace: Pace,
+    pub last: Option<Reading>,
+    /// In the order of time, where `last` needs them.
+    earlier: Vec<Reading>,
+}
+
+impl<'r> Surveyed<'r> {
+    /// Reads those of the meters `ids`, and keeps their order.
+    pub async fn read(
+        store: &mut HeatStore,
+        registry: &'r Registry,
+        paces: &mut Paces<'_>,
+        ids: &[MeterId],
+        now: u64,
+    ) -> Result<Vec<Self>, DatabaseError> {
+        let unread = |meter| Surveyed { meter, pace: paces.of(meter), last: None, earlier: Vec::new() };
+        let mut batch = Vec::from_iter(ids.iter().filter_map(|id| registry.meter(*id)).map(unread));
+        read_last(store, &mut batch).await?;
+        read_earlier(store, &mut batch, now).await?;
+        Ok(batch)
+    }
+
+    pub fn tally(&self, registry: &Registry, path: &Path<'_>, now: u64) -> Tally {
+        let label = |name| registry.label(self.meter, name);
+        let Some(last) = &self.last else {
+            let is_other_device = label(MEASURES).is_some() || label(RATING_FACTOR).is_some();
+            return if is_other_device { Tally::default() } else { Tally::unread() };
+        };
+        let mut tally = Tally::of_meter(last, &self.earlier, self.pace, now);
+        if last.room.is_some() && path.depth() == HOME && last.is_present(self.pace, now) {
+            tally += Tally::of_room(last, labels::target_room_of(label(labels::TARGET_ROOM)));
+        }
+        tally
+    }
+
+    /// Whether its last reading is recent enough to be its present state.
+    pub fn is_present(&self, now: u64) -> bool {
+        self.last.is_some_and(|last| last.is_present(self.pace, now))
+    }
+
+    fn lacks_earlier(&self, now: u64) -> bool {
+        let is_needed = |last: &Reading| last.needs_earlier() && last.is_present(self.pace, now);
+        self.last.filter(is_needed).is_some_and(|last| !last.has_reference(&self.earlier))
+    }
+}
+
+async fn read_last(store: &mut HeatStore, batch: &mut [Surveyed<'_>]) -> Result<(), DatabaseError> {
+    let mut ids = Vec::from_iter(batch.iter().map(|it| it.meter.id.0));
+    ids.sort_unstable();
+    let found = store.newest_readings(&ids).await?;
+    for it in batch {
+        let position = found.binary_search_by_key(&it.meter.id.0, |(meter, _)| *meter).ok();
+        it.last = position.and_then(|position| found.get(position)).map(|(_, last)| *last);
+    }
+    Ok(())
+}
+
+/// Reads the earlier registers of the meters that need them.
+async fn read_earlier(store: &mut HeatStore, batch: &mut [Surveyed<'_>], now: u64) -> Result<(), DatabaseError> {
+    let mut by_pace = BTreeMap::<Pace, Vec<&mut Surveyed<'_>>>::new();
+    for it in batch.iter_mut().filter(|it| it.lacks_earlier(now)) {
+        by_pace.entry(it.pace).or_default().push(it);
+    }
+    for (pace, mut meters) in by_pace {
+        for reach in pace.reaches() {
+            meters.retain(|it| it.lacks_earlier(now));
+            let at_once = (READINGS_AT_ONCE * pace.interval / reach).max(1);
+            for meters in meters.chunks_mut(at_once as usize) {
+                let ids = Vec::from_iter(meters.iter().map(|it| it.meter.id.0));
+                let mut found = store.readings_since(&ids, now.saturating_sub(reach)).await?;
+                for it in meters {
+                    it.earlier = found.remove(&it.meter.id.0).unwrap_or_default();
+                    it.earlier.retain(|earlier| it.last.is_some_and(|last| earlier.at() < last.at()));
+                }
+            }
+        }
+    }
+    Ok(())
+}

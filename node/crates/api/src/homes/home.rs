@@ -1,0 +1,179 @@
+//! Gathers what is known of one home.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use analysis::now::home::{Building, Circumstances, Supply, concerns, judge};
+use analysis::now::in_place_order;
+use base::clock::cluster_now;
+use billing::{BUILDING, Household, Place};
+use billing_store::{BillingStore, HOUSEHOLD_COLUMNS, HouseholdFilter};
+use heat::Kind;
+use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::escaped;
+use raft_store::state::State;
+use raft_store::state::plant::Selector;
+use raft_store::state::registry::Meter;
+use tonic::Status;
+
+use super::history::Past;
+use crate::alarms::alarm_message;
+use crate::billing::{failed, page};
+use crate::sorting::order;
+use crate::{Admin, run_blocking};
+
+const FINDINGS_MAX: u32 = 1_000;
+/// Of the entered homes that a selector names, so many are looked at.
+const ENTERED_MAX: u32 = 100;
+
+impl Admin {
+    pub(super) async fn home(&self, request: api::GetHomeRequest) -> Result<api::Home, Status> {
+        let state = self.read().await?.state;
+        let place = self.named_home(&state, &request.selector).await?;
+        let outermost = if place.has_building() { place.top(BUILDING) } else { place.clone() };
+        let meters = self.meters_in(&state, &outermost);
+        let is_own = |meter: &&Meter| Place::of(state.registry.labels(meter)) == place;
+        let own = Vec::from_iter(meters.iter().copied().filter(is_own));
+        let in_order = in_place_order(&state.registry, meters.into_iter());
+        let now = cluster_now().0;
+
+        // The calls below take connections of their own, and must not wait for one while this one is held.
+        let mut store = self.heat_store().await?;
+        let building = Building::read(&mut store, &state, &place, &in_order, now).await.map_err(failed)?;
+        let household = self.household_at(&mut store, &place).await?;
+        let entered = household.as_ref().map(|household| household.message(&place));
+        let accounts = entered.iter().flat_map(|it| &it.tenancies).map(|tenancy| tenancy.account.as_str());
+        // A vacant home has statements too.
+        let keys = Vec::from_iter(accounts.chain([""]).map(|account| place.statement_key(account)));
+        let statements = self.statements_with_keys(&mut store, &keys).await?;
+        let past = Past::read(&mut store, &self.conditions(Some(&place.to_selector())), &place, &own).await?;
+        drop(store);
+
+        let ordered = BTreeSet::from_iter(building.meters().chain(past.meters()));
+        let orders = self.orders(&state, &Vec::from_iter(ordered)).await?;
+        let supplies = self.supplies(&state, &place).await?;
+        let mut findings = self.findings_in(&place, "all").await?;
+        findings.retain(|finding| Place::of(&finding.labels) == place && !is_of_building(finding));
+        let history = past.events(entered.as_ref(), &orders, &findings, &self.zone());
+        findings.retain(|finding| finding.closed_at == 0);
+        findings.extend(self.findings_in(&outermost, "open").await?.into_iter().filter(is_of_building));
+        let open = self.seen(&state).filter(|(_, alarm)| alarm.end.is_none());
+        let mut alarms = Vec::from_iter(open.filter(|(_, alarm)| concerns(&alarm.trouble, &place, &own)));
+        alarms.sort_by_key(|(_, alarm)| Reverse(alarm.trouble.severity));
+        let troubles = Vec::from_iter(alarms.iter().map(|(_, alarm)| &alarm.trouble));
+        let calendar = &state.plant.calendar;
+        let known = Circumstances {
+            orders: &orders,
+            supplies: &supplies,
+            alarms: &troubles,
+            findings: &findings,
+            calendar,
+            now,
+        };
+        let judged = judge(&building, known);
+        Ok(api::Home {
+            tenancy: entered.as_ref().and_then(|entered| self.tenancy_today(entered)).cloned(),
+            household: entered,
+            alarms: alarms.iter().map(|(number, alarm)| alarm_message(&state, *number, alarm)).collect(),
+            findings,
+            statements,
+            history,
+            ..judged
+        })
+    }
+
+    pub(super) fn tenancy_today<'h>(&self, household: &'h api::Household) -> Option<&'h api::Tenancy> {
+        let today = self.today().to_string();
+        household.tenancies.iter().rfind(|tenancy| tenancy.from <= today)
+    }
+
+    /// Returns the one home that `text` selects, by its meters or its entries.
+    async fn named_home(&self, state: &Arc<State>, text: &str) -> Result<Place, Status> {
+        let missing = || coded!(error::HomeMissing { selector: escaped(text) }).not_found();
+        let selector: Selector = text.parse().map_err(|_| missing())?;
+        let named = Place::of(selector.terms());
+        let mut homes = self.metered_places(state, &selector).await?;
+        if let Some(conditions) = self.place_conditions(text)?
+            && !(named.is_home() && homes.contains(&named))
+        {
+            let by_place = order("", HOUSEHOLD_COLUMNS)?;
+            let mut store = self.store().await?;
+            let entered = store.find_households(&conditions, HouseholdFilter::All, "", by_place, page(0, ENTERED_MAX));
+            homes.extend(entered.await.map_err(failed)?.0);
+        }
+        if named.is_home() && homes.contains(&named) {
+            return Ok(named);
+        }
+        let has_homes = homes.iter().any(Place::is_home);
+        let mut homes = homes.into_iter().filter(|it| if has_homes { it.is_home() } else { it.depth() == BUILDING });
+        match (homes.next(), homes.next()) {
+            (Some(only), None) => Ok(only),
+            (Some(one), Some(other)) => {
+                let selector = escaped(text);
+                Err(coded!(error::HomeAmbiguous { selector, one: one.to_selector(), other: other.to_selector() })
+                    .invalid_argument())
+            }
+            (None, _) => Err(missing()),
+        }
+    }
+
+    async fn metered_places(&self, state: &Arc<State>, selector: &Selector) -> Result<BTreeSet<Place>, Status> {
+        let admin = self.clone();
+        let state = Arc::clone(state);
+        let selector = selector.clone();
+        run_blocking(move || {
+            let meters = admin.place_index(&state).selected(&state.registry, &selector);
+            Ok(meters.map(|meter| Place::of(state.registry.labels(meter))).collect())
+        })
+        .await
+    }
+
+    /// Returns the meters at `place` and within it.
+    fn meters_in<'s>(&self, state: &'s State, place: &Place) -> Vec<&'s Meter> {
+        let selector = place.to_selector();
+        let ids = self.place_index(state).selected(&state.registry, &selector).map(|meter| meter.id);
+        let is_in = |meter: &&Meter| Place::of(state.registry.labels(meter)).top(place.depth()) == *place;
+        ids.filter_map(|id| state.registry.meter(id)).filter(is_in).collect()
+    }
+
+    async fn household_at(&self, store: &mut BillingStore, place: &Place) -> Result<Option<Household>, Status> {
+        if !self.has_place(place) {
+            return Ok(None);
+        }
+        Ok(store.households_at(&[place.key()]).await.map_err(failed)?.remove(place))
+    }
+
+    /// Returns the supply of the station and the building of `home`. The caller's area may leave only a part of the station, which then
+    /// says nothing about the whole.
+    async fn supplies(&self, state: &Arc<State>, home: &Place) -> Result<Vec<Supply>, Status> {
+        let mut supplies = Vec::new();
+        for place in Supply::places_of(home) {
+            let selector = place.to_selector();
+            if !place.has_building() && !self.covers(&selector) {
+                continue;
+            }
+            let mut supply = Supply::new(place, &*self.survey(state, Some(&selector)).await?);
+            if supply.needs_curve() {
+                supply.add_curve(&self.heat_curve(api::GetHeatCurveRequest { selector: selector.to_string() }).await?);
+            }
+            supplies.push(supply);
+        }
+        Ok(supplies)
+    }
+
+    async fn findings_in(&self, place: &Place, state: &str) -> Result<Vec<api::Finding>, Status> {
+        let request = api::ListFindingsRequest {
+            selector: place.to_selector().to_string(),
+            state: state.to_owned(),
+            limit: FINDINGS_MAX,
+            ..Default::default()
+        };
+        Ok(self.findings(request).await?.findings)
+    }
+}
+
+fn is_of_building(finding: &api::Finding) -> bool {
+    Kind::ALL.iter().any(|kind| kind.is_of_building() && kind.name() == finding.kind)
+}
