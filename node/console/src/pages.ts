@@ -86,9 +86,9 @@ export const GROUPS: readonly Group[] = [
     ],
   },
   {
-    title: ["Billing", "计费", "Abrechnung"],
+    title: ["Billing", "计费", "Heizkosten"],
     pages: [
-      { path: at.billing(), title: ["Billing", "计费", "Abrechnung"], about: ["invoice tariff household", "账单 价格 住户", "Rechnung Tarif Nutzeinheit Nutzer"], key: "b", View: Billing, sections: billingSections, titleOf: runTitle },
+      { path: at.billing(), title: ["Billing", "计费", "Heizkosten"], about: ["invoice tariff household", "账单 价格 住户", "Abrechnung Rechnung Tarif Nutzeinheit Nutzer"], key: "b", View: Billing, sections: billingSections, titleOf: runTitle },
       { path: at.reports(), title: ["Reports", "报表", "Berichte"], about: ["consumption export daily report flagged readings read rate ledger", "用量 导出 日报 可疑读数 质量标志 抄见率 抄到率", "Verbrauch Export Tagesbericht auffällige Ablesungen Ablesequote"], key: "r", View: Reports },
     ],
   },

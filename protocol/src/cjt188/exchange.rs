@@ -40,6 +40,7 @@ pub struct Dialogue {
 }
 
 #[derive(Debug, Clone)]
+#[expect(clippy::large_enum_variant, reason = "it is taken apart at once, and released programs match its reading")]
 enum Stage {
     Asking(Box<Transaction>),
     Over(Answer),

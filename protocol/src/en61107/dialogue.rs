@@ -23,6 +23,7 @@ const WAKE_UP_PIECES: u8 = 8;
 const ANSWER: Duration = Duration::from_millis(2_500);
 
 #[derive(Debug, Clone)]
+#[expect(clippy::large_enum_variant, reason = "it is taken apart at once, and released programs match its reading")]
 enum Stage {
     /// So many pieces were sent.
     WakeUp(u8),

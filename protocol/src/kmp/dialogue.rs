@@ -68,6 +68,7 @@ impl Question {
 }
 
 #[derive(Debug, Clone)]
+#[expect(clippy::large_enum_variant, reason = "it is taken apart at once, and released programs match its reading")]
 enum Stage {
     Ask,
     Listen,

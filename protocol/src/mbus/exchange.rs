@@ -96,6 +96,7 @@ enum Stage {
 
 /// Whose turn it is.
 #[derive(Debug, Clone, PartialEq, Eq)]
+#[expect(clippy::large_enum_variant, reason = "it is taken apart at once, and released programs match its reading")]
 enum Phase {
     Speak,
     Listen {

@@ -9,6 +9,7 @@ import { when } from "../format/time";
 import { words } from "../language/words";
 import { AccountLink } from "./AccountLinks";
 import { type Kind, Say } from "./Mark";
+import { pathText } from "./placeNames";
 import { SortHeading } from "./SortHeading";
 
 const w = words({
@@ -92,11 +93,11 @@ export function BillRows({ rows, whole, explained, previous, comparisons }: Prop
                 <a class="med" href={explained(row)}>
                   {row.meter}
                 </a>
-                <span class="under below-850">{row.path}</span>
+                <span class="under below-850">{pathText(row)}</span>
                 <span class="under on-phone">{row.account && <AccountLink account={row.account} />}</span>
                 {(row.from !== whole.from || row.to !== whole.to) && <span class="under">{period(row)}</span>}
               </td>
-              <td class="from-850">{row.path}</td>
+              <td class="from-850">{pathText(row)}</td>
               <td class="wide nowrap">{row.account && <AccountLink account={row.account} />}</td>
               <td class="num from-1100">
                 {decimal(row.beginInUnit)}

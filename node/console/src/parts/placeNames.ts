@@ -3,6 +3,8 @@ import { named } from "../codes/bills";
 import { LEVEL_NAMES } from "../codes/generated/words";
 import { said, type Translated } from "../language/words";
 
+type Labels = Readonly<Record<string, string>>;
+
 /** From the largest to the smallest. */
 export const LEVELS = ["region", "station", "community", "building", "unit", "household"] as const;
 
@@ -32,7 +34,7 @@ export interface Step {
 }
 
 /** The places around something, from the largest on. */
-export function placesAround(labels: Readonly<Record<string, string>>): Step[] {
+export function placesAround(labels: Labels): Step[] {
   const around: Step[] = [];
   for (const label of LEVELS) {
     const value = labels[label];
@@ -44,9 +46,12 @@ export function placesAround(labels: Readonly<Record<string, string>>): Step[] {
 }
 
 /** "Garden · Building 12 · Flat 301": the narrowest places around something. */
-export const placeText = (labels: Readonly<Record<string, string>>, most: number = LEVELS.length): string =>
+export const placeText = (labels: Labels, most: number = LEVELS.length): string =>
   placesAround(labels).slice(-most).map(({ label, value }) => placeName(label, value)).join(" · ");
 
 /** The same for a selector such as station=S1,building=12. */
 export const placesOf = (selector: string): Step[] =>
   placesAround(Object.fromEntries(selector.split(",").map((term) => term.split("=", 2) as [string, string])));
+
+/** Where a household, a statement or a row of a bill is. `path` stands in where the cluster has sent no labels. */
+export const pathText = ({ path, place, labels }: { path: string; place?: Labels; labels?: Labels }): string => placeText(place ?? labels ?? {}) || path;

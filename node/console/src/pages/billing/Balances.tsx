@@ -6,6 +6,7 @@ import { counterName } from "../../codes/bills";
 import { total } from "../../format/number";
 import { Answered } from "../../parts/Answered";
 import { Pager } from "../../parts/Pager";
+import { pathText } from "../../parts/placeNames";
 import { BALANCES } from "./example";
 import { type Column, List, withUnit } from "./List";
 import { Find } from "../../parts/Find";
@@ -50,7 +51,7 @@ export function Balances({ run }: { run: Run }) {
           <>
             <List columns={[["place", w.building], ...AMOUNTS.map(([amount, by]): Column => [by, withUnit(w[amount], "kWh"), "num"])]} usual="place" leads>
               {sums.map((sum) => row(sum, w.allBuildings))}
-              {balances.map((balance) => row(balance, balance.path || w.noPlace))}
+              {balances.map((balance) => row(balance, pathText(balance) || w.noPlace))}
             </List>
             <Pager total={total} />
           </>

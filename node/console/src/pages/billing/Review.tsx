@@ -8,6 +8,7 @@ import { reasonsText } from "../../codes/bills";
 import { Answered } from "../../parts/Answered";
 import { rowKey } from "../../parts/BillRows";
 import { Pager } from "../../parts/Pager";
+import { pathText } from "../../parts/placeNames";
 import { EXPLANATION, ROWS } from "./example";
 import { type Changes, useChanges } from "./explain/changes";
 import { MeterPanel } from "./explain/MeterPanel";
@@ -48,7 +49,7 @@ function Queue({ run, rows, total, changes }: { run: Run; rows: readonly BillRow
             <a key={rowKey(row)} href={changed({ row: rowKey(row) })} aria-current={row === shown ? "true" : undefined}>
               <span class="t">{row.meter}</span>
               <span class="dim">{row.account}</span>
-              <small>{row.path}</small>
+              <small>{pathText(row)}</small>
               <small>{reasonsText(row.remarks)}</small>
             </a>
           ))}

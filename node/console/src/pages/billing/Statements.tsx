@@ -10,6 +10,7 @@ import { AccountLink } from "../../parts/AccountLinks";
 import { Answered } from "../../parts/Answered";
 import { changeText, Status } from "../../parts/BillRows";
 import { Pager } from "../../parts/Pager";
+import { pathText } from "../../parts/placeNames";
 import { Compared } from "./Compared";
 import { STATEMENTS } from "./example";
 import { type Column, List, withUnit } from "./List";
@@ -68,7 +69,7 @@ export function StatementTable({ run, reply: { statements, comparisons, earlier 
   return (
     <List columns={columns.map((column) => column && (isExcerpt ? ["", column[1], column[2]] : column))} usual="place" leads>
       {statements.map((statement, index) => {
-        const { key, path, account, name, changed, problems, doubts, firstBilledMeters } = statement;
+        const { key, account, name, changed, problems, doubts, firstBilledMeters } = statement;
         const { earlier: before = "", change, kwhPerM2 } = comparisons[index] ?? {};
         const href = at.explain({ run: String(run.id), statement: key });
         const holder = account ? <AccountLink account={account} /> : <span class="faint">{w.noAccount}</span>;
@@ -76,7 +77,7 @@ export function StatementTable({ run, reply: { statements, comparisons, earlier 
           <tr key={key} data-href={href}>
             <td class="own">
               <a class="med billing-path" href={href}>
-                {path || key}
+                {pathText(statement) || key}
               </a>
               <span class="under on-phone">
                 {holder} {name}

@@ -6,7 +6,7 @@ import { words } from "../../language/words";
 export const stateName = named(RUN_STATES);
 
 export const w = words({
-  title: ["Billing", "计费", "Abrechnung"],
+  title: ["Billing", "计费", "Heizkosten"],
   runs: ["Runs", "结算批次", "Läufe"],
   households: ["Households", "住户", "Nutzeinheiten"],
   residents: ["Residents", "住户管理", "Nutzer"],

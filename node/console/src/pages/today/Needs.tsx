@@ -16,7 +16,7 @@ const EVERY_MS = 60_000;
 const OUTDATED_EVERY_MS = 900_000;
 const ALARMS_EVERY_MS = 10_000;
 
-export function Needs({ status }: { status: StatusReply }) {
+export function Needs({ status, hasNextStep }: { status: StatusReply; hasNextStep: boolean }) {
   const role = me.value?.role;
   const isClerk = role === "clerk";
   const bills = role !== "operator" && role !== "engineer";
@@ -35,7 +35,7 @@ export function Needs({ status }: { status: StatusReply }) {
   return (
     <section class="needs live" aria-busy={answers.some(({ value, failure }) => !value && !failure)}>
       <p class="sub">{longDay(status.at)}</p>
-      <h1 class="h1">{isQuiet ? w.nothing : w.title}</h1>
+      <h1 class="h1">{isQuiet ? w[hasNextStep ? "nothingElse" : "nothing"] : w.title}</h1>
       {needs.length > 0 && (
         <ul class="to-do">
           {needs.map((need) => (

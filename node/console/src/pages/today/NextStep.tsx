@@ -52,16 +52,25 @@ async function nextStep(options: { signal: AbortSignal }): Promise<keyof typeof 
   return (await api.readings.list({ to, limit: 1 }, options)).readings.length === 0 ? "readings" : undefined;
 }
 
-export function NextStep() {
+export interface Step {
+  step: keyof typeof STEPS;
+  hide: () => void;
+}
+
+/** Returns undefined where there is none to show. */
+export function useNextStep(): Step | undefined {
   const [isHidden, setHidden] = useState(Boolean(kept(HIDDEN)));
   const isWanted = !isHidden && !lackedRole([Billing.method.setBuilding]);
   const step = useAnswer(async (options) => (isWanted ? nextStep(options) : undefined), [isWanted], EVERY_MS).value;
-  if (!step || !isWanted) return null;
-  const nextMonth = dayAfter(monthDays(dayOf(now(), plantZone.value).slice(0, -3)).last);
   const hide = () => {
     keep(HIDDEN, "yes");
     setHidden(true);
   };
+  return step && isWanted ? { step, hide } : undefined;
+}
+
+export function NextStep({ step, hide }: Step) {
+  const nextMonth = dayAfter(monthDays(dayOf(now(), plantZone.value).slice(0, -3)).last);
   return (
     <section class="panel first-bill" aria-label={w.title}>
       <p class="small dim">{w.title}</p>

@@ -15,7 +15,7 @@ import { Chart } from "./Chart";
 import { EXAMPLE, EXAMPLE_HISTORY } from "./example";
 import { type History, history, unknownHours } from "./history";
 import { Needs } from "./Needs";
-import { NextStep } from "./NextStep";
+import { NextStep, useNextStep } from "./NextStep";
 import { Numbers } from "./Numbers";
 import { w } from "./words";
 
@@ -40,11 +40,12 @@ export function Today() {
 function Live({ status }: { status: StatusReply }) {
   const past = useAnswer(({ signal }) => history(signal), [], HISTORY_EVERY_MS);
   const isClerk = me.value?.role === "clerk";
+  const next = useNextStep();
   return (
     <>
-      <NextStep />
+      {next && <NextStep {...next} />}
       {!isClerk && <NetworkNow />}
-      <Needs status={status} />
+      <Needs status={status} hasNextStep={Boolean(next)} />
       {isClerk ? <NetworkNow /> : <TopFindings />}
       <Day status={status} past={past.value ?? undefined} isPastKnown={past.value === undefined ? !past.failure : past.value !== null} />
       <HeatSummary />

@@ -5,6 +5,7 @@ const list = (comma: string, ...parts: (string | 0)[]) => parts.filter(Boolean).
 
 export const w = words({
   title: ["What needs attention", "待办事项", "Was zu tun ist"],
+  nothingElse: ["Nothing else needs attention", "当前没有其他待办事项", "Sonst ist im Moment nichts zu tun"],
   nothing: ["Nothing needs attention", "当前没有待办事项", "Im Moment ist nichts zu tun"],
   unknown: (why: string) => [`This list may be incomplete: ${why}`, `列表可能不完整：${why}`, `Die Liste ist vielleicht unvollständig: ${why}`],
   atLeast: (text: string) => [`At least ${text}`, `至少 ${text}`, `Mindestens ${text}`],

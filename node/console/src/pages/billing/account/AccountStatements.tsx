@@ -6,6 +6,7 @@ import { at } from "../../../browser/places";
 import { period } from "../../../format/days";
 import { decimal, signed, total } from "../../../format/number";
 import { Act } from "../../../parts/Act";
+import { pathText } from "../../../parts/placeNames";
 import { byAmount, type SortKeys, sortedBy } from "../../../parts/SortHeading";
 import { useDownload } from "../../../parts/useDownload";
 import { w as explain } from "../explain/words";
@@ -47,7 +48,7 @@ export function AccountStatements({ statements, hasHomes }: { statements: readon
           <a class="med" href={href}>
             {period(statement)}
           </a>
-          <span class="under">{[number, hasHomes && statement.path].filter(Boolean).join(" · ")}</span>
+          <span class="under">{[number, hasHomes && pathText(statement)].filter(Boolean).join(" · ")}</span>
         </td>
         <td class="grows">
           <a class="link" href={at.run(run.id)}>

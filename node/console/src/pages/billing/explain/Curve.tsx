@@ -17,6 +17,8 @@ const LABEL_HEIGHT = 14;
 const LETTER_WIDTH = 7;
 /** More readings than one in so many pixels are only a line. */
 const DOT_ROOM = 5;
+/** A shorter standstill is not marked. */
+const STANDSTILL_MS = 2 * 86_400_000;
 
 const SHAPES: Readonly<Record<string, string>> = {
   used: "m-2.2 0a2.2 2.2 0 1 0 4.4 0a2.2 2.2 0 1 0 -4.4 0",
@@ -56,6 +58,17 @@ function estimatesOf({ curve, rows }: MeterExplanation): Estimate[] {
   });
 }
 
+/** Returns the first and the last reading of each stretch of days in which the register did not move. */
+function standstillsOf({ curve }: MeterExplanation): { from: BillReading; to: BillReading }[] {
+  const found: { from: BillReading; to: BillReading }[] = [];
+  for (const reading of curve.filter(({ verdict }) => verdict === "used")) {
+    const last = found.at(-1);
+    if (last?.to.value === reading.value) last.to = reading;
+    else found.push({ from: reading, to: reading });
+  }
+  return found.filter(({ from, to }) => to.at - from.at >= STANDSTILL_MS);
+}
+
 export function Curve(props: Props) {
   const { curve, unit } = props.meter;
   if (curve.length === 0) return <p class="dim">{w.noReadings}</p>;
@@ -79,6 +92,14 @@ export function Curve(props: Props) {
               <path class="curve-line estimate" d="M0 6h16" />
             </svg>
             {w.estimate}
+          </span>
+        )}
+        {standstillsOf(props.meter).length > 0 && (
+          <span>
+            <svg class="g" width="12" height="12" aria-hidden="true">
+              <rect class="curve-standstill" width="12" height="12" />
+            </svg>
+            {w.standstill}
           </span>
         )}
         {scale.length > 1 && <span>{w.broken}</span>}
@@ -137,6 +158,9 @@ function Plot({ meter, picked, onPick, scale, width }: Props & { scale: readonly
   return (
     <>
       <rect class="curve-period" x={begins} width={ends - begins} y={TOP - 8} height={BOTTOM - TOP + 16} />
+      {standstillsOf(meter).map(({ from, to }) => (
+        <rect key={from.at} class="curve-standstill" x={x(from.at)} width={x(to.at) - x(from.at)} y={TOP - 8} height={BOTTOM - TOP + 16} />
+      ))}
       {labels.map(({ value, text }) => (
         <g key={value}>
           <path class="ax" d={`M${left} ${y(value)}H${right}`} />

@@ -12,6 +12,7 @@ import { AccountLink } from "../../../parts/AccountLinks";
 import { Act } from "../../../parts/Act";
 import { Status } from "../../../parts/BillRows";
 import { readingWords } from "../../../parts/EnterReading";
+import { pathText } from "../../../parts/placeNames";
 import { w as billing } from "../words";
 import type { Changes, Settlement } from "./changes";
 import { Curve } from "./Curve";
@@ -19,6 +20,11 @@ import { type Editing, EditReadings, SettleRow } from "./dialogs";
 import { EditTable } from "./Edits";
 import { ReadingTable } from "./ReadingTable";
 import { w } from "./words";
+
+/** Of more rows, such as an allocator's months, those that need no look take one line each. */
+const CARDS_MAX = 3;
+
+const amountOf = ({ status, usedInUnit, unit }: BillRow): string => (["estimated", "held"].includes(status) ? estimate(usedInUnit, unit) : decimal(usedInUnit));
 
 export function MeterPanel({ meter, changes, isFolded }: { meter: MeterExplanation; changes: Changes; isFolded?: boolean }) {
   const [picked, pick] = useState<string>();
@@ -60,7 +66,19 @@ export function MeterPanel({ meter, changes, isFolded }: { meter: MeterExplanati
         )}
         <span class="u"> {counterName(meter.counter)}</span>
       </h2>
-      {meter.rows.map((row) => row.row && <Row key={row.row.part} {...row} row={row.row} changes={changes} />)}
+      {meter.rows.map(({ row, ...known }) => {
+        if (!row) return null;
+        const card = <Row key={row.part} {...known} row={row} changes={changes} />;
+        if (meter.rows.length <= CARDS_MAX || row.status === "held" || known.changed) return card;
+        return (
+          <details key={row.part} class="folded billing-part">
+            <summary>
+              {period(row)}: <b>{amountOf(row)}</b> {unitName(row.unit)} <Status status={row.status} remarks={row.remarks} />
+            </summary>
+            {card}
+          </details>
+        );
+      })}
       {isFolded ? (
         <details class="billing-options">
           <summary>{w.details}</summary>
@@ -82,7 +100,7 @@ function Row({ row, changed, previousUsedInUnit, changes }: RunRow & { row: Bill
     <div class={`billing-row ${isHeld ? "held" : ""}`}>
       <div>
         <span class="lead">
-          {row.status === "estimated" || isHeld ? estimate(row.usedInUnit, row.unit) : decimal(row.usedInUnit)}
+          {amountOf(row)}
           <span class="u">{unit}</span>
         </span>
         <Status status={row.status} remarks={row.remarks} />
@@ -92,7 +110,7 @@ function Row({ row, changed, previousUsedInUnit, changes }: RunRow & { row: Bill
           ))}
         </ul>
         <p class="tiny dim ends">
-          {row.path && `${row.path} · `}
+          {row.path && `${pathText(row)} · `}
           {row.account && <AccountLink account={row.account} />}
           {row.account && " · "}
           {period(row)}

@@ -7,6 +7,7 @@ import { decimal, signed } from "../../../format/number";
 import { LANGUAGES } from "../../../language/words";
 import { AccountLink } from "../../../parts/AccountLinks";
 import { Status } from "../../../parts/BillRows";
+import { pathText } from "../../../parts/placeNames";
 import { useDownloads } from "../Downloads";
 import { w as billing } from "../words";
 import { BuildingCosts } from "./BuildingCosts";
@@ -26,7 +27,7 @@ export function StatementPanel({ run, statement }: { run: number; statement: Sta
     <article class="billing-statement stack live">
       <div>
         <h2 class="h2 later">
-          {path && `${path} · `}
+          {path && `${pathText(statement)} · `}
           {account ? <AccountLink account={account} /> : billing.noAccount}
           {name && ` · ${name}`}
         </h2>

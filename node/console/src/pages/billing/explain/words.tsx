@@ -89,6 +89,7 @@ export const w = words({
     `累计值（${unit}）：${number(readings)} 个读数`,
     `Zählerstand in ${unit}: ${counted(readings, "Ablesung", "Ablesungen")}`,
   ],
+  standstill: ["no change for days", "连续多日无变化", "tagelang unverändert"],
   broken: ["the scale is broken at dotted lines", "点线处刻度不连续", "die Skala ist an gepunkteten Linien unterbrochen"],
   estimate: ["estimate", "估算", "Schätzung"],
   noReadings: ["There are no readings in or around this period.", "该周期及其前后没有读数。", "In und um diesen Zeitraum gibt es keine Ablesungen."],

@@ -11,6 +11,7 @@ import { Ask } from "../../../parts/Ask";
 import { Input, Select, useForm } from "../../../parts/Field";
 import { Head } from "../../../parts/Head";
 import { Pager } from "../../../parts/Pager";
+import { pathText } from "../../../parts/placeNames";
 import { useSettled } from "../../../parts/useSettled";
 import { ValueInput } from "../../../parts/ValueInput";
 import { Buttons, List } from "../List";
@@ -78,7 +79,7 @@ export function AdvanceTable({ advances, isOfOne, onChange }: { advances: readon
           <AccountLink account={known.account} />
         </td>
       )}
-      <td class="own">{known.path}</td>
+      <td class="own">{pathText(known)}</td>
       <td class="nowrap grows">{dayText(known.day)}</td>
       <td class="num nowrap">
         {price(known.amount)} {known.currency}

@@ -10,6 +10,7 @@ import { Answered } from "../../../parts/Answered";
 import { Ask } from "../../../parts/Ask";
 import { Head } from "../../../parts/Head";
 import { Pager } from "../../../parts/Pager";
+import { pathText } from "../../../parts/placeNames";
 import { COSTS } from "../example";
 import { Buttons, List } from "../List";
 import { Find } from "../../../parts/Find";
@@ -62,7 +63,7 @@ export function Costs() {
       {open && !removed && <SetCost known={open.cost} last={last} onSaved={setLast} onClose={close} />}
       {removed && (
         <Ask
-          title={w.removeCostTitle(removed.name, removed.path)}
+          title={w.removeCostTitle(removed.name, pathText(removed))}
           sub={w.removeText}
           facts={[[billing.period, period(removed)]]}
           leave={w.keep}
@@ -79,7 +80,7 @@ export function Costs() {
 function CostTable({ costs, onOpen }: { costs: readonly Cost[]; onOpen: (open: Open) => void }) {
   const row = (cost: Cost) => (
     <tr key={JSON.stringify([cost.place, cost.name, cost.from])}>
-      <td class="med own">{cost.path}</td>
+      <td class="med own">{pathText(cost)}</td>
       <td class="own">
         {cost.name}
         <span class="under">{costKindName(cost.kind)}</span>

@@ -11,7 +11,7 @@ import { AccountLink } from "../../../parts/AccountLinks";
 import { Act } from "../../../parts/Act";
 import { Ask } from "../../../parts/Ask";
 import { tenancyText } from "../../../parts/household";
-import { placesAround } from "../../../parts/placeNames";
+import { pathText, placesAround } from "../../../parts/placeNames";
 import { Buttons, type Column, List } from "../List";
 import { w as billing } from "../words";
 import { FactLines } from "./Facts";
@@ -52,7 +52,7 @@ export function HouseholdTable({ households, isSortable, more, onChange }: Props
         {index === 0 && (
           <td class="own billing-home" rowSpan={household.tenancies.length || 1}>
             <a class="med billing-path" href={at.plant(placesAround(household.place).at(-1)?.selector)}>
-              {household.path}
+              {pathText(household)}
             </a>
             <FactLines facts={household.facts} />
             {more?.(household)}
@@ -97,7 +97,7 @@ function Remove({ what, household: { place, path, tenancies }, from, onClose }: 
   const isWhole = what === "remove";
   return (
     <Ask
-      title={isWhole ? w.removeHomeTitle(path) : w.cancelTitle(path, dayText(from ?? ""))}
+      title={isWhole ? w.removeHomeTitle(pathText({ place, path })) : w.cancelTitle(pathText({ place, path }), dayText(from ?? ""))}
       sub={isWhole ? w.removeHomeText : w.cancelText}
       facts={tenancies.filter((tenancy) => isWhole || tenancy.from === from).map((tenancy) => [period(tenancy), tenancyText(tenancy)])}
       leave={w.keep}

@@ -9,6 +9,7 @@ import { words } from "../../../language/words";
 import { Ask, STAY } from "../../../parts/Ask";
 import { saveFile } from "../../../parts/csvFile";
 import { Field } from "../../../parts/Field";
+import { pathText } from "../../../parts/placeNames";
 import { w as billing } from "../words";
 
 export const w = words({
@@ -98,7 +99,7 @@ function Trial({ trial }: { trial: TariffTrial }) {
         {trial.homes.map(({ statement, paid }) => (
           <tr key={statement?.key}>
             <td>
-              {statement?.path}
+              {statement && pathText(statement)}
               <span class="under">{remarksText(statement?.problems ?? [])}</span>
             </td>
             <td class="num nowrap">{decimal(paid)}</td>

@@ -7,6 +7,7 @@ import { dayAfter, dayBefore } from "../../../format/days";
 import { words } from "../../../language/words";
 import { Ask } from "../../../parts/Ask";
 import { Input, Select, useForm } from "../../../parts/Field";
+import { pathText } from "../../../parts/placeNames";
 import { PathPicker, trimmed } from "../../../parts/PlacePicker";
 import { ValueInput } from "../../../parts/ValueInput";
 import { w as billing } from "../words";
@@ -57,7 +58,7 @@ export function SetCost({ known, last, onSaved, onClose }: Props) {
     onSaved(await api.billing.setCost(cost, because(reason)));
   };
   return (
-    <Ask title={known?.path ?? w.costTitle} sub={w.costText} leave={billing.cancel} act={w.save} onAct={save} onClose={onClose}>
+    <Ask title={known ? pathText(known) : w.costTitle} sub={w.costText} leave={billing.cancel} act={w.save} onAct={save} onClose={onClose}>
       {!known && <PathPicker label={billing.building} class="ask" deepest="building" value={picked} onValue={pick} />}
       <div class="fields ask">
         <Input label={w.name} required disabled={Boolean(known)} {...field("name")} />

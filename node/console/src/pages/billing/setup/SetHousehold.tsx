@@ -7,6 +7,7 @@ import { Ask } from "../../../parts/Ask";
 import type { Fact } from "../../../parts/Facts";
 import { Input, useForm } from "../../../parts/Field";
 import { tenancyText } from "../../../parts/household";
+import { pathText } from "../../../parts/placeNames";
 import { PathPicker, trimmed } from "../../../parts/PlacePicker";
 import { ValueInput } from "../../../parts/ValueInput";
 import { w as billing } from "../words";
@@ -57,7 +58,7 @@ export function SetHousehold({ household, from, onClose }: Props) {
   return (
     <Ask
       title={isMove ? w.moveInTitle : isKnown ? w.changeHomeTitle : w.householdTitle}
-      sub={household?.path ?? w.placeText}
+      sub={household ? pathText(household) : w.placeText}
       facts={isMove ? moveFacts : undefined}
       leave={billing.cancel}
       act={w.save}
