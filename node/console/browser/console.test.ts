@@ -8,7 +8,7 @@ const visitor = visits();
 test("somebody logs in, sees the day and a line, and logs out", async () => {
   const page = await visitor.logIn("/");
   await shows(page, "12 meters were read");
-  await shows(page, "Nothing needs attention");
+  await shows(page, "Nothing else needs attention");
   await page.keyboard.press("g");
   await page.keyboard.press("l");
   await page.waitForSelector("tbody tr:nth-child(3)");
