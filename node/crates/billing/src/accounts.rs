@@ -11,12 +11,12 @@ use crate::households::Households;
 use crate::input;
 use crate::place::Place;
 
-/// With the name, they fill the window of an envelope.
+/// The most lines of an address: with the name, they fill the window of an envelope.
 const ADDRESS_LINES: usize = 5;
-/// RFC 5321, 4.5.3.1.3
+/// The longest e-mail address, by RFC 5321, 4.5.3.1.3.
 const EMAIL_BYTES_MAX: usize = 254;
 
-/// Empty texts are unknown.
+/// Where an account is reached. Empty texts are unknown.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Contact {
     pub address: String,
@@ -27,7 +27,7 @@ pub struct Contact {
     pub link_generation: u32,
 }
 
-/// Days on which an account has a home. Open ends are the earliest and the latest day.
+/// The days on which an account has a home. Open ends are the earliest and the latest day.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Residence {
     pub place: Place,
@@ -53,7 +53,7 @@ pub enum Reach {
 }
 
 impl Contact {
-    /// A link that went to a wrong e-mail address ends with its correction.
+    /// Returns the contact with the changes of `request`. A link that went to a wrong e-mail address ends with its correction.
     pub fn changed(&self, request: &api::SetAccountRequest) -> Result<Self, Message> {
         let or_kept = |given: &Option<String>, kept: &String, read: &dyn Fn(&str) -> Result<String, Message>| {
             given.as_deref().map_or_else(|| Ok(kept.clone()), read)
@@ -77,7 +77,7 @@ impl Contact {
     }
 }
 
-/// One bare address, or none.
+/// Checks that `text` is one bare e-mail address, or empty.
 fn email(text: &str) -> Result<String, Message> {
     let text = text.trim();
     let is_word = |word: &str, signs: &str| {
@@ -94,7 +94,7 @@ fn email(text: &str) -> Result<String, Message> {
 }
 
 impl Account {
-    /// `households` have all that it ever had.
+    /// Builds the account from `households`, which have all homes that it ever had.
     pub fn new(number: &str, entered: Vec<Place>, households: &Households) -> Self {
         let of_home = |place: &Place| {
             let tenancies = households.get(place).map(|household| household.tenancies_of(number)).unwrap_or_default();
@@ -108,7 +108,7 @@ impl Account {
         self.residences.iter().filter(move |residence| residence.days.contains(day)).map(|residence| &residence.place)
     }
 
-    /// A home that it has on `day` or later.
+    /// Returns a home that it has on `day` or later.
     pub fn home_from(&self, day: Date) -> Option<&Place> {
         self.residences.iter().find(|residence| residence.days.to > day).map(|residence| &residence.place)
     }
@@ -118,12 +118,12 @@ impl Account {
         self.residences.iter().any(|it| it.place == *place && it.days.from <= days.from && days.to <= it.days.to)
     }
 
-    /// Each once.
+    /// Returns its homes, each once.
     pub fn homes(&self) -> impl Iterator<Item = &Place> {
         self.residences.chunk_by(|one, next| one.place == next.place).filter_map(<[_]>::first).map(|it| &it.place)
     }
 
-    /// Entries that were taken back count only if it has no others.
+    /// Returns where its homes are, seen from `area`. Entries that were taken back count only if it has no others.
     pub fn reach(&self, area: &Selector) -> Reach {
         let homes: Vec<&Place> =
             if self.residences.is_empty() { self.entered.iter().collect() } else { self.homes().collect() };
@@ -134,7 +134,7 @@ impl Account {
         }
     }
 
-    /// That of its last tenancy.
+    /// Returns the name of its last tenancy.
     pub fn name(&self) -> &str {
         self.residences.iter().max_by_key(|residence| residence.days.to).map_or("", |residence| &residence.name)
     }

@@ -24,7 +24,7 @@ pub struct Advance {
     /// The day that it is for.
     pub day: Date,
     pub currency: String,
-    /// 0: there is none.
+    /// The amount; 0 removes the advance of that day.
     pub amount: Decimal,
 }
 
@@ -33,14 +33,14 @@ pub struct Advance {
 pub struct LateAdvance {
     pub key: String,
     pub place: Place,
-    /// Of its last issued statement.
+    /// The run of its last issued statement.
     pub run: u64,
     pub period: Days,
     pub amount: Money,
 }
 
 impl Advance {
-    /// One for each of the months of `given`.
+    /// Parses an advance for each of the months of `given`.
     pub fn parse_series(given: &api::Advance, account: &Account) -> Result<Vec<Self>, Message> {
         if given.months > MONTHS_MAX {
             return Err(coded!(error::AdvanceMonthsMany { months: given.months, most: MONTHS_MAX }));
@@ -53,7 +53,7 @@ impl Advance {
         (0..given.months.max(1)).map(|month| Self::parse(&on(month), account)).collect()
     }
 
-    /// `account` is the one that `given` names.
+    /// Parses one advance, and finds its home. `account` is the one that `given` names.
     pub fn parse(given: &api::Advance, account: &Account) -> Result<Self, Message> {
         let day = input::day("day", &given.day)?;
         let currency = input::currency(&given.currency)?;
@@ -90,7 +90,8 @@ impl Advance {
     }
 }
 
-/// An advance that no statement can take is a problem: otherwise it would be lost when a move is entered late.
+/// Deducts the advances of `period` from their statements. An advance that no statement can take is a problem: otherwise it would be lost
+/// when a move is entered late.
 pub(crate) fn deduct(advances: &[Advance], period: Days, has_whole_building: bool, statements: &mut [Statement]) {
     for advance in advances.iter().filter(|advance| period.contains(advance.day)) {
         let Advance { place, account, day, currency, amount } = advance;
@@ -110,8 +111,8 @@ pub(crate) fn deduct(advances: &[Advance], period: Days, has_whole_building: boo
     }
 }
 
-/// `advances` and `issued` are all of one home and account. An advance for a day between two runs is due with the later one; those for
-/// the days of the `draft` are its own.
+/// Returns what the issued statements have deducted too little or too much. `advances` and `issued` are all of one home and account. An
+/// advance for a day between two runs is due with the later one; those for the days of the `draft` are its own.
 pub fn late_advances(advances: &[Advance], issued: &[Issued], draft: Option<Days>) -> Option<LateAdvance> {
     let last = issued.iter().max_by_key(|it| it.period.to)?;
     let currency = &last.statement.amount.as_ref()?.currency;

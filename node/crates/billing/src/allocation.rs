@@ -6,7 +6,7 @@ use rust_decimal::Decimal;
 
 use crate::units::rounded;
 
-/// Heat is shared in thousandths: Wh, where the amounts are kWh.
+/// The decimals in which heat is shared: Wh, where the amounts are kWh.
 const DECIMALS: u32 = 3;
 const WEIGHT_DECIMALS: u32 = 6;
 
@@ -16,7 +16,8 @@ fn steps(number: Decimal, decimals: u32) -> i128 {
     number.mantissa()
 }
 
-/// `None` if there is something to share and no weight. Of equal remainders the earlier one gets more.
+/// Shares `amount` by `weights`, in thousandths. `None` if there is something to share and no weight. Of equal remainders the earlier one
+/// gets more.
 pub(crate) fn allocate(amount: Decimal, weights: &[Decimal]) -> Option<Vec<Decimal>> {
     allocate_in(DECIMALS, amount, weights)
 }

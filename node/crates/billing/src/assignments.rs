@@ -20,7 +20,7 @@ pub struct Assignments {
 }
 
 impl Assignments {
-    /// `period`, cut where the labels change.
+    /// Returns `period`, cut where the labels change.
     pub fn during<'a>(&'a self, period: Days, present: &'a Labels) -> Vec<(Days, &'a Labels)> {
         let corrected = self.corrections.iter().flat_map(|(days, _)| [days.from, days.to]);
         period.split(corrected.chain(self.changes.iter().map(|(day, _)| *day)), |day| {

@@ -11,13 +11,13 @@ use crate::days::Days;
 use crate::monthly::MonthlyUse;
 use crate::place::{BUILDING, Place, PlaceKey};
 
-/// So many accounts have to have used something.
+/// The fewest accounts of a group that have to have used something.
 const ACCOUNTS_MIN: usize = 5;
-/// Of all use, by the two largest homes together.
+/// The largest share of all use that the two largest homes may have together.
 const DOMINANT_PERCENT: i64 = 85;
 const DECIMALS: u32 = 6;
 
-/// Homes that are compared with one another. Those without a floor area are a group of their own.
+/// A group of homes that are compared with one another. Those without a floor area are a group of their own.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ComparisonGroup {
     pub place: PlaceKey,
@@ -25,7 +25,7 @@ pub struct ComparisonGroup {
     pub is_by_area: bool,
 }
 
-/// kWh in the whole month: per m², or else per home.
+/// The mean kWh of each group in the whole month: per m², or else per home.
 pub type Averages = BTreeMap<ComparisonGroup, Decimal>;
 
 #[derive(Debug, Default)]
@@ -46,7 +46,7 @@ pub fn hides_each_home(accounts: usize, largest_two: Decimal, kwh: Decimal) -> b
 }
 
 impl MonthlyUse {
-    /// Its building, its community, and the plant.
+    /// Returns the groups that it is compared with: its building, its community, and the plant.
     pub fn groups(&self, part: CostPart) -> [ComparisonGroup; 3] {
         let is_by_area = self.area.is_some_and(|area| !area.is_zero());
         [self.place.top(BUILDING), self.place.top(BUILDING - 1), Place::default()].map(|place| ComparisonGroup {
@@ -64,7 +64,7 @@ impl MonthlyUse {
         if part == CostPart::HotWater { self.hot_water_kwh } else { self.heating_kwh }
     }
 
-    /// Of a home of its size, in as many days.
+    /// Returns the average kWh of a home of its size, in as many days.
     pub fn average(&self, part: CostPart, averages: &Averages) -> Option<Decimal> {
         let mean = self.groups(part).iter().find_map(|group| averages.get(group))?;
         Some(mean * self.size() * Decimal::from(self.days.count()) / Decimal::from(self.days.from.days_in_month()))
@@ -72,7 +72,7 @@ impl MonthlyUse {
 }
 
 impl Tallies {
-    /// Only homes that had one account all month count.
+    /// Adds a home to the tallies of its groups. Only homes that had one account all month count.
     pub fn add(&mut self, used: &MonthlyUse) {
         for part in [CostPart::Heating, CostPart::HotWater] {
             let Some(kwh) = used.kwh(part).filter(|_| used.days == Days::month(used.days.from)) else { continue };

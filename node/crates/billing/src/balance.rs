@@ -9,7 +9,7 @@ use crate::slice::{CHARGED, Slice, Terms};
 use crate::statement::Balance;
 use crate::units::{Counter, Unit};
 
-/// One for each register that `slices` have. They are of one building.
+/// Returns a balance for each register of `slices`, which are of one building.
 pub(crate) fn balances(terms: Terms<'_>, slices: &[Slice<'_>]) -> Vec<Balance> {
     let Some(place) = slices.first().map(|slice| slice.place) else { return Vec::new() };
     let place = if place.has_building() { place.top(BUILDING) } else { place.clone() };
@@ -62,7 +62,7 @@ fn amounts(terms: Terms<'_>, slices: &[Slice<'_>], counter: Counter) -> Option<B
     Some(amounts)
 }
 
-/// One for each register that `balances` have.
+/// Adds up `balances`, by register.
 pub fn sum_balances<'a>(balances: impl IntoIterator<Item = &'a Balance>) -> Vec<Balance> {
     let balances = Vec::from_iter(balances);
     let sum = |counter: Counter| {

@@ -17,7 +17,8 @@ use crate::price_list::{Basis, ListedCharge, PeakRule};
 use crate::tariffs::Tariff;
 use crate::units::rounded;
 
-/// With less of the window measured, an entered capacity counts, or else a person confirms the calculated one.
+/// The share of a window that has to be measured. With less of the window measured, an entered capacity counts, or else a person confirms
+/// the calculated one.
 const MEASURED_MIN_PERCENT: usize = 80;
 const KW_DECIMALS: u32 = 3;
 
@@ -27,7 +28,7 @@ pub type DailyPower = BTreeMap<Date, Decimal>;
 #[derive(Debug, Clone, PartialEq, Default)]
 pub(crate) struct Capacity {
     pub quantity: Decimal,
-    /// Empty for one that was entered.
+    /// The days that it was calculated from; empty for one that was entered.
     pub peak_days: Vec<api::PeakDay>,
     pub is_from_few_days: bool,
 }
@@ -38,7 +39,8 @@ impl PeakRule {
         Days { from: to.saturating_sub(self.months.months()), to }
     }
 
-    /// Only days from `since` on count: those before were another customer's.
+    /// Calculates the capacity of `day` from the highest days of its window. Only days from `since` on count: those before were another
+    /// customer's.
     fn capacity(self, power: &DailyPower, day: Date, since: Option<Date>) -> Option<Capacity> {
         let window = self.window(day);
         let mut days = Vec::from_iter(power.range(window.from..window.to).filter(|(day, _)| Some(**day) >= since));
@@ -65,7 +67,7 @@ impl Tariff {
     }
 }
 
-/// `charge` is for capacity.
+/// Returns the capacity that `charge` is for on `day`: calculated, or as it was entered.
 pub(crate) fn capacity(
     charge: &ListedCharge,
     household: Option<&Household>,

@@ -18,14 +18,15 @@ use crate::price_list::Band;
 use crate::prices::{Portion, Pricing, by_time, shown_periods};
 use crate::row::Row;
 use crate::slice::{Slice, Terms};
-use crate::statement::{Balance, Charge, Correction, Money, Statement};
+use crate::statement::{AREA_UNIT, Balance, Charge, Correction, Money, Statement};
 use crate::tariffs::{Tariff, money};
 use crate::taxes::taxes;
 use crate::term_charges::TermLedger;
 use crate::units::Counter;
 use crate::usage::{by_place, usage};
 
-/// `rows` and `households` are of one building. A place that nobody pays for has a statement only to show its problem.
+/// Calculates the statements and the balances of one building from its `rows` and `households`. A place that nobody pays for has a
+/// statement only to show its problem.
 pub fn statements(terms: Terms<'_>, rows: &[Row], households: &Households) -> (Vec<Statement>, Vec<Balance>) {
     let by_place = by_place(rows);
     let mut by_account = BTreeMap::<(&Place, &str), Vec<Slice<'_>>>::new();
@@ -96,7 +97,7 @@ fn statement(terms: Terms<'_>, slices: &[Slice<'_>]) -> Option<Statement> {
     })
 }
 
-/// A plant without any tariff bills consumption only.
+/// Returns why `slice` cannot be priced. A plant without any tariff bills consumption only.
 fn problem(terms: Terms<'_>, slice: &Slice<'_>) -> Option<Message> {
     let Some(tariff) = slice.tariff else {
         let is_unpaid = !terms.tariffs.0.is_empty() && slice.joules.values().any(|joules| !joules.is_zero());
@@ -110,7 +111,7 @@ fn sum(charges: &[Charge]) -> Decimal {
     charges.iter().map(|charge| charge.amount).sum()
 }
 
-/// `earlier` are the statement's charges before `slices`.
+/// Returns the charges of `slices`, which have one tariff. `earlier` are the statement's charges before `slices`.
 fn charges_under_one_tariff(
     terms: Terms<'_>,
     ledger: TermLedger<'_>,
@@ -138,7 +139,7 @@ fn reduction_to_cap(tariff: &Tariff, slices: &[Slice<'_>], charged: Decimal, iss
     let band = Band { price: tariff.cap?, ..Band::default() };
     let currency = &tariff.message.currency;
     let of_slice = |slice: &Slice<'_>| {
-        let line = Charge { unit: "m2".to_owned(), ..Charge::new(Item::Cap, tariff.name(), slice.days) };
+        let line = Charge { unit: AREA_UNIT.to_owned(), ..Charge::new(Item::Cap, tariff.name(), slice.days) };
         Some(by_time(line, tariff.cycle, band, slice.area?, currency))
     };
     let caps = Vec::from_iter(slices.iter().filter_map(of_slice));
@@ -160,7 +161,7 @@ fn reduction_to_cap(tariff: &Tariff, slices: &[Slice<'_>], charged: Decimal, iss
 #[derive(Debug, Default)]
 struct Capped {
     charged: Decimal,
-    /// Negative.
+    /// The reductions to the cap, which are negative.
     taken_off: Decimal,
     /// The share of the cap for their days, and that of the term.
     most: Decimal,

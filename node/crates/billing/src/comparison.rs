@@ -1,7 +1,7 @@
 //! A use beside that of the period before. The weather changes all uses alike, so what stands out is a change that differs from the
 //! usual one.
 
-/// In any unit.
+/// An amount in any unit, with the days in which it was used.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
 pub struct Use {
     pub amount: f64,
@@ -9,13 +9,13 @@ pub struct Use {
 }
 
 impl Use {
-    /// By how much the use per day differs: 0.1 is 10 % more.
+    /// Returns by how much the use per day differs: 0.1 is 10 % more.
     pub fn change_from(self, earlier: Self) -> Option<f64> {
         let expected = earlier.in_days(self.days)?;
         (expected > 0.0).then(|| self.amount / expected - 1.0)
     }
 
-    /// By how much it differs, either way, from `earlier` changed as is `usual`.
+    /// Returns by how much it differs, either way, from `earlier` changed as is `usual`.
     pub fn unexpected(self, earlier: Self, usual: f64) -> Option<f64> {
         Some((self.amount - earlier.in_days(self.days)? * (1.0 + usual)).abs())
     }

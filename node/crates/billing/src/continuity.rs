@@ -27,7 +27,7 @@ use crate::units::{Counter, Unit};
 #[derive(Debug, Clone)]
 pub struct Issued {
     pub run: u64,
-    /// Of the run.
+    /// The period of the run.
     pub period: Days,
     pub statement: Statement,
 }
@@ -38,9 +38,9 @@ pub struct Difference {
     pub run: u64,
     pub key: String,
     pub place: Place,
-    /// With tax. `None` where there is no price, or the building cannot be calculated any more.
+    /// The amount at stake, with tax. `None` where there is no price, or the building cannot be calculated any more.
     pub stake: Option<Money>,
-    /// `None`: only a correction can put it right.
+    /// The charges that carry it; `None` if only a correction can put it right.
     pub charges: Option<Vec<Charge>>,
 }
 
@@ -54,7 +54,7 @@ fn carried<'a>(carriers: &'a [Issued], key: &'a str, period: Days) -> impl Itera
 /// The places at which `now` has other amounts than the `issued` rows of the same meters with what was carried since. This is quick, and
 /// may name too many.
 pub fn changed_places(period: Days, issued: &[Row], now: &[Row], carriers: &[Issued]) -> BTreeSet<Place> {
-    /// In place of no amount: unlike any.
+    /// The value of a row without an amount, which is unlike any amount.
     const NONE: i64 = i64::MIN / 2;
     let mut open = BTreeMap::<(Place, String, Counter, Date), Decimal>::new();
     for (rows, sign) in [(now, Decimal::ONE), (issued, Decimal::NEGATIVE_ONE)] {
@@ -120,7 +120,7 @@ struct Pair<'a> {
 }
 
 impl Pair<'_> {
-    /// With its tax rate: each charge that the days of the run have had so far.
+    /// Returns each charge that the days of the run have had so far, with its tax rate.
     fn charged(&self) -> Vec<(&Charge, Option<TaxRate>)> {
         let own = self.issued.iter().flat_map(Statement::taxed_charges);
         own.chain(self.carried.iter().map(|(carrier, charge)| (*charge, carrier.statement.tax_on(charge.days.from))))
@@ -181,7 +181,8 @@ impl Pair<'_> {
         (!all.is_empty()).then_some(all)
     }
 
-    /// `None` unless the home's own meters, and nothing else, have counted another amount that needs no review.
+    /// Returns the charges that carry the difference. `None` unless the home's own meters, and nothing else, have counted another amount
+    /// that needs no review.
     fn charges(&self, tariffs: &Tariffs) -> Option<Vec<Charge>> {
         let (issued, now) = self.issued.as_ref().zip(self.now.as_ref())?;
         let is_own = |it: &Statement| it.sharing.is_none() && it.shares.is_empty();
@@ -215,7 +216,7 @@ impl Pair<'_> {
     }
 }
 
-/// Not rounded.
+/// Adds up `charges` with their tax, without rounding.
 fn gross(charges: &[(&Charge, Option<TaxRate>)]) -> Decimal {
     let with_tax = |(charge, tax): &(&Charge, Option<TaxRate>)| {
         let added = tax.filter(|tax| !tax.is_included).map_or(Decimal::ZERO, |tax| tax.percent);
@@ -225,7 +226,7 @@ fn gross(charges: &[(&Charge, Option<TaxRate>)]) -> Decimal {
 }
 
 impl Statement {
-    /// For a correction of `period`, which calculates its days whole: takes back what other runs have carried for them.
+    /// Takes back what other runs have carried for `period`, since its correction calculates these days whole.
     pub fn take_back_carried(&mut self, tariffs: &Tariffs, period: Days, carriers: &[Issued]) {
         let reversed = |(carrier, charge): (&Issued, &Charge)| Charge {
             quantity: -charge.quantity,
@@ -256,7 +257,7 @@ impl Statement {
         self.late_advances.is_some() || self.amended_days().next().is_some()
     }
 
-    /// Those of its own days.
+    /// Returns the charges of its own days, each with its tax rate.
     pub(crate) fn taxed_charges(&self) -> impl Iterator<Item = (&Charge, Option<TaxRate>)> {
         let own = self.charges.iter().filter(|charge| !charge.item.is_difference());
         own.map(|charge| (charge, self.tax_on(charge.days.from)))

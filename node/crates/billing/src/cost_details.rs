@@ -13,7 +13,7 @@ const QUANTITY_MAX: u64 = 10_000_000_000;
 const QUANTITY_DECIMALS: u32 = 3;
 const KWH_PER_UNIT_MAX: u64 = 20_000;
 const KWH_PER_UNIT_DECIMALS: u32 = 6;
-/// Each with its kWh, if it is a unit of energy.
+/// The units of fuel, each with its kWh if it is a unit of energy.
 const UNITS: [(&str, Option<i64>); 6] =
     [("l", None), ("kg", None), ("t", None), ("m3", None), ("kWh", Some(1)), ("MWh", Some(1_000))];
 const STORED_UNITS: [&str; 3] = ["l", "kg", "t"];
@@ -21,7 +21,7 @@ const STORED_UNITS: [&str; 3] = ["l", "kg", "t"];
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct CostDetails {
     pub(crate) quantity: Option<Decimal>,
-    /// Empty without a quantity.
+    /// The unit of the quantity; empty without one.
     pub(crate) unit: &'static str,
     pub(crate) kwh_per_unit: Option<Decimal>,
     pub(crate) co2_kg: Option<Decimal>,
@@ -31,7 +31,7 @@ pub struct CostDetails {
 }
 
 impl CostDetails {
-    /// Of a cost with this `amount`. Those of a credit are negative like it, whether or not they are typed so.
+    /// Parses the details of a cost with this `amount`. Those of a credit are negative like it, whether or not they are typed so.
     pub fn parse(given: &api::Cost, amount: Decimal, currency: &str) -> Result<Self, Message> {
         let signed = |number: Decimal| if amount.is_sign_negative() && !number.is_zero() { -number } else { number };
         let quantity = |field: &str, text: &str| {
@@ -106,7 +106,7 @@ impl CostDetails {
         }
     }
 
-    /// A cost with nothing else.
+    /// Returns the message of a cost that has only these details.
     pub fn message(&self) -> api::Cost {
         let text = |number: Option<Decimal>| number.map(|number| number.to_string()).unwrap_or_default();
         api::Cost {

@@ -60,7 +60,7 @@ const KIND_WORDS: [(CostKind, &[&str]); 4] = [
     (CostKind::Electricity, &["electric", "power", "strom", "电"]),
     (CostKind::Fuel, &["fuel", "pellet", "district heat", "brennstoff", "erdgas", "heizöl", "flüssiggas", "fernwärme", "燃", "煤", "天然气"]),
 ];
-/// These are also parts of other words.
+/// The names of fuels that count only as whole words, since they are also parts of other words.
 const FUEL_NAMES: [&str; 6] = ["gas", "oil", "öl", "coal", "wood", "gasrechnung"];
 
 impl CostKind {
@@ -102,7 +102,7 @@ pub struct Cost {
     pub part: CostPart,
     pub kind: CostKind,
     pub currency: String,
-    /// Negative for a credit.
+    /// The amount; negative for a credit.
     pub amount: Decimal,
     pub details: CostDetails,
 }
@@ -177,14 +177,14 @@ impl Cost {
             && self.amount >= Decimal::ZERO
     }
 
-    /// `days` of it that cost `amount`.
+    /// Returns the part of it for `days`, which costs `amount`.
     fn part(&self, days: Days, amount: Decimal) -> Self {
         let by_days = Decimal::from(days.count()) / Decimal::from(self.days.count());
         let details = self.details.times(amount.checked_div(self.amount).unwrap_or(by_days), &self.currency);
         Self { days, amount, details, ..self.clone() }
     }
 
-    /// Its part by days. Those of adjacent periods add up to it.
+    /// Returns its part in `period`, by days. Those of adjacent periods add up to it.
     pub(crate) fn within(&self, period: Days) -> Option<Self> {
         let days = Days::new(self.days.from.max(period.from), self.days.to.min(period.to)).ok()?;
         let until = |to| {
@@ -194,7 +194,7 @@ impl Cost {
         Some(self.part(days, until(days.to) - until(days.from)))
     }
 
-    /// Its part among the costs that an issued run has shared.
+    /// Finds its part among the costs that an issued run has shared.
     pub fn part_in(&self, sharing: &api::CostSharing) -> Option<Self> {
         let part = |cost: &api::Cost| {
             let days = Days::parse(&cost.from, &cost.to)
@@ -205,7 +205,7 @@ impl Cost {
         sharing.costs.iter().filter(|cost| cost.name == self.name).find_map(part)
     }
 
-    /// Its part for `period`: of what the `billed` parts have left, by the `weights` of its days. So the last part makes it whole.
+    /// Returns its part for `period`: of what the `billed` parts have left, by the `weights` of its days. So the last part makes it whole.
     #[must_use]
     pub fn part_by(&self, period: Days, weights: &[(Days, Decimal)], billed: &[Self]) -> Self {
         let open = || weights.iter().filter(|(days, _)| billed.iter().all(|part| !part.days.meets(*days)));
@@ -219,7 +219,7 @@ impl Cost {
     }
 }
 
-/// For each building, calendar year and currency; the newest year of a building first.
+/// Adds up `costs` for each building, calendar year and currency; the newest year of a building first.
 pub fn yearly_sums(costs: &[Cost]) -> Vec<api::CostSum> {
     let mut sums = BTreeMap::<(Vec<u8>, String, &str), BTreeMap<i16, Decimal>>::new();
     for cost in costs.iter().filter(|cost| cost.kind != CostKind::Stock) {

@@ -7,7 +7,7 @@ use rust_decimal::Decimal;
 use crate::days::Days;
 
 const MONTHS: i64 = 12;
-/// A fraction with a greater denominator tells a reader less than a decimal.
+/// The greatest denominator that is shown. A fraction with a greater denominator tells a reader less than a decimal.
 const DENOMINATOR_MAX: i64 = 372;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -32,9 +32,9 @@ impl Per {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Cycle {
     pub per: Per,
-    /// Of a year, from 1.
+    /// The month with which its year begins, from 1.
     pub first_month: i8,
-    /// Each month is a twelfth of a year, whatever its days.
+    /// Whether each month is a twelfth of a year, whatever its days.
     pub in_twelfths: bool,
     /// The days of the tariff.
     pub term: Days,
@@ -54,7 +54,7 @@ impl Periods {
         price * Decimal::from(self.numerator) / Decimal::from(self.denominator)
     }
 
-    /// `31/365`; empty for a whole number.
+    /// Returns it as a fraction such as `31/365`; empty for a whole number.
     pub fn fraction(self) -> String {
         let is_telling = self.numerator % self.denominator != 0 && self.denominator <= DENOMINATOR_MAX;
         if is_telling { format!("{}/{}", self.numerator, self.denominator) } else { String::new() }
@@ -90,7 +90,7 @@ impl Cycle {
         }
     }
 
-    /// Each day counts as its share of its own month or year.
+    /// Returns how many months, years or terms `days` are. Each day counts as its share of its own month or year.
     pub fn periods(self, days: Days) -> Periods {
         if self.per == Per::Year && self.in_twelfths {
             let months = Self::new(Per::Month, self.term).periods(days);

@@ -8,14 +8,14 @@ use protocol::codes::Message;
 
 use crate::input;
 
-/// From midnight of `from` to midnight of `to`.
+/// The days from midnight of `from` to midnight of `to`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Days {
     pub from: Date,
     pub to: Date,
 }
 
-/// In UTC, so it may be a day off.
+/// Returns the day of a moment in UTC, so it may be a day off.
 pub(crate) fn day_of(at: u64) -> Date {
     TimeZone::UTC.to_datetime(Timestamp::from_millisecond(at as i64).unwrap_or_default()).date()
 }
@@ -57,7 +57,7 @@ impl Days {
         self.meets(other).then(|| Self { from: self.from.max(other.from), to: self.to.min(other.to) })
     }
 
-    /// From the first day of either to the last.
+    /// Returns the days from the first day of either to the last.
     #[must_use]
     pub fn spanning(self, other: Self) -> Self {
         Self { from: self.from.min(other.from), to: self.to.max(other.to) }
@@ -71,7 +71,7 @@ impl Days {
         self.from < other.to && other.from < self.to
     }
 
-    /// Cut at each of `dates` that lies inside.
+    /// Returns its parts, cut at each of `dates` that lies inside.
     pub fn cut(self, dates: impl IntoIterator<Item = Date>) -> Vec<Self> {
         let mut ends: Vec<Date> =
             dates.into_iter().filter(|day| self.contains(*day)).chain([self.from, self.to]).collect();
@@ -80,7 +80,7 @@ impl Days {
         ends.iter().zip(ends.iter().skip(1)).map(|(from, to)| Self { from: *from, to: *to }).collect()
     }
 
-    /// Cut at those of `dates` on which `value` changes.
+    /// Returns its parts with their `value`, cut at those of `dates` on which that changes.
     pub fn split<T: PartialEq>(
         self,
         dates: impl IntoIterator<Item = Date>,
@@ -96,7 +96,7 @@ impl Days {
         parts
     }
 
-    /// As many months before it if it is of whole months, else as many days.
+    /// Returns the period before it: as many months if it is of whole months, else as many days.
     pub fn before(self) -> Self {
         let months = i32::from(self.to.year() - self.from.year()) * 12 + i32::from(self.to.month() - self.from.month());
         let length = if self.from.day() == self.to.day() { months.months() } else { self.count().days() };

@@ -11,6 +11,11 @@ use crate::place::{Labels, Place};
 use crate::units::Counter;
 
 const DUE_DATE: &str = "due_date";
+const NO_DUE_DATE: &str = "none";
+/// The values of the label `measures`, beside that for hot water.
+const OPEN_TIME: &str = "open-time";
+const ALLOCATOR_GROUP: &str = "allocator-group";
+const VALVE_GROUP: &str = "valve-group";
 const FACTOR_MAX: u64 = 1_000;
 const FACTOR_DECIMALS: u32 = 6;
 
@@ -18,7 +23,7 @@ const FACTOR_DECIMALS: u32 = 6;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Device {
     Allocator,
-    /// In a home, a water meter. Elsewhere, the heat meter of the water heater.
+    /// A device for hot water: in a home a water meter, and elsewhere the heat meter of the water heater.
     HotWater,
     /// Its operating time is the time for which it was open.
     Valve,
@@ -32,9 +37,9 @@ impl Device {
     pub fn of(labels: &Labels) -> Option<Self> {
         match labels.get(MEASURES).map(String::as_str) {
             Some(HOT_WATER) => Some(Self::HotWater),
-            Some("open-time") => Some(Self::Valve),
-            Some("allocator-group") => Some(Self::Group(Counter::AllocatorUnits)),
-            Some("valve-group") => Some(Self::Group(Counter::OpenTime)),
+            Some(OPEN_TIME) => Some(Self::Valve),
+            Some(ALLOCATOR_GROUP) => Some(Self::Group(Counter::AllocatorUnits)),
+            Some(VALVE_GROUP) => Some(Self::Group(Counter::OpenTime)),
             // Heat meters have due dates too.
             _ => labels.contains_key(RATING_FACTOR).then_some(Self::Allocator),
         }
@@ -59,7 +64,7 @@ impl Device {
     }
 }
 
-/// 1 without the label; `None` if that is no factor.
+/// Returns the rating factor: 1 without the label, and `None` if the label is no factor.
 pub(crate) fn rating_factor(labels: &Labels) -> Option<Decimal> {
     let factor = |text: &String| input::decimal(RATING_FACTOR, text, FACTOR_MAX, FACTOR_DECIMALS).ok();
     labels.get(RATING_FACTOR).map_or(Some(Decimal::ONE), factor).filter(|factor| !factor.is_zero())
@@ -78,16 +83,16 @@ pub enum DueDate {
 }
 
 impl DueDate {
-    /// `Err`: the label's value, which is neither a day such as 12-31 nor `none`.
+    /// Reads the due date from `labels`. `Err`: the label's value, which is neither a day such as 12-31 nor `none`.
     pub fn of(labels: &Labels) -> Result<Self, &str> {
         match labels.get(DUE_DATE).map(String::as_str) {
             None => Ok(Self::Unknown),
-            Some("none") => Ok(Self::Never),
+            Some(NO_DUE_DATE) => Ok(Self::Never),
             Some(text) => Self::yearly(text).ok_or(text),
         }
     }
 
-    /// Of `12-31`.
+    /// Parses a day of the year, such as `12-31`.
     pub fn yearly(text: &str) -> Option<Self> {
         let day = input::day("", &format!("2000-{text}")).ok()?;
         Some(Self::Yearly { month: day.month(), day: day.day() })

@@ -16,13 +16,33 @@ pub(crate) const DISTRICT_HEAT: &str = "district-heat";
 pub(crate) const HEAT_PUMP: &str = "heat-pump";
 pub(crate) const CLIMATE_FACTOR: &str = "climate_factor";
 pub(crate) const REQUIRED: &str = "required";
+pub(crate) const GAS: &str = "gas";
+pub(crate) const GAS_NET: &str = "gas-net";
+pub(crate) const OIL: &str = "oil";
+pub(crate) const BUILDING_USE: &str = "building_use";
+pub(crate) const CO2_RESTRICTIONS: &str = "co2_restrictions";
+pub(crate) const CO2_LANDLORD_PERCENT: &str = "co2_landlord_percent";
+pub(crate) const ENERGY_SOURCES: &str = "energy_sources";
+pub(crate) const GREENHOUSE_GASES: &str = "greenhouse_gases";
+pub(crate) const PRIMARY_ENERGY_FACTOR: &str = "primary_energy_factor";
+pub(crate) const LEVIES: &str = "levies";
+pub(crate) const CO2_KG_PER_KWH: &str = "co2_kg_per_kwh";
+pub(crate) const CO2_PRICE: &str = "co2_price";
+pub(crate) const AVERAGE_KWH_PER_M2: &str = "average_kwh_per_m2";
+pub(crate) const BASE_LOAD_PERCENT: &str = "base_load_percent";
+pub(crate) const AREA_FEE: &str = "area_fee";
+pub(crate) const WEATHER: &str = "weather";
+pub(crate) const AVERAGE: &str = "average";
+pub(crate) const METERING: &str = "metering";
+pub(crate) const OTHER_USE: &str = "other";
+pub(crate) const OWNERS_USE: &str = "owners";
 const TEXT_CHARACTERS_MAX: usize = 500;
 const TEXT_LINES_MAX: usize = 6;
 const DECIMALS: u32 = 8;
 
 #[derive(Debug, Clone, Copy)]
 enum Form {
-    /// From 0 to this.
+    /// A number from 0 to this.
     Number(u64),
     Choice(&'static [&'static str]),
     Text,
@@ -30,32 +50,32 @@ enum Form {
 
 const OF_HOMES: [(&str, Form); 2] = [(CAPACITY, Form::Number(10_000_000)), (FLOW_CAPACITY, Form::Number(100_000))];
 const OF_BUILDINGS: [(&str, Form); 5] = [
-    (HEATED_BY, Form::Choice(&[DISTRICT_HEAT, "gas", "gas-net", "oil", "pellets", HEAT_PUMP])),
-    ("building_use", Form::Choice(&["residential", "other", "owners"])),
-    ("co2_restrictions", Form::Choice(&["0", "1", "2"])),
-    ("co2_landlord_percent", Form::Number(100)),
+    (HEATED_BY, Form::Choice(&[DISTRICT_HEAT, GAS, GAS_NET, OIL, "pellets", HEAT_PUMP])),
+    (BUILDING_USE, Form::Choice(&["residential", OTHER_USE, OWNERS_USE])),
+    (CO2_RESTRICTIONS, Form::Choice(&["0", "1", "2"])),
+    (CO2_LANDLORD_PERCENT, Form::Number(100)),
     (CLIMATE_FACTOR, Form::Number(3)),
 ];
-/// A tariff has them, and a building or a home may have its own.
+/// The information on statements. A tariff has it, and a building or a home may have its own.
 const INFORMATION: [(&str, Form); 13] = [
-    ("energy_sources", Form::Text),
+    (ENERGY_SOURCES, Form::Text),
     ("renewable_percent", Form::Number(100)),
-    ("greenhouse_gases", Form::Text),
-    ("primary_energy_factor", Form::Number(10)),
-    ("levies", Form::Text),
+    (GREENHOUSE_GASES, Form::Text),
+    (PRIMARY_ENERGY_FACTOR, Form::Number(10)),
+    (LEVIES, Form::Text),
     ("contacts", Form::Text),
     ("complaints", Form::Text),
     ("dispute_resolution", Form::Text),
-    ("co2_kg_per_kwh", Form::Number(2)),
-    ("co2_price", Form::Number(100_000)),
-    ("average_kwh_per_m2", Form::Number(1_000)),
-    ("base_load_percent", Form::Number(100)),
-    ("area_fee", Form::Number(100_000_000)),
+    (CO2_KG_PER_KWH, Form::Number(2)),
+    (CO2_PRICE, Form::Number(100_000)),
+    (AVERAGE_KWH_PER_M2, Form::Number(1_000)),
+    (BASE_LOAD_PERCENT, Form::Number(100)),
+    (AREA_FEE, Form::Number(100_000_000)),
 ];
 /// What `required` can name beside the information.
-const FURTHER_REQUIRED: [&str; 4] = [HEATED_BY, "weather", "average", "metering"];
+const FURTHER_REQUIRED: [&str; 4] = [HEATED_BY, WEATHER, AVERAGE, METERING];
 
-/// Without the spaces around it. An empty value is always right.
+/// Checks the value of a fact, and returns it without the spaces around it. An empty value is always right.
 fn checked(name: &str, value: &str, known: &[(&str, Form)]) -> Result<String, Message> {
     let names = || Vec::from_iter(known.iter().map(|(name, _)| *name)).join(", ");
     let form = known.iter().find(|(other, _)| *other == name);

@@ -14,11 +14,13 @@ use crate::row::Row;
 use crate::units::{Counter, Unit};
 
 /// What rows are summed up by besides their labels.
-pub const ROW_FIELDS: [&str; 2] = ["account", "line"];
+pub const ROW_FIELDS: [&str; 2] = [ACCOUNT, LINE];
+const ACCOUNT: &str = "account";
+const LINE: &str = "line";
 
 #[derive(Debug, Clone)]
 pub struct Groups {
-    /// Empty: no groups.
+    /// The label or field that rows are grouped by; empty for no groups.
     by: String,
     unit: Unit,
     counter: Counter,
@@ -26,7 +28,7 @@ pub struct Groups {
     sum: Sum,
 }
 
-/// Its amounts are kept by place until it is known which of them a main meter has counted, too.
+/// The sum of one group. Its amounts are kept by place until it is known which of them a main meter has counted, too.
 #[derive(Debug, Clone, Default)]
 struct Sum {
     group: api::BillGroup,
@@ -59,8 +61,8 @@ impl Groups {
                 return (place.sort_key(), place.path());
             }
             (Some(value), None) => value.as_str(),
-            (None, _) if self.by == "account" => &row.account,
-            (None, _) if self.by == "line" => &row.line,
+            (None, _) if self.by == ACCOUNT => &row.account,
+            (None, _) if self.by == LINE => &row.line,
             (None, _) => "",
         };
         (name.into(), name.to_owned())

@@ -22,7 +22,7 @@ pub type Households = BTreeMap<Place, Household>;
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct HouseholdEntry {
     pub place: Place,
-    /// `None`: from the beginning.
+    /// The day from which it holds; `None` for the beginning.
     pub from: Option<Date>,
     pub account: Option<String>,
     pub name: Option<String>,
@@ -63,7 +63,7 @@ impl HouseholdEntry {
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Tenancy {
     pub from: Option<Date>,
-    /// Empty: vacant.
+    /// The account; empty while the home is vacant.
     pub account: String,
     pub name: String,
     pub area: Option<Decimal>,
@@ -71,13 +71,13 @@ pub struct Tenancy {
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Household {
-    /// In the order of time; each lasts until the next.
+    /// Its tenancies in the order of time; each lasts until the next.
     tenancies: Vec<Tenancy>,
-    /// By name, and by the day from which each value holds.
+    /// Its facts by name, and by the day from which each value holds.
     facts: BTreeMap<String, BTreeMap<Option<Date>, String>>,
 }
 
-/// `entries` are in the order in which they were made.
+/// Builds the households from `entries`, which are in the order in which they were made.
 pub fn households(entries: Vec<HouseholdEntry>) -> Households {
     let mut by_place = BTreeMap::<Place, Vec<HouseholdEntry>>::new();
     for entry in entries {
@@ -114,7 +114,7 @@ impl Household {
         Self { tenancies, facts }
     }
 
-    /// Its value on `day`, and the day from which that holds.
+    /// Returns the value of a fact on `day`, and the day from which that holds.
     pub(crate) fn dated_fact(&self, name: &str, day: Date) -> Option<(Option<Date>, &str)> {
         let (from, value) = self.facts.get(name)?.range(..=Some(day)).next_back()?;
         (!value.is_empty()).then_some((*from, value.as_str()))
@@ -133,7 +133,7 @@ impl Household {
         !self.facts.is_empty()
     }
 
-    /// Otherwise it has only facts.
+    /// Whether it has a tenancy, and not only facts.
     pub fn has_tenancies(&self) -> bool {
         !self.tenancies.is_empty()
     }
@@ -153,7 +153,7 @@ impl Household {
         self.entry_days().into_iter().map(cancel).collect()
     }
 
-    /// One that has not may have been entered for its floor area alone.
+    /// Whether it has ever had an account. One that has not may have been entered for its floor area alone.
     pub fn has_had_account(&self) -> bool {
         self.tenancies.iter().any(|tenancy| !tenancy.account.is_empty())
     }
@@ -162,7 +162,7 @@ impl Household {
         self.entry_days().contains(&from)
     }
 
-    /// `None` before the first one.
+    /// Returns the tenancy of `day`; `None` before the first one.
     pub fn on(&self, day: Date) -> Option<&Tenancy> {
         self.tenancies.iter().rfind(|tenancy| tenancy.from <= Some(day))
     }

@@ -5,7 +5,7 @@ use protocol::coded;
 use protocol::codes::{Message, escaped};
 use rust_decimal::Decimal;
 
-/// Of an account, a name or a label.
+/// The most characters of an account, a name or a label.
 pub(crate) const TEXT_CHARACTERS_MAX: usize = 128;
 const AMOUNT_MAX: u64 = 1_000_000_000_000;
 
@@ -14,12 +14,12 @@ pub fn day(field: &str, text: &str) -> Result<Date, Message> {
     day.ok_or_else(|| coded!(error::BillingDayWrong { field, text }))
 }
 
-/// `None` for an empty text.
+/// Parses a day; `None` for an empty text.
 pub fn optional_day(field: &str, text: &str) -> Result<Option<Date>, Message> {
     (!text.is_empty()).then(|| day(field, text)).transpose()
 }
 
-/// From 0 to `most`, with a point and no separators.
+/// Parses a number from 0 to `most`, with a point and no separators.
 pub fn decimal(field: &str, text: &str, most: u64, decimals: u32) -> Result<Decimal, Message> {
     let is_plain = text.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.');
     let number = Decimal::from_str_exact(text).ok().filter(|_| is_plain).map(|number| number.normalize());
@@ -27,7 +27,7 @@ pub fn decimal(field: &str, text: &str, most: u64, decimals: u32) -> Result<Deci
     number.ok_or_else(|| coded!(error::DecimalWrong { field, text, most, decimals }))
 }
 
-/// Without the spaces around it.
+/// Checks a short text, and returns it without the spaces around it.
 pub fn text(field: &str, text: &str) -> Result<String, Message> {
     let text = text.trim();
     if text.chars().count() > TEXT_CHARACTERS_MAX || text.chars().any(char::is_control) {
@@ -36,7 +36,7 @@ pub fn text(field: &str, text: &str) -> Result<String, Message> {
     Ok(text.to_owned())
 }
 
-/// Without empty lines, and the spaces around each.
+/// Checks a text of several lines, and returns it without empty lines, and the spaces around each.
 pub(crate) fn lines(field: &str, text: &str, lines: usize, most: usize) -> Result<String, Message> {
     let all: Vec<&str> = text.split(['\n', '\r']).map(str::trim).filter(|line| !line.is_empty()).collect();
     if all.len() > lines || all.iter().any(|line| line.chars().count() > most || line.contains(char::is_control)) {
@@ -49,18 +49,18 @@ pub(crate) fn address(text: &str, most_lines: usize) -> Result<String, Message> 
     lines("address", text, most_lines, TEXT_CHARACTERS_MAX)
 }
 
-/// Of letters; empty for an empty text.
+/// Checks the code of a language; empty for an empty text.
 pub(crate) fn language(text: &str) -> Result<String, Message> {
     choice("language", text.trim(), &["", "en", "zh", "de"].map(|code| (code, code))).map(str::to_owned)
 }
 
-/// With at most `decimals`.
+/// Parses an amount that may be negative, with at most `decimals`.
 pub(crate) fn signed(text: &str, decimals: u32) -> Result<Decimal, Message> {
     let (sign, digits) = text.strip_prefix('-').map_or((1, text), |digits| (-1, digits));
     Ok(decimal("amount", digits, AMOUNT_MAX, decimals)? * Decimal::from(sign))
 }
 
-/// In capitals.
+/// Checks the code of a currency, and returns it in capitals.
 pub fn currency(text: &str) -> Result<String, Message> {
     let is_code = text.len() == 3 && text.bytes().all(|letter| letter.is_ascii_alphabetic());
     is_code.then(|| text.to_ascii_uppercase()).ok_or_else(|| coded!(error::CurrencyWrong { text }))

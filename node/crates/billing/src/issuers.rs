@@ -14,7 +14,7 @@ const NOTE_CHARACTERS: usize = 500;
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct Issuer {
-    /// As it is stored and shown.
+    /// The issuer as it is stored and shown.
     pub message: api::Issuer,
     pub selector: Selector,
 }
@@ -46,9 +46,9 @@ pub struct IssuerHistory(pub Vec<(u64, Issuer, bool)>);
 /// The issuers as they were at one moment.
 #[derive(Debug, Clone, Default)]
 pub struct Issuers {
-    /// In the order in which they were set.
+    /// The issuers of that moment, in the order in which they were set.
     pub in_force: Vec<Issuer>,
-    /// For places that had none then.
+    /// The present issuers, for places that had none then.
     later: Vec<Issuer>,
 }
 
@@ -62,7 +62,7 @@ impl IssuerHistory {
         all
     }
 
-    /// `None`: now.
+    /// Returns the issuers at a moment; with `None`, those of now.
     pub fn at(&self, moment: Option<u64>) -> Issuers {
         Issuers { in_force: self.until(moment.unwrap_or(u64::MAX)), later: self.until(u64::MAX) }
     }

@@ -39,7 +39,7 @@ impl fmt::Display for Mailing {
     }
 }
 
-/// `delivery.proto` describes each.
+/// What has become of a letter. `delivery.proto` describes each.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MessageState {
     Unsent,

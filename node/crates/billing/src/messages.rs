@@ -18,7 +18,7 @@ use crate::tariffs::{TaxRate, money};
 use crate::temperatures::Temperatures;
 use crate::units::{Counter, Unit};
 
-/// Meters that a balance names.
+/// The most meters that a balance names.
 const NAMED: usize = 20;
 
 pub fn remark(Message { code, parameters, text }: Message) -> api::BillRemark {
@@ -47,7 +47,7 @@ fn counter(name: &str) -> Option<Counter> {
 }
 
 impl Row {
-    /// Energy is shown in the unit `energy`.
+    /// Returns the row as a message. Energy is shown in the unit `energy`.
     pub fn message(&self, energy: Unit) -> api::BillRow {
         let (unit, expected) = (energy.showing(self.counter), self.expected.as_ref());
         let factor = (self.counter == Counter::AllocatorUnits).then(|| rating_factor(&self.labels)).flatten();

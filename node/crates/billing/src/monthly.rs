@@ -16,11 +16,11 @@ use crate::slice::{Slice, Terms};
 use crate::units::Counter;
 use crate::usage::{by_place, usage};
 
-/// A month has no figures if the heat meters of a place were not there for more days of it.
+/// The most days of a month on which a place may lack its heat meters, and still have figures.
 const UNMETERED_DAYS_MAX: i64 = 3;
 const DAY_MS: i64 = 86_400_000;
 
-/// Of one account in one home.
+/// The heat of one account in one home.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MonthlyUse {
     pub place: Place,
@@ -29,7 +29,7 @@ pub struct MonthlyUse {
     /// Its part of the month.
     pub days: Days,
     pub area: Option<Decimal>,
-    /// `None`: see `problem`.
+    /// The heat for heating; `None` where `problem` tells why it is not known.
     pub heating_kwh: Option<Decimal>,
     pub hot_water_kwh: Option<Decimal>,
     /// They are a share of what the building took.
@@ -39,7 +39,7 @@ pub struct MonthlyUse {
     pub problem: String,
 }
 
-/// `rows` and `households` are of one building.
+/// Calculates the use of each account of one building from its `rows` and `households`.
 pub fn monthly_uses(terms: Terms<'_>, rows: &[Row], households: &Households) -> Vec<MonthlyUse> {
     let rows: Vec<Row> = rows.iter().map(failed_if_held).collect();
     let by_place = by_place(&rows);
@@ -52,7 +52,7 @@ pub fn monthly_uses(terms: Terms<'_>, rows: &[Row], households: &Households) -> 
     by_account.values().filter_map(|slices| monthly_use(slices, &by_place)).collect()
 }
 
-/// One device must not keep its whole building from having figures.
+/// Takes a held device for a failed one. One device must not keep its whole building from having figures.
 fn failed_if_held(row: &Row) -> Row {
     let has_failed = row.status == Status::Held && row.takes_share && row.place().is_home();
     if has_failed { Row { used: None, status: Status::Estimated, ..row.clone() } } else { row.clone() }
@@ -61,7 +61,7 @@ fn failed_if_held(row: &Row) -> Row {
 /// The held meters that `slices` rest on.
 fn held_meters(slices: &[Slice<'_>], by_place: &BTreeMap<Place, Vec<&Row>>) -> Option<String> {
     let is_used = |row: &&Row| slices.iter().any(|it| it.meters.contains(&row.meter_id) && it.days.meets(row.days));
-    let held = by_place.values().flatten().copied().filter(|row| row.has_remark("held")).filter(is_used);
+    let held = by_place.values().flatten().copied().filter(|row| row.is_marked_held()).filter(is_used);
     Some(names(held)).filter(|names| !names.is_empty())
 }
 
@@ -75,12 +75,8 @@ fn problem(slice: &Slice<'_>, held_meters: Option<&str>) -> Option<Message> {
     slice.problems.first().cloned().or(held).or_else(|| (!is_told).then(|| coded!(remark::HeatUnmetered)))
 }
 
-/// The remark that says why a row covers only a part of its days.
-fn partial(row: &Row) -> Option<&Message> {
-    row.remarks.iter().find(|remark| ["first-read", "last-read"].contains(&remark.code.as_str()))
-}
-
-/// A statement charges what was counted, but a few days must not pass for the month. `rows` are of one place.
+/// Returns why the meters of a place cover too little of the month. A statement charges what was counted, but a few days must not pass for
+/// the month. `rows` are of one place.
 fn unmetered(slices: &[Slice<'_>], rows: &[&Row]) -> Option<Message> {
     let is_used = |row: &&Row| slices.iter().any(|it| it.meters.contains(&row.meter_id) && it.days.meets(row.days));
     let rows = || rows.iter().copied().filter(|row| row.counter == Counter::Energy).filter(is_used);
@@ -88,7 +84,7 @@ fn unmetered(slices: &[Slice<'_>], rows: &[&Row]) -> Option<Message> {
     let read = || rows().filter(|row| row.begin.is_some());
     let metered = read().map(|row| row.end_at).max()?.saturating_sub(read().map(|row| row.begin_at).min()?);
     let is_short = (metered as i64) < (i64::from(days.count()) - UNMETERED_DAYS_MAX) * DAY_MS;
-    rows().find_map(partial).filter(|_| is_short).cloned()
+    rows().find_map(Row::partial_remark).filter(|_| is_short).cloned()
 }
 
 fn monthly_use(slices: &[Slice<'_>], by_place: &BTreeMap<Place, Vec<&Row>>) -> Option<MonthlyUse> {
@@ -99,7 +95,7 @@ fn monthly_use(slices: &[Slice<'_>], by_place: &BTreeMap<Place, Vec<&Row>>) -> O
     let estimated = held.map(|meters| coded!(remark::MetersEstimated { meters }));
     let heat: Decimal = slices.iter().map(|slice| slice.kwh(Counter::Energy)).sum();
     let hot_water = slices.iter().filter_map(|slice| slice.hot_water_kwh).reduce(|sum, kwh| sum + kwh);
-    let is_partial = |row: &&Row| partial(row).is_some();
+    let is_partial = |row: &&Row| row.partial_remark().is_some();
     let has_main = |slice: &Slice<'_>| slice.sharing.as_ref().is_some_and(|sharing| !sharing.heat_kwh.is_empty());
     Some(MonthlyUse {
         place: first.place.clone(),

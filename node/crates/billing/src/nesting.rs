@@ -16,9 +16,9 @@ const SLACK_MILLILITRES: i64 = 1_000_000;
 /// What the meters of one place counted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(crate) struct Metered {
-    /// J or mL.
+    /// The amount, J or mL.
     pub amount: i64,
-    /// One of them was not there all the time.
+    /// Whether one of them was not there all the time.
     is_partial: bool,
 }
 
@@ -45,7 +45,7 @@ pub(crate) struct Nested {
 impl Metered {
     pub fn add(&mut self, row: &Row) {
         self.amount = self.amount.saturating_add(row.used.unwrap_or(0));
-        self.is_partial |= row.used.is_none() || row.removed || row.has_remark("first-read");
+        self.is_partial |= row.used.is_none() || row.removed || row.is_first_read();
     }
 
     pub fn role(self, below: i64, counter: Counter) -> Role {
@@ -60,7 +60,7 @@ impl Metered {
     }
 }
 
-/// A meter without any place is the main meter of nothing.
+/// Decides for each place whether its meters count in the total. A meter without any place is the main meter of nothing.
 pub(crate) fn nest<'a>(places: &BTreeMap<&'a Place, Metered>, counter: Counter) -> BTreeMap<&'a Place, Nested> {
     let outer = |place: &Place| {
         let mut above = place.lineage().skip(1).filter(|above| above.depth() > 0);

@@ -11,13 +11,13 @@ use sha2::{Digest as _, Sha256};
 use crate::input;
 
 pub type Labels = BTreeMap<String, String>;
-/// Stored in the database: how it is made never changes.
+/// The key of a place. It is stored in the database, so how it is made never changes.
 pub type PlaceKey = [u8; 16];
 
 /// The numbers of levels down to a building and to a unit.
 pub const BUILDING: usize = protocol::labels::BUILDING_LABELS.len();
 pub(crate) const UNIT: usize = 5;
-/// Bytes of a path that decide its order.
+/// The bytes of a path that decide its order.
 const SORTED_BYTES: usize = 160;
 
 /// The values of the labels [`PLACES`]; empty where there is none.
@@ -49,7 +49,7 @@ impl Place {
         }
     }
 
-    /// A selector by labels of places. An empty one selects all.
+    /// Parses a selector by labels of places. An empty one selects all.
     pub(crate) fn selector(text: &str) -> Result<Selector, Message> {
         let selector: Selector = if text.is_empty() { Selector::from_iter([]) } else { text.parse()? };
         selector.names().try_for_each(Self::check_label)?;
@@ -68,7 +68,7 @@ impl Place {
         self.levels().find(|(level, _)| *level == name).map(|(_, value)| value)
     }
 
-    /// Those that it has, from the top.
+    /// Returns the levels that it has, from the top.
     pub fn levels(&self) -> impl Iterator<Item = (&'static str, &str)> {
         PLACES.into_iter().zip(self.0.iter().map(String::as_str)).filter(|(_, value)| !value.is_empty())
     }
@@ -89,7 +89,7 @@ impl Place {
         self.label("building").is_some()
     }
 
-    /// It selects at least all that is in its building.
+    /// Returns a selector for at least all that is in its building.
     pub fn building_selector(&self) -> Selector {
         self.top(BUILDING).labels().into_iter().collect()
     }
@@ -103,7 +103,7 @@ impl Place {
         selector.selects_by(|name| self.label(name))
     }
 
-    /// Its first `levels` levels.
+    /// Returns its first `levels` levels.
     pub fn top(&self, levels: usize) -> Self {
         let mut top = self.clone();
         top.0.iter_mut().skip(levels).for_each(String::clear);
@@ -131,12 +131,12 @@ impl Place {
         (1..BUILDING).contains(&self.depth())
     }
 
-    /// Itself, and every place above it.
+    /// Returns itself, and every place above it.
     pub fn lineage(&self) -> impl Iterator<Item = Self> + use<> {
         std::iter::successors(Some(self.clone()), Self::parent)
     }
 
-    /// A shorter [`Self::key`], which is stored too.
+    /// Returns a shorter [`Self::key`], which is stored too.
     pub fn id(&self) -> u64 {
         content_id(self.0.iter().map(String::as_str))
     }
@@ -150,7 +150,7 @@ impl Place {
         digest(self.0.iter().map(String::as_str))
     }
 
-    /// Of the statement of an account.
+    /// Returns the key of the statement of an account.
     pub fn statement_key(&self, account: &str) -> String {
         let digest = digest(self.0.iter().map(String::as_str).chain([account]));
         digest.iter().take(8).map(|byte| format!("{byte:02x}")).collect()
@@ -181,7 +181,7 @@ pub fn push_sort_key(key: &mut Vec<u8>, name: &str) {
     }
 }
 
-/// An id for what these texts describe. Stored in the database: how it is made never changes.
+/// Returns an id for what these texts describe. Stored in the database: how it is made never changes.
 pub fn content_id<'a>(texts: impl IntoIterator<Item = &'a str>) -> u64 {
     // 63 bits: MariaDB uses no index for a list of numbers of which only some fit a signed BIGINT.
     u64::from_be_bytes(*digest(texts.into_iter()).first_chunk().expect("a key has 16 bytes")) >> 1

@@ -12,18 +12,18 @@ use crate::days::Days;
 use crate::households::Household;
 use crate::item::Item;
 use crate::price_list::{Band, Basis, ListedCharge};
-use crate::statement::Charge;
+use crate::statement::{AREA_UNIT, Charge};
 use crate::tariffs::{Tariff, money};
 use crate::units::{Counter, rounded};
 
 const PERIODS_DECIMALS: u32 = 6;
 
-/// Days within one season of a tariff, on which a customer has one area.
+/// The days within one season of a tariff, on which a customer has one area.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Portion<'a> {
     pub days: Days,
     pub area: Option<Decimal>,
-    /// J or mL, by register.
+    /// What was counted, by register: J or mL.
     pub counted: &'a BTreeMap<Counter, Decimal>,
 }
 
@@ -48,10 +48,10 @@ impl ListedCharge {
         }
     }
 
-    /// Without a quantity or an amount.
+    /// Returns its line for `days`, without a quantity or an amount.
     pub(crate) fn line(&self, tariff: &Tariff, days: Days) -> Charge {
         let unit = match self.basis {
-            Basis::Area => "m2",
+            Basis::Area => AREA_UNIT,
             Basis::Capacity(_) => "kW",
             Basis::FlowCapacity => "m3/h",
             _ => self.metered_unit().map_or("", |unit| unit.name()),
@@ -60,7 +60,7 @@ impl ListedCharge {
     }
 }
 
-/// `line` for `quantity` in each month, year or term of its days.
+/// Prices `line` for `quantity` in each month, year or term of its days.
 pub(crate) fn by_time(line: Charge, cycle: Cycle, band: Band, quantity: Decimal, currency: &str) -> Charge {
     let periods = cycle.periods(line.days);
     Charge {
@@ -74,7 +74,7 @@ pub(crate) fn by_time(line: Charge, cycle: Cycle, band: Band, quantity: Decimal,
     }
 }
 
-/// Adjacent parts become one where `join` takes the later into the earlier.
+/// Joins adjacent parts where `join` takes the later into the earlier.
 fn joined<T>(parts: Vec<(Days, T)>, join: impl Fn(&mut T, &T) -> bool) -> Vec<(Days, T)> {
     let mut all: Vec<(Days, T)> = Vec::new();
     for (days, value) in parts {
@@ -87,7 +87,8 @@ fn joined<T>(parts: Vec<(Days, T)>, join: impl Fn(&mut T, &T) -> bool) -> Vec<(D
 }
 
 impl Pricing<'_> {
-    /// `portions` are in the order of time. A plain price has a line for each, and a named charge as few as it can.
+    /// Returns the lines for `portions`, which are in the order of time. A plain price has a line for each, and a named charge as few as it
+    /// can.
     pub fn lines(self, portions: &[Portion<'_>], problems: &mut Vec<Message>) -> Vec<Charge> {
         let charges = self.tariff.charges.iter().filter(|charge| !charge.is_by_term());
         let (plain, named): (Vec<_>, Vec<_>) = charges.partition(|charge| charge.name.is_empty());

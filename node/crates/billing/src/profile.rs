@@ -3,7 +3,7 @@
 use jiff::civil::Date;
 use rust_decimal::Decimal;
 
-use crate::facts::{DISTRICT_HEAT, HEATED_BY};
+use crate::facts::{CO2_KG_PER_KWH, CO2_PRICE, DISTRICT_HEAT, HEATED_BY};
 use crate::households::{Household, Households};
 use crate::place::{BUILDING, Place};
 use crate::tariffs::Tariff;
@@ -37,8 +37,8 @@ impl<'a> Profile<'a> {
 
     /// The kg of so many kWh, and their cost before tax, by the factor and the price that are given.
     pub fn co2_of(self, kwh: Decimal) -> Option<[Decimal; 2]> {
-        let kg = kwh * self.number("co2_kg_per_kwh")?;
-        Some([kg, kg * self.number("co2_price")? / Decimal::ONE_THOUSAND])
+        let kg = kwh * self.number(CO2_KG_PER_KWH)?;
+        Some([kg, kg * self.number(CO2_PRICE)? / Decimal::ONE_THOUSAND])
     }
 
     pub fn with_tax(self, net: Decimal) -> Decimal {

@@ -14,18 +14,19 @@ use crate::slice::{CHARGED, Slice, Terms};
 use crate::tariffs::{Allocation, Tariff};
 use crate::units::{Counter, Unit};
 
-/// With the value yes, it says that a meter is one of several main meters.
+/// The label that says, with the value yes, that a meter is one of several main meters.
 const MAIN_LABEL: &str = "main";
-/// Two meters of which one took the other's place may both have been read for so long, ms, but for half of a run at most.
+const MAIN_VALUE: &str = "yes";
+/// How long a meter and its successor may both have been read, ms; but for half of a run at most.
 const HANDOVER: u64 = 2 * DAY;
 const DAY: u64 = 86_400_000;
-/// A main meter that is shared may have so many times the homes' heat, and so many kWh more.
+/// The limit of a main meter that is shared: so many times the homes' heat, and so many kWh more.
 const LOSSES_FACTOR: i64 = 3;
 const LOSSES_KWH: i64 = 2_000;
-/// Meters that a text names.
+/// The most meters that a text names.
 const NAMED: usize = 5;
 
-/// Of the places that have this register. What is below a network is in other buildings.
+/// Returns how the meters of each place with this register stand to those below it. What is below a network is in other buildings.
 pub(crate) fn nested<'a>(
     terms: Terms<'_>,
     slices: &[Slice<'a>],
@@ -57,7 +58,7 @@ fn are_rivals(terms: Terms<'_>, rows: &[&Row]) -> bool {
         (0, _) | (_, 0) => one.days.meets(other.days),
         _ => one.end_at.min(other.end_at) > one.begin_at.max(other.begin_at) + handover,
     };
-    let is_declared = |row: &Row| row.labels.get(MAIN_LABEL).is_some_and(|value| value == "yes");
+    let is_declared = |row: &Row| row.labels.get(MAIN_LABEL).is_some_and(|value| value == MAIN_VALUE);
     let has_rival = |row: &Row| rows.iter().any(|other| other.meter_id != row.meter_id && together(row, other));
     rows.iter().any(|row| !is_declared(row) && has_rival(row))
 }
@@ -95,7 +96,7 @@ pub(crate) fn check_main_meters(terms: Terms<'_>, slices: &mut [Slice<'_>]) {
 pub(crate) fn check_shared(tariff: &Tariff, counter: Counter, mains: &mut [&mut Slice<'_>], homes: &[&mut Slice<'_>]) {
     let sum = |slices: &[&mut Slice<'_>]| slices.iter().map(|slice| slice.kwh(counter)).sum::<Decimal>().round();
     let (main, homes) = (sum(mains), sum(homes));
-    let is_settled = || mains.iter().flat_map(|main| main.rows_of(counter)).all(|row| row.has_remark("settled"));
+    let is_settled = || mains.iter().flat_map(|main| main.rows_of(counter)).all(|row| row.is_settled());
     let most = homes * Decimal::from(LOSSES_FACTOR) + Decimal::from(LOSSES_KWH);
     if tariff.allocation == Allocation::Meters && !homes.is_zero() && main > most && !is_settled() {
         let meters = names(mains.iter().flat_map(|main| main.rows_of(counter)));
@@ -103,7 +104,7 @@ pub(crate) fn check_shared(tariff: &Tariff, counter: Counter, mains: &mut [&mut 
     }
 }
 
-/// After the main meters are shared.
+/// Adds a problem where heat has no payer, or two. The main meters have to be shared before.
 pub(crate) fn check_payers(terms: Terms<'_>, slices: &mut [Slice<'_>]) {
     let outer: Vec<&Slice<'_>> = slices.iter().filter(|slice| !slice.place.is_home()).collect();
     let judged = |slice: &Slice<'_>| {
@@ -142,7 +143,7 @@ fn twice(slice: &Slice<'_>, all: &[Slice<'_>]) -> Option<Message> {
     (amount > Decimal::ZERO).then(|| coded!(remark::HeatBilledTwice { amount }))
 }
 
-/// A plant without any tariff has no payers.
+/// Returns a problem if nobody pays for the meters of `slice`. A plant without any tariff has no payers.
 fn unpaid(terms: Terms<'_>, slice: &Slice<'_>, all: &[Slice<'_>]) -> Option<Message> {
     if slice.is_entered || terms.tariffs.0.is_empty() || slice.joules.values().all(Decimal::is_zero) {
         return None;

@@ -10,7 +10,12 @@ use crate::place::{BUILDING, Labels, Place};
 use crate::temperatures::Temperatures;
 use crate::units::{Counter, Unit};
 
-/// Values are J or mL, and moments Unix ms; `admin.proto` describes each field.
+/// The verdict on a reading that counts.
+pub const READING_USED: &str = "used";
+/// The basis of a range that the meter's own volume gives.
+pub const EXPECTED_BY_WATER: &str = "water";
+
+/// What one register of one device counted in some days. Values are J or mL, and moments Unix ms; `admin.proto` describes each field.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Row {
     pub meter_id: u64,
@@ -35,7 +40,7 @@ pub struct Row {
     pub expected: Option<(i64, i64, String)>,
     pub register_unit: Option<Unit>,
     pub takes_share: bool,
-    /// Of a heat meter's volume, where a tariff charges by them.
+    /// The mean temperatures of a heat meter's volume, where a tariff charges by them.
     pub temperatures: Option<Temperatures>,
 }
 
@@ -43,9 +48,9 @@ pub struct Row {
 #[derive(Debug, Clone, PartialEq)]
 pub struct RunRow {
     pub row: Row,
-    /// Evidence: nothing is calculated from it.
+    /// The readings, as evidence: nothing is calculated from them.
     pub readings: Vec<api::BillReading>,
-    /// In a correction: whether the corrected run had another amount or no such row, and that amount.
+    /// Whether the corrected run had another amount or no such row, and that amount.
     pub changed: bool,
     pub previous_used: Option<i64>,
 }
@@ -53,10 +58,9 @@ pub struct RunRow {
 impl RunRow {
     /// What the register showed last before it broke off, and first after that. `None` unless it did so once.
     pub fn register_break(&self) -> Option<[i64; 2]> {
-        let breaks = ["unit-changed", "register-jumped", "register-reset", "rolled-over"];
-        let Row { begin_at, end_at, remarks, .. } = &self.row;
-        let is_once = remarks.iter().filter(|remark| breaks.contains(&remark.code.as_str())).count() == 1;
-        let is_within = |it: &&api::BillReading| it.verdict == "used" && (*begin_at..=*end_at).contains(&it.at);
+        let Row { begin_at, end_at, .. } = &self.row;
+        let is_once = self.row.break_count() == 1;
+        let is_within = |it: &&api::BillReading| it.verdict == READING_USED && (*begin_at..=*end_at).contains(&it.at);
         let readings = self.readings.iter().filter(|_| is_once).filter(is_within);
         // A fall, or else the steepest rise.
         let steepness = |(one, next): &(&api::BillReading, &api::BillReading)| {
@@ -96,9 +100,5 @@ impl Row {
             name.clone_into(unit);
         }
         place
-    }
-
-    pub fn has_remark(&self, code: &str) -> bool {
-        self.remarks.iter().any(|remark| remark.code == code)
     }
 }

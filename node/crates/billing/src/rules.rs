@@ -26,7 +26,7 @@ const NAMES: [&str; 11] = [
     "hot_water_kwh_per_m2",
     "hot_water_divisor",
 ];
-/// A tariff has these only if it or its preset names them, since a node of feature level 6 refuses them.
+/// The rules that a tariff has only if it or its preset names them, since a node of feature level 6 refuses them.
 const NEW_NAMES: [&str; 8] = [
     "use_percent_min",
     "group_use_percent",
@@ -37,9 +37,9 @@ const NEW_NAMES: [&str; 8] = [
     "co2_other_percent",
     "co2_restricted_percents",
 ];
-/// It has the properties of fuels, and the weights of months, for a tariff that lacks them.
+/// The preset that has the properties of fuels, and the weights of months, for a tariff that lacks them.
 const USUAL_PRESET: &str = "germany-2023";
-/// In place of a percentage: what the tariff charges for heat goes by use.
+/// The word in place of a percentage by which the tariff's charge for heat goes by use.
 const HEAT_PRICE: &str = "heat-price";
 /// What can measure the heating of a home.
 pub(crate) const HEATING_DEVICES: [(&str, Counter); 3] =
@@ -49,13 +49,13 @@ const NUMBER_MAX: u64 = 10_000;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Rules {
-    /// `None`: the charge for heat goes by use, and the rest by area.
+    /// The share of heating that goes by use. With `None`, that is the charge for heat.
     pub heating_use_percent: Option<Decimal>,
-    /// `None`: whatever the homes have.
+    /// The register by which heating is shared; `None` for whatever the homes have.
     pub heating_by: Option<Counter>,
-    /// `None`: the building makes none.
+    /// The rules for hot water; `None` if the building makes none.
     pub hot_water: Option<HotWater>,
-    /// With more of the area estimated, a part goes by area alone.
+    /// The share of the area that may be estimated. With more, a part goes by area alone.
     pub estimated_area_percent: Option<Decimal>,
     /// The weight of each month. `None`: all days weigh the same.
     degree_days: Option<[Decimal; 12]>,
@@ -63,16 +63,16 @@ pub(crate) struct Rules {
     pub reading_days: i32,
     /// A lower percentage by use is a doubt.
     pub use_percent_min: Option<Decimal>,
-    /// `None`: homes with different devices are not shared as groups.
+    /// The share that is divided among groups by their heat; `None` if homes with different devices are not shared as groups.
     pub group_use_percent: Option<Decimal>,
-    /// By what heats a building.
+    /// The conversion of hot water's heat, by what heats a building.
     hot_water_by_source: BTreeMap<String, Conversion>,
-    /// By what heats a building, and the unit of its fuel.
+    /// The usual calorific values, by what heats a building, and the unit of its fuel.
     fuel_kwh: BTreeMap<[String; 2], Decimal>,
     pub co2: Option<Co2Rule>,
 }
 
-/// From the heat of hot water to what is bought for it.
+/// The factor from the heat of hot water to what is bought for it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Conversion {
     Times(Decimal),
@@ -81,11 +81,11 @@ pub(crate) enum Conversion {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Co2Rule {
-    /// For periods that begin on this day or later.
+    /// The first day on which a period may begin for the rule to apply.
     pub from: Date,
     /// The landlord's percentage from so many kg per m2 and year on.
     pub steps: BTreeMap<Decimal, Decimal>,
-    /// Of a building that is not mainly for living.
+    /// The landlord's percentage of a building that is not mainly for living.
     pub other_percent: Decimal,
     /// What is left of the landlord's percentage with one restriction, and with two.
     pub restricted_percents: Vec<Decimal>,
@@ -94,24 +94,24 @@ pub(crate) struct Co2Rule {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct HotWater {
     pub use_percent: Decimal,
-    /// By which the water is warmed.
+    /// The degrees by which the water is warmed.
     pub kelvin: Decimal,
     pub kwh_per_m3_kelvin: Decimal,
-    /// In a year.
+    /// The heat for each m2 in a year.
     pub kwh_per_m2: Decimal,
     pub divisor: Decimal,
 }
 
 #[derive(Debug, Clone, Default, Deserialize)]
 pub struct Preset {
-    /// Empty: it shares no costs.
+    /// Its rules; empty if it shares no costs.
     #[serde(flatten)]
     pub rules: HashMap<String, String>,
     #[serde(default)]
     pub information: BTreeMap<String, String>,
 }
 
-/// By name.
+/// Returns the presets by name.
 pub fn presets() -> &'static BTreeMap<String, Preset> {
     static PRESETS: LazyLock<BTreeMap<String, Preset>> =
         LazyLock::new(|| toml::from_str(include_str!("presets.toml")).expect("the presets are tested"));
@@ -119,14 +119,14 @@ pub fn presets() -> &'static BTreeMap<String, Preset> {
 }
 
 impl Preset {
-    /// One without anything for an empty name.
+    /// Finds a preset; for an empty name, one without anything.
     pub(crate) fn named(name: &str) -> Result<Self, Message> {
         let names =
             [("", None)].into_iter().chain(presets().iter().map(|(name, preset)| (name.as_str(), Some(preset))));
         Ok(input::choice("preset", name, &Vec::from_iter(names))?.cloned().unwrap_or_default())
     }
 
-    /// Every rule, with its value in `given` or else here. So a later change of the preset changes no stored tariff.
+    /// Returns every rule, with its value in `given` or else here. So a later change of the preset changes no stored tariff.
     pub(crate) fn completed(&self, given: &HashMap<String, String>) -> Result<HashMap<String, String>, Message> {
         let names = [NAMES.as_slice(), &NEW_NAMES].concat();
         if let Some(text) = given.keys().find(|name| !names.contains(&name.as_str())) {
@@ -140,7 +140,7 @@ impl Preset {
     }
 }
 
-/// Of a rule such as `oil l 10, pellets kg 5`. `entry` gets the words of each.
+/// Parses a rule such as `oil l 10, pellets kg 5`. `entry` gets the words of each.
 fn entries<T, C: FromIterator<T>>(rule: &str, text: &str, entry: impl Fn(&[&str]) -> Option<T>) -> Result<C, Message> {
     let parts = text.split(',').filter(|part| !part.trim().is_empty());
     let all: Option<C> = parts.map(|part| entry(&Vec::from_iter(part.split_whitespace()))).collect();
@@ -186,7 +186,7 @@ impl Rules {
         &USUAL
     }
 
-    /// `None`: the heat of hot water counts as it is.
+    /// Returns the factor for the heat of hot water; `None` if that counts as it is.
     pub(crate) fn conversion(&self, heated_by: &str) -> Option<Conversion> {
         let rules = if self.hot_water_by_source.is_empty() { Self::usual() } else { self };
         rules.hot_water_by_source.get(heated_by).copied()

@@ -20,7 +20,7 @@ pub enum RunState {
     Discarded,
 }
 
-/// `billing.proto` describes each field.
+/// A billing run. `billing.proto` describes each field.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Run {
     pub id: u64,
@@ -53,7 +53,7 @@ impl RunState {
 }
 
 impl Run {
-    /// Those of `runs` that are issued, not corrected, and end last before this one begins.
+    /// Returns those of `runs` that are issued, not corrected, and end last before this one begins.
     pub fn earlier<'a>(&self, runs: &'a [Self]) -> Vec<&'a Self> {
         let counts = |run: &&Self| run.state == RunState::Issued && run.corrected_by == 0;
         let before = || runs.iter().filter(counts).filter(|run| run.period.to <= self.period.from);
@@ -61,13 +61,13 @@ impl Run {
         before().filter(|run| Some(run.period.to) == end).collect()
     }
 
-    /// With an area it may have more terms than a request may.
+    /// Returns its selector. With an area it may have more terms than a request may.
     pub fn selector(&self) -> Selector {
         let terms = self.selector.split(',').filter_map(|term| term.split_once('='));
         terms.map(|(name, wanted)| (name.to_owned(), wanted.to_owned())).collect()
     }
 
-    /// Issued, and not corrected.
+    /// Whether it is issued, and not corrected.
     pub fn is_in_force(&self) -> bool {
         self.state == RunState::Issued && self.corrected_by == 0
     }

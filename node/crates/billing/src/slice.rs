@@ -32,13 +32,13 @@ pub struct Terms<'a> {
     pub has_whole_buildings: bool,
     /// The building's statements in the issued runs that [share a term](Tariffs::share_a_term) with this one.
     pub issued: &'a [Statement],
-    /// For a place above the buildings: the sums of the balances below it.
+    /// The sums of the balances below a place that is above the buildings.
     pub below: &'a [Balance],
     /// The building's cost items.
     pub costs: &'a [Cost],
-    /// Those of the building's accounts.
+    /// The advances of the building's accounts.
     pub advances: &'a [Advance],
-    /// Of the places whose capacity is calculated.
+    /// The daily power of the places whose capacity is calculated.
     pub power: &'a [(Place, DailyPower)],
     /// The mean outdoor temperature of each day that has one, m°C.
     pub outdoor: &'a [(Date, i32)],
@@ -47,7 +47,7 @@ pub struct Terms<'a> {
 }
 
 impl<'a> Terms<'a> {
-    /// Without anything of a building.
+    /// Returns the terms without anything of a building.
     pub const fn new(period: Days, tariffs: &'a Tariffs, has_whole_buildings: bool) -> Self {
         Self {
             period,
@@ -76,13 +76,13 @@ pub(crate) struct Slice<'a> {
     pub household: Option<&'a Household>,
     /// Somebody has said who has it on these days, or that it is vacant.
     pub is_entered: bool,
-    /// Of its own meters.
+    /// The rows of its own meters.
     pub rows: Vec<&'a Row>,
     /// What it is billed for, by register; only those that it has.
     pub joules: BTreeMap<Counter, Decimal>,
     /// The part of that heat which is for hot water, where the building's costs are shared.
     pub hot_water_kwh: Option<Decimal>,
-    /// In place of that heat, where a boiler has no main meter: its share of the fuel.
+    /// Its share of the fuel, in place of that heat, where a boiler has no main meter.
     pub fuel_kwh: Option<Decimal>,
     pub status: Status,
     pub meters: BTreeSet<u64>,
@@ -100,7 +100,8 @@ pub(crate) struct Slice<'a> {
 }
 
 impl<'a> Slice<'a> {
-    /// A building is charged as a whole only if it has an account. A vacant home is charged while it has a meter or a share.
+    /// Whether it gets a statement. A building is charged as a whole only if it has an account. A vacant home is charged while it has a
+    /// meter or a share.
     pub fn is_charged(&self) -> bool {
         if self.is_covered {
             false
@@ -120,7 +121,7 @@ impl<'a> Slice<'a> {
         self.rows.iter().copied().filter(move |row| row.counter == counter)
     }
 
-    /// Without any tariff, somebody else prices the statements.
+    /// Whether its tariff has a price for this register. Without any tariff, somebody else prices the statements.
     pub fn is_priced(&self, counter: Counter) -> bool {
         let item = if counter == Counter::Energy { Item::Heat } else { Item::Cooling };
         self.tariff.is_none_or(|tariff| tariff.has(item))

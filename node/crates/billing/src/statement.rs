@@ -3,18 +3,22 @@
 use std::collections::BTreeSet;
 
 use protocol::api::admin as api;
-use protocol::codes::Message;
+use protocol::codes::{Message, remark};
 use rust_decimal::Decimal;
 use vee::Status;
 
+use crate::costs::CostPart;
 use crate::days::Days;
 use crate::item::Item;
 use crate::place::Place;
 use crate::row::Row;
-use crate::tariffs::{TaxRate, money};
+use crate::tariffs::{Allocation, TaxRate, money};
 use crate::units::Counter;
 
-/// Rounded to the smallest unit of its currency.
+/// The unit of a charge by floor area.
+pub(crate) const AREA_UNIT: &str = "m2";
+
+/// An amount, rounded to the smallest unit of its currency.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Money {
     pub amount: Decimal,
@@ -28,22 +32,22 @@ pub struct Statement {
     pub account: String,
     pub name: String,
     pub period: Days,
-    /// Those of `period` on which the account had the home. 0: it only takes back a statement of the corrected run.
+    /// The days of `period` on which the account had the home. 0: it only takes back a statement of the corrected run.
     pub days: u32,
     pub area: Option<Decimal>,
     pub heat_kwh: Decimal,
     pub cooling_kwh: Decimal,
     pub status: Status,
     pub charges: Vec<Charge>,
-    /// `None` without a tariff.
+    /// The sum of its charges; `None` without a tariff.
     pub amount: Option<Money>,
     pub problems: Vec<Message>,
     pub meter_ids: BTreeSet<u64>,
     pub shares: Vec<Share>,
-    /// Evidence: nothing is calculated from it.
+    /// How the building's costs were divided.
     pub sharing: Option<api::CostSharing>,
     pub correction: Option<Correction>,
-    /// Empty until its run numbers it.
+    /// Its number; empty until its run numbers it.
     pub number: String,
     pub taxes: Vec<Tax>,
     pub advances: Option<Decimal>,
@@ -51,7 +55,7 @@ pub struct Statement {
     pub late_advances: Option<Decimal>,
     pub doubts: Vec<Message>,
     pub first_billed_meters: Vec<String>,
-    /// Evidence: nothing is calculated from it.
+    /// What it shows beside its charges.
     pub information: Option<Box<api::StatementInformation>>,
 }
 
@@ -85,7 +89,7 @@ pub struct Charge {
     /// So many months, years or terms, and which of these.
     pub periods: Option<(Decimal, String)>,
     pub amount: Decimal,
-    /// Of shared costs: the amount and the quantity of all homes.
+    /// The amount and the quantity of all homes, for shared costs.
     pub pool: Option<(Decimal, Decimal)>,
     pub remarks: Vec<Message>,
     pub name: String,
@@ -107,7 +111,7 @@ pub struct Share {
     pub share_kwh: Decimal,
 }
 
-/// kWh: metered = billed + losses + vacant + not billed.
+/// The balance of a building in kWh: metered = billed + losses + vacant + not billed.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Balance {
     pub place: Place,
@@ -127,7 +131,7 @@ impl Money {
 }
 
 impl Charge {
-    /// Of nothing.
+    /// Returns a charge without a quantity or an amount.
     pub(crate) fn new(item: Item, tariff: &str, days: Days) -> Self {
         Self {
             item,
@@ -147,6 +151,20 @@ impl Charge {
             peak_days: Vec::new(),
             term: None,
         }
+    }
+
+    pub(crate) fn is_by_area(&self) -> bool {
+        self.unit == AREA_UNIT
+    }
+
+    pub(crate) fn has_peak_from_few_days(&self) -> bool {
+        self.remarks.iter().any(|it| it.code == remark::PeakFromFewDays::CODE)
+    }
+}
+
+impl Share {
+    pub(crate) fn is_by_area(&self) -> bool {
+        self.by == Allocation::Area.name()
     }
 }
 
@@ -199,13 +217,22 @@ impl Item {
         }
     }
 
+    /// Returns the part of a building's costs that it is a share of.
+    pub(crate) const fn cost_part(self) -> Option<CostPart> {
+        match self {
+            Self::HeatingUse | Self::HeatingArea => Some(CostPart::Heating),
+            Self::HotWaterUse | Self::HotWaterArea => Some(CostPart::HotWater),
+            _ => None,
+        }
+    }
+
     pub(crate) const fn is_difference(self) -> bool {
         matches!(self, Self::HeatDifference | Self::CoolingDifference | Self::WaterDifference)
     }
 }
 
 impl Statement {
-    /// With taxes.
+    /// Returns its amount with taxes.
     pub fn total(&self) -> Option<Decimal> {
         let Money { amount, currency } = self.amount.as_ref()?;
         let added: Decimal = self.taxes.iter().filter(|tax| !tax.rate.is_included).map(|tax| tax.tax).sum();
@@ -217,7 +244,8 @@ impl Statement {
         Some(money(self.total()? - self.advances.unwrap_or_default(), &self.amount.as_ref()?.currency))
     }
 
-    /// kWh, and the part of them that is a share of its building's hot water. Where a boiler has no main meter, they are of fuel.
+    /// Returns its kWh, and the part of them that is a share of its building's hot water. Where a boiler has no main meter, they are of
+    /// fuel.
     pub fn heat_with_hot_water(&self) -> (Decimal, Option<Decimal>) {
         let number = |text: &str| text.parse::<Decimal>().ok();
         let of_information = |it: &api::StatementInformation| number(&it.heating_kwh).zip(number(&it.hot_water_kwh));
@@ -238,7 +266,7 @@ impl Statement {
         if self.number.is_empty() { format!("{run}-{}", self.key) } else { self.number.clone() }
     }
 
-    /// For `row` of one of its meters.
+    /// Whether it was calculated from `row`, which is of one of its meters.
     pub fn rests_on(&self, row: &Row) -> bool {
         let (place, is_shared) =
             (row.place(), |share: &Share| share.counter == row.counter && share.days.meets(row.days));

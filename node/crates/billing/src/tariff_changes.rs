@@ -18,7 +18,7 @@ impl Tariffs {
     }
 }
 
-/// `given`, with the values of `followed` where it has none. An end that has passed is not kept.
+/// Returns `given`, with the values of `followed` where it has none. An end that has passed is not kept.
 pub fn with_rest_of(given: api::Tariff, followed: &api::Tariff) -> api::Tariff {
     let or = |given: String, kept: &String| if given.is_empty() { kept.clone() } else { given };
     let kept_rules = if given.preset.is_empty() { followed.rules.clone() } else { HashMap::new() };
@@ -44,7 +44,7 @@ pub fn with_rest_of(given: api::Tariff, followed: &api::Tariff) -> api::Tariff {
     }
 }
 
-/// By the names of the command line's options, without those that it does not have.
+/// Returns the values of `tariff` by the names of the command line's options, without those that it does not have.
 fn values(tariff: &api::Tariff) -> BTreeMap<String, &str> {
     let fields = [
         ("for", &tariff.selector),
@@ -76,7 +76,7 @@ pub fn tariff_changes(followed: &api::Tariff, new: &api::Tariff) -> Vec<api::Tar
     names.into_iter().filter_map(change).chain(charge_changes(followed, new)).collect()
 }
 
-/// By charge and key. A charge that only one of them has is one change.
+/// Lists what differs in the price lists, by charge and key. A charge that only one of them has is one change.
 fn charge_changes(followed: &api::Tariff, new: &api::Tariff) -> Vec<api::TariffChange> {
     let charges = |tariff: &api::Tariff| {
         let mut tables: BTreeMap<String, Vec<toml::Table>> = toml::from_str(&tariff.price_list).unwrap_or_default();

@@ -31,25 +31,35 @@ pub(crate) enum Allocation {
     Meters,
     Area,
 }
-const ALLOCATIONS: [(&str, Allocation); 3] =
-    [("", Allocation::None), ("meters", Allocation::Meters), ("area", Allocation::Area)];
+
+impl Allocation {
+    const ALL: [Self; 3] = [Self::None, Self::Meters, Self::Area];
+
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::None => "",
+            Self::Meters => "meters",
+            Self::Area => "area",
+        }
+    }
+}
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct Tariff {
-    /// As it is stored and shown.
+    /// The tariff as it is stored and shown.
     pub message: api::Tariff,
     pub days: Days,
     pub selector: Selector,
-    /// Of its plain prices and its cap.
+    /// The cycle of its plain prices and its cap.
     pub(crate) cycle: Cycle,
     /// Its plain prices, and then those of its price list.
     pub(crate) charges: Vec<ListedCharge>,
-    /// With that of its preset.
+    /// Its information, with that of its preset.
     pub(crate) information: BTreeMap<String, String>,
     pub(crate) cap: Option<Decimal>,
     pub(crate) unit: Unit,
     pub(crate) allocation: Allocation,
-    /// If it shares the costs of whole buildings.
+    /// Its rules, if it shares the costs of whole buildings.
     pub(crate) rules: Option<Rules>,
     pub tax: Option<TaxRate>,
 }
@@ -96,7 +106,7 @@ impl Tariff {
             charges: plain.chain(named_charges(price_list, cycle)?).collect(),
             information: information.into_iter().filter(|(_, value)| !value.is_empty()).collect(),
             cap: price("cap", &given.cap)?,
-            allocation: input::choice("allocation", &given.allocation, &ALLOCATIONS)?,
+            allocation: input::choice("allocation", &given.allocation, &Allocation::ALL.map(|it| (it.name(), it)))?,
             rules: rules.as_ref().map(Rules::parse).transpose()?,
             tax: tax_rate(given)?,
             message: api::Tariff {
@@ -137,7 +147,7 @@ impl Tariff {
         if is_percent && !is_known { Err(coded!(error::PercentOfNothing { charge: charge.name })) } else { Ok(()) }
     }
 
-    /// Those with these `names`, or all of them without any.
+    /// Returns its charges for heat with these `names`, or all of them without any.
     pub(crate) fn heat_charges<'a>(&'a self, names: &'a [String]) -> impl Iterator<Item = &'a ListedCharge> {
         let is_named = |charge: &&ListedCharge| names.is_empty() || names.contains(&charge.name);
         self.charges.iter().filter(|charge| charge.item() == Item::Heat).filter(is_named)
@@ -175,7 +185,7 @@ impl Tariff {
             || has_new_rules
     }
 
-    /// Equal on two days unless rows are cut between them.
+    /// Returns the seasons of its charges on `day`. They are equal on two days unless rows are cut between them.
     pub(crate) fn season(&self, day: Date) -> Vec<Option<Days>> {
         self.charges.iter().filter(|charge| charge.has_seasons()).map(|charge| charge.season(day)).collect()
     }
@@ -219,7 +229,7 @@ fn tax_rate(given: &api::Tariff) -> Result<Option<TaxRate>, Message> {
     }
 }
 
-/// `None` for a tariff that does not share costs.
+/// Returns all rules of a tariff; `None` if it does not share costs.
 fn sharing_rules(given: &api::Tariff, preset: &Preset) -> Result<Option<HashMap<String, String>>, Message> {
     if preset.rules.is_empty() && given.rules.is_empty() {
         return Ok(None);
@@ -231,7 +241,7 @@ fn sharing_rules(given: &api::Tariff, preset: &Preset) -> Result<Option<HashMap<
     preset.completed(&given.rules).map(Some)
 }
 
-/// Rounded to the smallest unit of `currency`, with all its decimals.
+/// Rounds `amount` to the smallest unit of `currency`, and gives it all its decimals.
 pub fn money(amount: Decimal, currency: &str) -> Decimal {
     let is_among = |list: &str| list.split(' ').any(|other| other == currency);
     let decimals = if is_among(WITHOUT_DECIMALS) { 0 } else { 2 + u32::from(is_among(WITH_THREE_DECIMALS)) };
@@ -240,12 +250,12 @@ pub fn money(amount: Decimal, currency: &str) -> Decimal {
     money
 }
 
-/// As a person has typed it.
+/// Parses an amount as a person has typed it.
 pub(crate) fn parse_money(text: &str, currency: &str) -> Result<Decimal, Message> {
     Ok(money(input::signed(text, money(Decimal::ZERO, currency).scale())?, currency))
 }
 
-/// In the order in which they were set.
+/// The tariffs, in the order in which they were set.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Tariffs(pub Vec<Tariff>);
 
@@ -296,7 +306,7 @@ impl Tariffs {
         !period.meets(other) && self.0.iter().any(joins)
     }
 
-    /// Those in force at the beginning of `period`, as if they had been in force in `earlier` too.
+    /// Returns the tariffs in force at the beginning of `period`, as if they had been in force in `earlier` too.
     pub fn reaching_back(&self, period: Days, earlier: Days) -> Self {
         let in_force = self.0.iter().filter(|tariff| tariff.days.contains(period.from));
         Self(in_force.map(|tariff| Tariff { days: earlier, ..tariff.clone() }).collect())
@@ -312,8 +322,8 @@ impl Tariffs {
         self.0.iter().flat_map(|tariff| [tariff.days.from, tariff.days.to])
     }
 
-    /// `period`, cut where something changes that the charges of a place depend on: its account, its area, its tariff and season, or
-    /// the one by which its building's meter is shared. Consumption is calculated for each of these parts.
+    /// Returns `period`, cut where something changes that the charges of a place depend on: its account, its area, its tariff and season,
+    /// or the one by which its building's meter is shared. Consumption is calculated for each of these parts.
     pub fn slices(&self, period: Days, place: &Place, household: Option<&Household>) -> Vec<Days> {
         let dates = || {
             self.cuts(period)

@@ -9,7 +9,7 @@ use crate::place::Place;
 use crate::statement::{Charge, Tax};
 use crate::tariffs::{Tariffs, TaxRate, money};
 
-/// One for each rate, rounded once.
+/// Returns the tax for each rate, rounded once.
 pub(crate) fn taxes(tariffs: &Tariffs, place: &Place, charges: &[Charge], currency: &str) -> Vec<Tax> {
     if tariffs.0.iter().all(|tariff| tariff.tax.is_none()) {
         return Vec::new();
@@ -31,7 +31,8 @@ pub(crate) fn taxes(tariffs: &Tariffs, place: &Place, charges: &[Charge], curren
     sums.into_iter().map(tax).collect()
 }
 
-/// Only a share of a building's costs can have several rates. It is divided as it is between two users.
+/// Divides `charge` among the tax rates of its days. Only a share of a building's costs can have several rates. It is divided as it is
+/// between two users.
 fn by_rate(tariffs: &Tariffs, place: &Place, charge: &Charge, currency: &str) -> Vec<(TaxRate, Days, Decimal)> {
     let parts = charge.days.split(tariffs.dates(), |day| tariffs.on(place, day)?.tax);
     let rules = tariffs.on(place, charge.days.from).and_then(|tariff| tariff.rules.as_ref());

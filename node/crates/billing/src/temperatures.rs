@@ -7,22 +7,22 @@ use crate::price_list::TemperatureRule;
 use crate::tariffs::Tariff;
 use crate::units::{Unit, rounded};
 
-/// A mean needs so much of the volume behind it, per cent.
+/// The share of the volume that a mean needs behind it, per cent.
 pub const COVERAGE_MIN_PERCENT: i64 = 80;
 /// The temperatures of two readings stand for the water between them if they are at most so far apart, ms.
 const SAMPLE_GAP_MAX: u64 = 2 * 3_600_000 + 600_000;
 const CELSIUS_MAX: i64 = 200;
 const SUM_DECIMALS: u32 = 6;
 
-/// From the best to the worst.
+/// The sources of temperatures, from the best to the worst.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum TemperatureBasis {
     /// They sum volume times temperature, in L·°C.
     #[default]
     Registers,
-    /// Each is the mean since the sample before, in m°C.
+    /// Means since the sample before, in m°C.
     Imported,
-    /// Each is that of its moment, in m°C.
+    /// Temperatures of the sample's moment, in m°C.
     Readings,
 }
 
@@ -46,11 +46,11 @@ impl TemperatureSeries {
 /// What a meter showed at one moment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct WaterSample {
-    /// Unix ms
+    /// The moment, Unix ms.
     pub at: u64,
-    /// mL
+    /// The volume register, mL.
     pub volume: i64,
-    /// As the basis of its series says.
+    /// The supply and the return, as the basis of its series says.
     pub supply: Option<i64>,
     pub back: Option<i64>,
 }
@@ -81,7 +81,7 @@ impl TemperatureBasis {
         }
     }
 
-    /// m3·°C of the `m3` between two values that are `gap` ms apart.
+    /// Returns the m3·°C of the `m3` between two values that are `gap` ms apart.
     fn sum(self, before: Option<i64>, now: Option<i64>, m3: Decimal, gap: u64) -> Option<Decimal> {
         let thousandths = |value: Option<i64>| value.map(|value| Decimal::new(value, 3));
         let now = thousandths(now)?;
@@ -102,7 +102,7 @@ impl WeightedSum {
         Self { m3: self.m3 + other.m3, sum: self.sum + other.sum }
     }
 
-    /// Of `span`, in Unix ms. Water between two samples is divided by time.
+    /// Adds up the samples of `span`, in Unix ms. Water between two samples is divided by time.
     fn of(
         samples: &[WaterSample],
         basis: TemperatureBasis,
@@ -125,7 +125,7 @@ impl WeightedSum {
 }
 
 impl Temperatures {
-    /// `samples` are of one device, in the order of time, and their volume never falls.
+    /// Calculates the means of `span`. `samples` are of one device, in the order of time, and their volume never falls.
     pub fn of(samples: &[WaterSample], basis: TemperatureBasis, span: (u64, u64)) -> Self {
         Self {
             supply: WeightedSum::of(samples, basis, span, |sample| sample.supply),
@@ -180,7 +180,7 @@ impl NeededMeans {
 }
 
 impl Tariff {
-    /// `None` if the water of `day` needs none.
+    /// Returns the means that its charges need on `day`; `None` if they need none.
     pub fn needed_means(&self, day: jiff::civil::Date) -> Option<NeededMeans> {
         let rules = || self.charges.iter().filter(|it| it.applies_on(day)).filter_map(|it| it.temperature_rule());
         let needed = NeededMeans {

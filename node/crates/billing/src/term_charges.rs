@@ -18,9 +18,10 @@ use crate::tariffs::{Tariff, Tariffs, money};
 use crate::temperatures::{Temperatures, WeightedSum};
 use crate::units::{Counter, Unit, rounded};
 
-/// No water is cooled by more: then the volume is wrong.
+/// The greatest possible cooling, K. With more, the volume is wrong.
 const COOLING_MAX: i64 = 130;
-/// A division leaves an error in the last digits, which must not decide how an amount or a limit is rounded.
+/// The decimals that a mean is rounded to. A division leaves an error in the last digits, which must not decide how an amount or a limit is
+/// rounded.
 const EXACT_DECIMALS: u32 = 16;
 const SHOWN_DECIMALS: u32 = 2;
 
@@ -79,11 +80,11 @@ impl Sums {
 /// What a term comes to.
 #[derive(Debug, Default)]
 struct Due {
-    /// Not rounded.
+    /// The amount, not rounded.
     amount: Decimal,
     price: Decimal,
     band_amount: Option<Decimal>,
-    /// With the figures of a temperature.
+    /// The message, with the figures of a temperature.
     message: api::TermCharge,
 }
 
@@ -91,7 +92,7 @@ fn shown(number: Decimal) -> String {
     rounded(number, SHOWN_DECIMALS).normalize().to_string()
 }
 
-/// `day` is in the term.
+/// Returns what `sums` come to in the term of `day`.
 fn due(charge: &ListedCharge, sums: Sums, day: Date) -> Result<Due, Message> {
     if let Some(rule) = charge.temperature_rule() {
         let month = day.strftime("%Y-%m");
@@ -104,7 +105,7 @@ fn due(charge: &ListedCharge, sums: Sums, day: Date) -> Result<Due, Message> {
     Ok(Due { amount: band.amount + quantity * band.price, price: band.price, band_amount, ..Due::default() })
 }
 
-/// `None` for a month that has no reference.
+/// Returns the bonus or the surcharge for `sums`; `None` for a month that has no reference.
 fn due_by_temperature(rule: &TemperatureRule, sums: Sums, day: Date) -> Option<Due> {
     let heat = rule.unit.amount(sums.quantity);
     let exact = |number: Decimal| rounded(number, EXACT_DECIMALS);
@@ -145,7 +146,7 @@ pub(crate) struct TermLedger<'a> {
 }
 
 impl TermLedger<'_> {
-    /// For `slices`, which have `tariff`. `earlier` are the statement's lines before them.
+    /// Returns the lines for `slices`, which have `tariff`. `earlier` are the statement's lines before them.
     pub fn lines(
         self,
         tariff: &Tariff,
@@ -224,7 +225,7 @@ impl TermLedger<'_> {
     }
 }
 
-/// Half a cent of a bonus or a surcharge goes to the even cent.
+/// Rounds what a term comes to. Half a cent of a bonus or a surcharge goes to the even cent.
 fn rounded_due(charge: &ListedCharge, amount: Decimal, currency: &str) -> Decimal {
     if charge.temperature_rule().is_none() {
         return money(amount, currency);

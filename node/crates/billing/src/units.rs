@@ -9,9 +9,9 @@ use crate::input;
 
 const WATT_HOUR: i64 = 3_600;
 const LITRE: i64 = 1_000;
-/// Of the international steam table.
+/// The joules of a megacalorie of the international steam table.
 const MEGACALORIE: i64 = 4_186_800;
-/// No register shows more, J or mL: a thousand times as much would not fit into 64 bits.
+/// The greatest value of a register, J or mL: a thousand times as much would not fit into 64 bits.
 const VALUE_MAX: i64 = 9_000_000_000_000_000;
 const DECIMALS_MAX: u32 = 9;
 
@@ -21,9 +21,9 @@ pub enum Counter {
     Energy,
     CoolingEnergy,
     Volume,
-    /// In thousandths.
+    /// An allocator's units, in thousandths.
     AllocatorUnits,
-    /// Of a valve, in seconds.
+    /// The open time of a valve, in seconds.
     OpenTime,
 }
 
@@ -44,7 +44,7 @@ impl Counter {
         matches!(self, Self::Energy | Self::CoolingEnergy)
     }
 
-    /// Energy for an empty name.
+    /// Finds a register by its name; energy for an empty one.
     pub fn named(name: &str) -> Result<Self, Message> {
         let found = Self::ALL.into_iter().find(|counter| name.is_empty() || counter.name() == name);
         let choices = || Self::ALL.map(Self::name).join(", ");
@@ -55,7 +55,7 @@ impl Counter {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Unit {
     name: &'static str,
-    /// In joules or millilitres.
+    /// Its size, in joules or millilitres.
     size: i64,
     /// Amounts have at most so many: to the Wh, the kcal or the litre. GJ and MJ go to 100 J, which shows whole Wh exactly.
     decimals: u32,
@@ -93,7 +93,7 @@ impl Unit {
         }
     }
 
-    /// kWh, MJ or Mcal, whichever is of its family: a thousandth of that is the step in which heat is shared.
+    /// Returns kWh, MJ or Mcal, whichever is of its family: a thousandth of that is the step in which heat is shared.
     pub(crate) const fn sharing(self) -> Self {
         match self.name.as_bytes() {
             [.., b'J'] => Self::new("MJ", 1_000_000, 3),
@@ -137,25 +137,25 @@ impl Unit {
         amount * Decimal::from(self.size)
     }
 
-    /// Empty for `None`.
+    /// Writes a value in this unit; empty for `None`.
     pub fn text(self, value: Option<i64>) -> String {
         value.map(|value| self.amount(value).to_string()).unwrap_or_default()
     }
 
-    /// `amount` of this unit in joules or millilitres. `None` if it is negative, or more than any register shows.
+    /// Converts `amount` of this unit to joules or millilitres. `None` if it is negative, or more than any register shows.
     pub fn value(self, amount: Decimal) -> Option<i64> {
         let value = rounded(amount.checked_mul(self.size.into())?, 0).to_i64()?;
         (0..=VALUE_MAX).contains(&value).then_some(value)
     }
 
-    /// A typed number of this unit in joules or millilitres.
+    /// Parses a typed number of this unit into joules or millilitres.
     pub fn parse(self, field: &str, text: &str) -> Result<i64, Message> {
         let amount = input::decimal(field, text, (VALUE_MAX / self.size).unsigned_abs(), DECIMALS_MAX)?;
         Ok(self.value(amount).expect("it is within the limits"))
     }
 }
 
-/// Half away from zero, as merchants do.
+/// Rounds half away from zero, as merchants do.
 pub(crate) fn rounded(number: Decimal, decimals: u32) -> Decimal {
     number.round_dp_with_strategy(decimals, RoundingStrategy::MidpointAwayFromZero)
 }

@@ -26,7 +26,7 @@ pub(crate) fn by_place(rows: &[Row]) -> BTreeMap<Place, Vec<&Row>> {
     by_place
 }
 
-/// All slices, in the order of places and time.
+/// Returns all slices, in the order of places and time.
 pub(crate) fn usage<'a>(
     terms: Terms<'a>,
     rows: &'a BTreeMap<Place, Vec<&Row>>,

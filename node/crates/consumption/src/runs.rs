@@ -19,9 +19,9 @@ use crate::bills::{Calculated, Calculator, Draft, PAGE_METERS, is_as_reviewed};
 use crate::error::RunError;
 use crate::staleness::{self, stale};
 
-/// Buildings that are charged together.
+/// The number of buildings that are charged together.
 const PAGE_BUILDINGS: usize = 25;
-/// A reading so long after midnight is still the value at that boundary.
+/// How long after midnight a reading is still the value at that boundary, ms.
 const BOUNDARY_MS: u64 = 3_600_000;
 
 /// Begins a transaction, unless somebody else has taken the run over.
@@ -127,7 +127,7 @@ pub async fn recalculate(
     let mut rows = draft.rows(store, &[meter]).await?;
     // Only a whole draft sees the other meter.
     for (row, old) in rows.iter_mut().zip(stored).filter(|(row, old)| row.row.identity == old.identity) {
-        row.row.remarks.extend(old.remarks.iter().filter(|remark| remark.code == "device-twice").cloned());
+        row.row.remarks.extend(old.duplicate_remarks().cloned());
     }
     store.delete_rows(run.id, meter).await?;
     store.add_rows(run.id, &rows, now).await?;

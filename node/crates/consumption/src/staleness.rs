@@ -13,7 +13,7 @@ pub(crate) fn stale(run: u64, cause: &str, what: &str) -> Message {
     coded!(error::RunStale { run, cause, what })
 }
 
-/// `calculator` is that of `run`, and `runs` are all.
+/// Returns what has changed since the draft was calculated. `calculator` is that of `run`, and `runs` are all.
 pub(crate) async fn cause(
     store: &mut BillingStore,
     calculator: &Calculator,

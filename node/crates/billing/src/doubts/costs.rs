@@ -15,7 +15,7 @@ use crate::statement::Statement;
 use crate::tariffs::money;
 
 const CHANGE: Decimal = Decimal::TWO;
-/// A kind counts from this part of all costs on.
+/// The inverse of the share of all costs from which a kind is compared.
 const MATERIAL_DIVISOR: i64 = 10;
 
 pub(super) fn check(terms: Terms<'_>, statements: &[Statement], before: &[Issued]) -> Vec<Message> {
@@ -57,7 +57,7 @@ fn sum(sharing: &api::CostSharing, kind: CostKind) -> Decimal {
     costs.map(|cost| number(&cost.amount)).sum()
 }
 
-/// A credit is beside its invoice.
+/// Returns a doubt for each span of the period that has no invoice for fuel, or two. A credit does not count as an invoice.
 fn fuel(terms: Terms<'_>, building: &str) -> Vec<Message> {
     let is_invoice =
         |cost: &&Cost| cost.kind == CostKind::Fuel && cost.amount > Decimal::ZERO && cost.days.meets(terms.period);

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use jiff::civil::Date;
 use protocol::coded;
 use protocol::codes::Message;
 use rust_decimal::Decimal;
@@ -13,22 +12,20 @@ use crate::devices::rating_factor;
 use crate::row::Row;
 use crate::units::Counter;
 
-/// A meter is another's successor if it was first read at most so many days before that was last read.
+/// The most days by which the first reading of a successor may precede the last reading of the old meter.
 const HANDOVER_DAYS: i32 = 7;
-/// A factor may be so many times the median, or the median so many times the factor. Small radiators are common.
+/// The limits of a rating factor: so many times the median, or the median so many times the factor. Small radiators are common.
 const FACTOR_ABOVE: i64 = 5;
 const FACTOR_BELOW: i64 = 8;
 
-/// Each with the row that it is about.
+/// Returns the doubts about the devices of one building, each with the row that it is about.
 pub(super) fn check(rows: &[Row]) -> Vec<(&Row, Message)> {
     let mut doubts = factors(rows);
     for row in rows.iter().filter(|row| row.used != Some(0)) {
-        doubts.extend(
-            row.remarks.iter().filter(|remark| remark.code == "device-twice").map(|remark| (row, remark.clone())),
-        );
+        doubts.extend(row.duplicate_remarks().map(|remark| (row, remark.clone())));
     }
     let mut by_home = BTreeMap::<_, Vec<&Row>>::new();
-    for row in rows.iter().filter(|row| row.used.is_some_and(|used| used > 0) || row.has_remark("first-read")) {
+    for row in rows.iter().filter(|row| row.used.is_some_and(|used| used > 0) || row.is_first_read()) {
         by_home.entry((row.metered_place(), row.counter)).or_default().push(row);
     }
     for home in by_home.values() {
@@ -42,21 +39,17 @@ pub(super) fn check(rows: &[Row]) -> Vec<(&Row, Message)> {
     doubts
 }
 
-fn remarked_day(row: &Row, code: &str) -> Option<Date> {
-    row.remarks.iter().find(|remark| remark.code == code)?.parameter("day")?.parse().ok()
-}
-
-/// `old` has fallen silent and is estimated, although `new` has taken its place.
+/// Returns a doubt if `old` has fallen silent and is estimated, although `new` has taken its place.
 fn beside_successor(old: &Row, new: &Row) -> Option<Message> {
-    let last = remarked_day(old, "last-read").filter(|_| !old.has_remark("settled"))?;
-    let first = remarked_day(new, "first-read")?;
+    let last = old.last_read_on().filter(|_| !old.is_settled())?;
+    let first = new.first_read_on()?;
     let is_estimated_beside = Days { from: first.max(last), to: day_of(old.end_at) }.count() > 1;
     let is_successor = Days { from: first, to: last }.count() <= HANDOVER_DAYS;
     (is_estimated_beside && is_successor)
         .then(|| coded!(remark::BesideSuccessor { meter: old.meter, other: new.meter, last, first }))
 }
 
-/// Imported readings have no serial number, but two heat meters do not show the same values twice.
+/// Returns a doubt if two heat meters show the same values. That finds one device under two names where readings have no serial number.
 fn alike(one: &Row, other: &Row) -> Option<Message> {
     let values = |row: &Row| (row.days, row.begin, row.end);
     let is_same = one.counter.is_energy()

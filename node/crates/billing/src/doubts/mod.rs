@@ -14,28 +14,28 @@ use rust_decimal::Decimal;
 pub use shares::{earlier_meters, main_rows};
 
 use crate::continuity::{Issued, unbilled_days};
-use crate::row::Row;
+use crate::row::{EXPECTED_BY_WATER, Row};
 use crate::slice::Terms;
-use crate::statement::Statement;
+use crate::statement::{Charge, Share, Statement};
 
-/// A floor area may change by so many per cent, or be so many times the building's median.
+/// The limits of a floor area: its change in per cent, and its multiple of the building's median.
 const AREA_CHANGE_PERCENT: i64 = 10;
 const AREA_SPREAD: i64 = 5;
-/// A median says something of so many.
+/// The fewest values of which a median says something.
 const OTHERS_MIN: usize = 3;
 
 /// What the statements of one building are held against.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Baseline<'a> {
-    /// For each home, those of the nearest issued run before this one, and after it.
+    /// The statements of each home in the nearest issued run before this one, and after it.
     pub before: &'a [Issued],
     pub after: &'a [Issued],
-    /// Those of [`earlier_meters`], a year earlier.
+    /// The rows of [`earlier_meters`] a year earlier.
     pub earlier_rows: &'a [Row],
 }
 
-/// `rows` and `statements` are of one building.
-pub fn doubt(terms: Terms<'_>, rows: &[Row], baseline: Baseline<'_>, statements: &mut [Statement]) {
+/// Compares one building's statements with its issued ones, and adds a doubt for each unusual value.
+pub fn add_doubts(terms: Terms<'_>, rows: &[Row], baseline: Baseline<'_>, statements: &mut [Statement]) {
     let usual_area = median(statements.iter().filter(|it| it.place.is_home()).filter_map(|it| it.area).collect());
     for statement in statements.iter_mut().filter(|statement| statement.days > 0) {
         let of_home = |issued: &&Issued| issued.statement.place == statement.place && issued.statement.days > 0;
@@ -50,8 +50,7 @@ pub fn doubt(terms: Terms<'_>, rows: &[Row], baseline: Baseline<'_>, statements:
             before.or(baseline.before.iter().find(|it| it.statement.place.is_home() == statement.place.is_home()));
         doubts.extend(prices::check(terms.tariffs, statement, like.map(|it| &it.statement)));
         doubts.extend(price_lists::check(terms.tariffs, statement, like.map(|it| &it.statement)));
-        if statement.charges.iter().flat_map(|charge| &charge.remarks).any(|remark| remark.code == "peak-from-few-days")
-        {
+        if statement.charges.iter().any(Charge::has_peak_from_few_days) {
             doubts.push(coded!(remark::PeakDoubted { home: statement.place.path() }));
         }
         doubts.extend(area(statement, before.map(|it| &it.statement), usual_area));
@@ -71,8 +70,7 @@ pub fn doubt(terms: Terms<'_>, rows: &[Row], baseline: Baseline<'_>, statements:
 }
 
 fn area(statement: &Statement, before: Option<&Statement>, usual: Option<Decimal>) -> Option<Message> {
-    let is_charged =
-        statement.charges.iter().any(|it| it.unit == "m2") || statement.shares.iter().any(|it| it.by == "area");
+    let is_charged = statement.charges.iter().any(Charge::is_by_area) || statement.shares.iter().any(Share::is_by_area);
     let now = statement.area.filter(|_| is_charged)?;
     let home = statement.place.path();
     if let Some(before) = before.and_then(|before| before.area) {
@@ -83,13 +81,13 @@ fn area(statement: &Statement, before: Option<&Statement>, usual: Option<Decimal
     differ(now, usual, AREA_SPREAD.into()).then(|| coded!(remark::AreaUnusual { home, area: now, usual }))
 }
 
-/// Its heat meters that no issued statement has, and whose water does not bear them out. One that was wrong from the start agrees with
-/// its own history.
+/// Names its heat meters that no issued statement has, and whose water does not bear them out. One that was wrong from the start agrees
+/// with its own history.
 fn first_billed(rows: &[Row], statement: &Statement, before: Option<&Statement>) -> Vec<String> {
     let is_new = |row: &&Row| {
         statement.meter_ids.contains(&row.meter_id) && before.is_none_or(|it| !it.meter_ids.contains(&row.meter_id))
     };
-    let is_unsupported = |row: &&Row| row.expected.as_ref().is_some_and(|(.., basis)| basis != "water");
+    let is_unsupported = |row: &&Row| row.expected.as_ref().is_some_and(|(.., basis)| basis != EXPECTED_BY_WATER);
     let own = rows.iter().filter(is_unsupported).filter(is_new).filter(|row| row.place() == statement.place);
     let mut names: Vec<String> = own.map(|row| row.meter.clone()).collect();
     names.dedup();
@@ -101,7 +99,7 @@ fn differ(one: Decimal, other: Decimal, factor: Decimal) -> bool {
     one != other && one.max(other) >= one.min(other) * factor
 }
 
-/// `None` of too few.
+/// Returns the median; `None` of too few values.
 fn median(mut values: Vec<Decimal>) -> Option<Decimal> {
     values.sort_unstable();
     values.get(values.len() / 2).copied().filter(|_| values.len() >= OTHERS_MIN)

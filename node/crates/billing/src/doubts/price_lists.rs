@@ -42,7 +42,7 @@ fn named(tariff: &Tariff) -> impl Iterator<Item = &ListedCharge> {
     tariff.charges.iter().filter(|charge| !charge.name.is_empty())
 }
 
-/// Its prices, whatever it counts in: per kWh, or per year.
+/// Returns its prices, whatever it counts in: per kWh, or per year.
 fn prices(charge: &ListedCharge) -> Vec<Decimal> {
     let yearly = |price: Decimal| match charge.cycle.per {
         Per::Month => price * Decimal::from(12),

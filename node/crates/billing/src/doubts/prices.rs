@@ -8,19 +8,21 @@ use protocol::codes::Message;
 use rust_decimal::Decimal;
 
 use super::differ;
+use crate::cycle::Per;
 use crate::item::Item;
 use crate::statement::{Charge, Statement};
 use crate::tariffs::{Tariff, Tariffs, TaxRate};
 use crate::units::{Counter, Unit, rounded};
 
-/// Against the statement before. Slips of the decimal mark, the unit or the period are factors of 3.6 and more.
+/// The factor by which a price may change against the statement before. Slips of the decimal mark, the unit or the period are factors of
+/// 3.6 and more.
 pub(super) const CHANGE: Decimal = Decimal::from_parts(175, 0, 0, false, 2);
-/// Against other homes, and against earlier days of the same statement.
+/// The factor by which a price may differ from those of other homes, and of earlier days of the same statement.
 pub(super) const SPREAD: Decimal = Decimal::from_parts(35, 0, 0, false, 1);
 const PRICED: [Item; 4] = [Item::Fixed, Item::Area, Item::Heat, Item::Cooling];
 const DECIMALS: u32 = 4;
 
-/// Of days with one tariff: per kWh, or per month, whatever the tariff counts in.
+/// The prices of days with one tariff: per kWh, or per month, whatever the tariff counts in.
 #[derive(Debug, Clone)]
 struct Prices {
     tariff: String,
@@ -30,8 +32,8 @@ struct Prices {
 fn comparable(charge: &Charge) -> Option<Decimal> {
     let price = match &charge.periods {
         None => per_kwh(charge.price, Unit::named(&charge.unit, Counter::Energy).ok()?),
-        Some((_, per)) if per == "month" => charge.price,
-        Some((_, per)) if per == "year" => charge.price / Decimal::from(12),
+        Some((_, per)) if per == Per::Month.name() => charge.price,
+        Some((_, per)) if per == Per::Year.name() => charge.price / Decimal::from(12),
         Some((terms, _)) => charge.price * terms * Decimal::from(365) / Decimal::from(12 * charge.days.count()),
     };
     Some(rounded(price, DECIMALS).normalize())
@@ -42,7 +44,7 @@ fn prices_of(charges: &[Charge]) -> Option<Prices> {
     Some(Prices { tariff: charges.first()?.tariff.clone(), by_item })
 }
 
-/// In the order of time. Where costs are shared, those of the building.
+/// Returns the plain prices of `statement` in the order of time. Where costs are shared, those of the building.
 fn prices(statement: &Statement) -> Vec<Prices> {
     let of_building = statement.sharing.iter().flat_map(|sharing| &sharing.charges).cloned().filter_map(Charge::read);
     let charges: Vec<Charge> = of_building
@@ -52,7 +54,7 @@ fn prices(statement: &Statement) -> Vec<Prices> {
     charges.chunk_by(|one, next| one.days == next.days).filter_map(prices_of).collect()
 }
 
-/// Per kWh.
+/// Returns the sum of the tariff's prices for heat on `day`, per kWh.
 fn heat_price(tariff: &Tariff, day: Date) -> Option<Decimal> {
     const KWH: i64 = 1_000_000;
     let charge = tariff.heat_charge(&[], day, Unit::KWH.exact(KWH.into()))?;
@@ -108,7 +110,7 @@ fn changes(last: &Prices, now: &Prices, factor: Decimal, currency: &str) -> Vec<
     now.by_item.iter().filter_map(changed).collect()
 }
 
-/// Heat and cooling are charged only where a meter has them.
+/// Returns a doubt for each kind of charge that has come or gone. Heat and cooling are charged only where a meter has them.
 fn kinds(last: &Prices, now: &Prices, statements: [&Statement; 2]) -> Vec<Message> {
     let could_have = |item: Item| match item {
         Item::Heat => statements.iter().all(|it| !it.heat_kwh.is_zero()),
@@ -126,7 +128,8 @@ fn kinds(last: &Prices, now: &Prices, statements: [&Statement; 2]) -> Vec<Messag
     PRICED.into_iter().filter(|item| could_have(*item)).filter_map(changed).collect()
 }
 
-/// Within a first statement, only a tax that ends is doubted: a new rate has a day, which the clerk has just typed.
+/// Returns a doubt for each change of the tax rate. Within a first statement, only a tax that ends is doubted: a new rate has a day, which
+/// the clerk has just typed.
 fn taxes(statement: &Statement, before: Option<&Statement>) -> Vec<Message> {
     let issued = before.and_then(|before| before.taxed_charges().max_by_key(|(charge, _)| charge.days.to));
     let mut last = issued.map(|(_, tax)| tax);
@@ -144,7 +147,7 @@ fn taxes(statement: &Statement, before: Option<&Statement>) -> Vec<Message> {
     doubts
 }
 
-/// A price for heat that is unlike that of every other tariff on the same day. Fixed charges differ with the size of the customer.
+/// Doubts a price for heat that is unlike that of every other tariff on the same day. Fixed charges differ with the size of the customer.
 fn unusual(tariffs: &Tariffs, statement: &Statement, charge: &Charge, currency: &str) -> Option<Message> {
     let own = tariffs.on(&statement.place, charge.days.from).filter(|_| charge.item == Item::Heat)?;
     let now = heat_price(own, charge.days.from)?;

@@ -16,13 +16,13 @@ use crate::slice::Terms;
 use crate::tariffs::Allocation;
 use crate::units::{Counter, Unit};
 
-/// A share may halve or double: people turn a radiator off, or have a child.
+/// The factor by which a share may change: people turn a radiator off, or have a child.
 const SHARE_CHANGE: Decimal = Decimal::TWO;
-/// Shares of a shorter time vary too much.
+/// The fewest days whose shares are compared: those of a shorter time vary too much.
 const DAYS_MIN: i32 = 90;
-/// A home counts if it has had, or has, this part of the median home's use.
+/// The inverse of the share of the median home's use from which a home is compared.
 const MATERIAL_DIVISOR: i64 = 5;
-/// A main meter is looked at from so many times its homes' heat on, and doubted if that ratio has risen by so much.
+/// The ratio of a main meter to its homes from which it is looked at, and the rise of that ratio that is doubted.
 const LOSSES: Decimal = Decimal::from_parts(125, 0, 0, false, 2);
 const RATIO_CHANGE: Decimal = Decimal::from_parts(12, 0, 0, false, 1);
 const SHARED_BY: [Counter; 2] = [Counter::AllocatorUnits, Counter::Volume];
@@ -37,7 +37,7 @@ pub fn earlier_meters(terms: Terms<'_>, rows: &[Row]) -> Vec<u64> {
     rows.iter().filter(is_needed).map(|row| row.meter_id).collect()
 }
 
-/// Each with a row that it is about.
+/// Returns the doubts about shares and the main meter, each with a row that it is about.
 pub(super) fn check<'a>(terms: Terms<'_>, rows: &'a [Row], earlier: &[Row]) -> Vec<(&'a Row, Message)> {
     let [heating, hot_water] = SHARED_BY.map(|counter| changes(rows, earlier, counter));
     let mut doubts = Vec::from_iter(main_changed(terms, rows, earlier));
@@ -63,16 +63,16 @@ fn by_home(rows: &[Row], counter: Counter) -> BTreeMap<Place, Vec<&Row>> {
     homes
 }
 
-/// `None` unless all of them have counted all the time, and nobody has set an amount.
+/// Adds up the rated amounts of `rows`. `None` unless all of them have counted all the time, and nobody has set an amount.
 fn weight(rows: &[&Row]) -> Option<Decimal> {
     let weight = |row: &&Row| {
-        let is_whole = !row.has_remark("first-read") && !row.has_remark("settled");
+        let is_whole = !row.is_first_read() && !row.is_settled();
         Some(Unit::KWH.showing(row.counter).amount(row.used.filter(|_| is_whole)?) * rating_factor(&row.labels)?)
     };
     rows.iter().map(weight).sum()
 }
 
-/// For each home that has kept its account: its rows, and its share as a multiple of the earlier one.
+/// Returns the rows of each home that has kept its account, and its share as a multiple of the earlier one.
 fn changes<'a>(rows: &'a [Row], earlier: &[Row], counter: Counter) -> BTreeMap<Place, (Vec<&'a Row>, Decimal)> {
     let earlier = by_home(earlier, counter);
     let uses = |(home, rows): (Place, Vec<&'a Row>)| {
@@ -92,7 +92,7 @@ fn changes<'a>(rows: &'a [Row], earlier: &[Row], counter: Counter) -> BTreeMap<P
     uses.into_iter().filter_map(change).collect()
 }
 
-/// Those of the outermost heat meters, of the `rows` of one building.
+/// Returns the rows of the outermost heat meters, among the `rows` of one building.
 pub fn main_rows(rows: &[Row]) -> impl Iterator<Item = &Row> {
     let outer =
         || rows.iter().filter(|row| row.counter == Counter::Energy && !row.place().is_home() && row.branch().is_none());

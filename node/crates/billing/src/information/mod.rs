@@ -12,7 +12,7 @@ use rust_decimal::Decimal;
 use crate::averages::hides_each_home;
 use crate::costs::{CostKind, CostPart};
 use crate::days::Days;
-use crate::facts::{HEATED_BY, information_names};
+use crate::facts::{AREA_FEE, AVERAGE, AVERAGE_KWH_PER_M2, BASE_LOAD_PERCENT, HEATED_BY, WEATHER, information_names};
 use crate::households::{Household, Households};
 use crate::profile::Profile;
 use crate::rules::Rules;
@@ -34,10 +34,10 @@ fn text(number: Option<Decimal>) -> String {
 /// What one account used, and how large its stay was.
 #[derive(Debug, Clone, Copy, Default)]
 struct Usage {
-    /// With hot water.
+    /// The heat, with that of hot water.
     kwh: Decimal,
     hot_water_kwh: Decimal,
-    /// m2 times years, each day by the heating that it needs, and by itself.
+    /// Its m2 times years, with each day weighted by the heating that it needs; and its m2 times days.
     heated_area: Decimal,
     area_days: Decimal,
 }
@@ -70,7 +70,7 @@ impl Usage {
     }
 }
 
-/// `statements` are of one building, and `slices` are those of each.
+/// Adds the information to `statements`, which are of one building. `slices` are those of each.
 pub(crate) fn add(terms: Terms<'_>, households: &Households, slices: &[&[Slice<'_>]], statements: &mut [Statement]) {
     let has_any = terms.tariffs.0.iter().any(|tariff| !tariff.information.is_empty())
         || terms.costs.iter().any(|cost| !cost.details.is_empty())
@@ -101,13 +101,13 @@ pub(crate) fn add(terms: Terms<'_>, households: &Households, slices: &[&[Slice<'
             None => add_co2_of_heat(&mut it, profile, slices),
         }
         let benchmark =
-            profile.number("average_kwh_per_m2").map(|kwh| kwh * usage.heated_area).filter(|kwh| !kwh.is_zero());
-        let of_building = || usage.average(&usages, accounts).filter(|_| tariff.requires("average"));
+            profile.number(AVERAGE_KWH_PER_M2).map(|kwh| kwh * usage.heated_area).filter(|kwh| !kwh.is_zero());
+        let of_building = || usage.average(&usages, accounts).filter(|_| tariff.requires(AVERAGE));
         if let Some(kwh) = benchmark.or_else(of_building) {
             it.average_kwh = kwh.round().to_string();
             (if benchmark.is_some() { "benchmark" } else { "building" }).clone_into(&mut it.average_by);
         }
-        if tariff.requires("weather") {
+        if tariff.requires(WEATHER) {
             add_weather(&mut it, terms, profile, *usage);
         }
         let doubts = required::doubts(profile, terms.period, statement, &it);
@@ -119,7 +119,7 @@ pub(crate) fn add(terms: Terms<'_>, households: &Households, slices: &[&[Slice<'
 fn area_fee(profile: Profile<'_>, slices: &[Slice<'_>]) -> Option<Decimal> {
     let fee = |slice: &Slice<'_>| {
         let tariff = slice.tariff?;
-        let price = Profile { tariff, day: slice.days.from, ..profile }.number("area_fee")?;
+        let price = Profile { tariff, day: slice.days.from, ..profile }.number(AREA_FEE)?;
         Some(tariff.cycle.periods(slice.days).times(slice.area? * price))
     };
     let charged = slices.iter().filter(|slice| slice.tariff.is_some());
@@ -139,7 +139,8 @@ fn add_co2_of_heat(it: &mut api::StatementInformation, profile: Profile<'_>, sli
     }
 }
 
-/// A home has of a sum within the costs what it has of the costs that the sum is in.
+/// Adds the building's labour, taxes, metering fees and CO2 costs, and the statement's part of them. That part is in proportion to its
+/// share of the costs that include them.
 fn add_building_costs(
     it: &mut api::StatementInformation,
     statement: &Statement,
@@ -147,7 +148,7 @@ fn add_building_costs(
     currency: &str,
 ) {
     let share_in = |part: CostPart| {
-        let own = statement.charges.iter().filter(|charge| charge.item.name().starts_with(part.name()));
+        let own = statement.charges.iter().filter(|charge| charge.item.cost_part() == Some(part));
         let all = sharing.parts.iter().filter(|it| it.part == part.name()).filter_map(|it| number(&it.amount));
         own.map(|charge| charge.amount).sum::<Decimal>().checked_div(all.sum()).unwrap_or_default()
     };
@@ -183,7 +184,7 @@ fn add_weather(it: &mut api::StatementInformation, terms: Terms<'_>, profile: Pr
     correction.by.clone_into(&mut it.weather_by);
     it.weather_factor = text(correction.factor);
     it.earlier_weather_factor = text(correction.earlier_factor);
-    let base_load = profile.number("base_load_percent").filter(|_| !profile.tariff.shares_costs());
+    let base_load = profile.number(BASE_LOAD_PERCENT).filter(|_| !profile.tariff.shares_costs());
     let hot_water_kwh = base_load.map_or(usage.hot_water_kwh, |percent| usage.kwh * percent / Decimal::ONE_HUNDRED);
     it.hot_water_kwh = rounded(hot_water_kwh, 3).normalize().to_string();
     it.heating_kwh = rounded(usage.kwh - hot_water_kwh, 3).normalize().to_string();

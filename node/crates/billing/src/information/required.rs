@@ -7,13 +7,16 @@ use protocol::codes::Message;
 use super::weather::YEAR_DAYS_MIN;
 use crate::costs::CostKind;
 use crate::days::Days;
-use crate::facts::{DISTRICT_HEAT, HEATED_BY, information_names};
+use crate::facts::{
+    AVERAGE, AVERAGE_KWH_PER_M2, DISTRICT_HEAT, ENERGY_SOURCES, GAS, GAS_NET, GREENHOUSE_GASES, HEATED_BY, LEVIES,
+    METERING, OIL, PRIMARY_ENERGY_FACTOR, WEATHER, information_names,
+};
 use crate::place::BUILDING;
 use crate::profile::Profile;
 use crate::statement::Statement;
 
 /// What has a price for its CO2.
-const FOSSIL: [&str; 4] = [DISTRICT_HEAT, "gas", "gas-net", "oil"];
+const FOSSIL: [&str; 4] = [DISTRICT_HEAT, GAS, GAS_NET, OIL];
 
 pub(super) fn doubts(
     profile: Profile<'_>,
@@ -24,8 +27,8 @@ pub(super) fn doubts(
     let tariff = profile.tariff;
     let from = period.from;
     let is_known = |name: &str| match name {
-        "energy_sources" | "greenhouse_gases" | "primary_energy_factor" if profile.boiler().is_some() => true,
-        "levies" if tariff.tax.is_some() || !it.building_taxes.is_empty() => true,
+        ENERGY_SOURCES | GREENHOUSE_GASES | PRIMARY_ENERGY_FACTOR if profile.boiler().is_some() => true,
+        LEVIES if tariff.tax.is_some() || !it.building_taxes.is_empty() => true,
         _ => profile.text(name).is_some(),
     };
     let texts = information_names().filter(|name| tariff.requires(name) && !is_known(name));
@@ -33,17 +36,17 @@ pub(super) fn doubts(
         Vec::from_iter(texts.map(|name| coded!(remark::InformationMissing { tariff: tariff.name(), name, from })));
     let building = statement.place.top(BUILDING).path();
     let lacks = |name: &str, value: &str| tariff.requires(name) && value.is_empty();
-    if lacks("weather", &it.weather_by) && period.count() >= YEAR_DAYS_MIN {
+    if lacks(WEATHER, &it.weather_by) && period.count() >= YEAR_DAYS_MIN {
         doubts.push(coded!(remark::WeatherUnknown { tariff: tariff.name(), from }));
     }
-    if lacks("average", &it.average_kwh) {
-        doubts.push(coded!(remark::InformationMissing { tariff: tariff.name(), name: "average_kwh_per_m2", from }));
+    if lacks(AVERAGE, &it.average_kwh) {
+        doubts.push(coded!(remark::InformationMissing { tariff: tariff.name(), name: AVERAGE_KWH_PER_M2, from }));
     }
     if lacks(HEATED_BY, &it.heated_by) {
         doubts.push(coded!(remark::HeatSourceUnknown { building, from }));
     }
     let Some((sharing, rules)) = statement.sharing.as_ref().zip(tariff.rules.as_ref()) else { return doubts };
-    if lacks("metering", &it.building_metering) {
+    if lacks(METERING, &it.building_metering) {
         doubts.push(coded!(remark::MeteringCostsMissing { building, from }));
     }
     if rules.co2.as_ref().is_some_and(|rule| rule.from <= from)

@@ -9,23 +9,23 @@ use crate::facts::CLIMATE_FACTOR;
 use crate::households::Household;
 use crate::units::rounded;
 
-/// m°C. A day below the limit counts its distance from the room temperature.
+/// The room temperature and the heating limit, m°C. A day below the limit counts its distance from the room temperature.
 const ROOM: i64 = 20_000;
 const HEATING_LIMIT: i64 = 15_000;
-/// So many of a period's days need a temperature, per cent. The others are taken to be like them.
+/// The share of a period's days that need a temperature, per cent. The others are taken to be like them.
 const KNOWN_MIN_PERCENT: usize = 90;
 const DEGREE_DAYS_MIN: i64 = 100;
-/// A climate factor is for twelve months, from its day on.
+/// The fewest days that count as a year. A climate factor is for twelve months, from its day on.
 pub(super) const YEAR_DAYS_MIN: i32 = 350;
 const NEAR_DAYS: i32 = 15;
 const FACTOR_DECIMALS: u32 = 3;
 
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Correction {
-    /// Empty: none is possible.
+    /// The method; empty if none is possible.
     pub by: &'static str,
     pub factor: Option<Decimal>,
-    /// Of the same days a year earlier.
+    /// The factor of the same days a year earlier.
     pub earlier_factor: Option<Decimal>,
 }
 
@@ -35,7 +35,7 @@ fn climate_factor(building: Option<&Household>, period: Days) -> Option<Decimal>
     factor.parse().ok().filter(|_| is_of_period)
 }
 
-/// `outdoor` is in the order of time.
+/// Returns the degree days of `period`, if enough of its days are known. `outdoor` is in the order of time.
 fn degree_days(outdoor: &[(Date, i32)], period: Days) -> Option<Decimal> {
     let [begin, end] = [period.from, period.to].map(|bound| outdoor.partition_point(|(day, _)| *day < bound));
     let known = outdoor.get(begin..end).filter(|known| known.len() * 100 >= period.each().len() * KNOWN_MIN_PERCENT)?;
@@ -44,7 +44,7 @@ fn degree_days(outdoor: &[(Date, i32)], period: Days) -> Option<Decimal> {
         .checked_div(known.len().into())
 }
 
-/// Degree days correct both periods to the mean of the two.
+/// Returns the factors of `period` and of the year before. Degree days correct both periods to the mean of the two.
 pub(super) fn correction(building: Option<&Household>, outdoor: &[(Date, i32)], period: Days) -> Correction {
     let earlier = period.a_year_earlier();
     let entered = Correction {

@@ -11,6 +11,7 @@ use toml::Value;
 
 use super::syntax::{Scalar, parse_toml};
 use super::written::named_charges;
+use crate::cycle::Per;
 use crate::tariffs::Tariff;
 
 #[derive(Debug, Default, Deserialize)]
@@ -38,7 +39,7 @@ struct Head {
     charge: Vec<toml::Table>,
 }
 
-/// `text` with an empty line in place of each line that is not of a `[[charge]]` table, so that errors name the lines of the file.
+/// Returns `text` with an empty line in place of each line that is not of a `[[charge]]` table, so that errors name the lines of the file.
 fn charge_tables(text: &str) -> String {
     let mut is_of_charge = false;
     let mut tables = String::new();
@@ -82,7 +83,7 @@ pub fn read_price_list(text: &str) -> Result<Tariff, Message> {
     Tariff::parse(&api::Tariff { price_list: tables, ..plain })
 }
 
-/// A number or a day that reads back as the same text has no quotes.
+/// Writes a value as TOML. A number or a day that reads back as the same text has no quotes.
 fn literal(text: &str) -> String {
     let is_bare = |value: Value| !value.is_str() && Scalar::deserialize(value).is_ok_and(|read| read.0 == text);
     let is_day = crate::input::day("", text).is_ok();
@@ -100,7 +101,7 @@ pub fn write_price_list(tariff: &api::Tariff) -> String {
         ("for", &tariff.selector),
         ("currency", &tariff.currency),
         ("tax", &tariff.tax_percent),
-        ("per", if has_prices_by_time || tariff.per != "month" { &tariff.per } else { "" }),
+        ("per", if has_prices_by_time || tariff.per != Per::Month.name() { &tariff.per } else { "" }),
         ("unit", if has_prices_by_unit { &tariff.unit } else { "" }),
         ("fixed", &tariff.fixed),
         ("area_price", &tariff.area_price),

@@ -27,13 +27,13 @@ pub(crate) const PRICE_DECIMALS: u32 = 8;
 
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct ListedCharge {
-    /// Empty for the tariff's four plain prices.
+    /// Its name; empty for the tariff's four plain prices.
     pub name: String,
     pub basis: Basis,
-    /// Rising, and the last has no bound. A single price is one band. A charge by temperature has none.
+    /// Its bands, which rise; the last has no bound. A single price is one band. A charge by temperature has none.
     pub bands: Vec<Band>,
     pub cycle: Cycle,
-    /// Of the year, from 1; empty: all.
+    /// The months of the year in which it applies, from 1; empty for all.
     pub months: Vec<i8>,
 }
 
@@ -51,16 +51,16 @@ pub(crate) enum Basis {
     Temperature(Box<TemperatureRule>),
 }
 
-/// Its price applies to the whole quantity.
+/// A range of quantities with its price. Its price applies to the whole quantity.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(crate) struct Band {
-    /// Included.
+    /// The greatest quantity of the band.
     pub up_to: Option<Decimal>,
     pub amount: Decimal,
     pub price: Decimal,
 }
 
-/// A capacity is the mean power of the highest `days` in the `months` before each renewal.
+/// How a capacity is calculated: as the mean power of the highest `days` in the `months` before each renewal.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct PeakRule {
     pub days: usize,
@@ -86,7 +86,7 @@ impl ListedCharge {
         }
     }
 
-    /// Of what a meter counts for it.
+    /// Returns the unit of what a meter counts for it.
     pub fn metered_unit(&self) -> Option<Unit> {
         match &self.basis {
             Basis::Heat(unit) | Basis::Cooling(unit) => Some(*unit),
@@ -101,7 +101,7 @@ impl ListedCharge {
         self.metered_unit().is_some() && self.price().is_none()
     }
 
-    /// `None` if it has bands.
+    /// Returns its single price; `None` if it has bands.
     pub fn price(&self) -> Option<Decimal> {
         match self.bands.as_slice() {
             [only] if only.amount.is_zero() => Some(only.price),
@@ -117,7 +117,7 @@ impl ListedCharge {
         self.months.is_empty() || self.months.contains(&day.month())
     }
 
-    /// Rows are cut where this changes: whether it counts the use of `day`, and for which term.
+    /// Returns the term for which it counts the use of `day`, if it does. Rows are cut where this changes.
     pub fn season(&self, day: Date) -> Option<Days> {
         let counts = self.metered_unit().is_some() && self.applies_on(day);
         counts.then(|| if self.is_by_term() { self.cycle.around(day) } else { self.cycle.term })

@@ -6,7 +6,7 @@ use serde::de::{DeserializeOwned, Error as _};
 use serde::{Deserialize, Deserializer};
 use toml::Value;
 
-/// A tariff has to fit a column of 64 KiB.
+/// The longest price list: a tariff has to fit a column of 64 KiB.
 const BYTES_MAX: usize = 32 * 1024;
 
 /// A number, a day or a text, as it was written.

@@ -10,7 +10,7 @@ use crate::units::{Unit, rounded};
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct TemperatureRule {
     pub measure: Measure,
-    /// Of heat.
+    /// The unit of heat.
     pub unit: Unit,
     pub reference: Reference,
     /// Degrees count from the edge of the neutral zone, or else from the reference.
@@ -38,18 +38,18 @@ pub(crate) enum Reference {
         table: BTreeMap<Decimal, Decimal>,
         interpolates: bool,
     },
-    /// By the first day of each month.
+    /// A table by the first day of each month.
     ByMonth(BTreeMap<Date, Decimal>),
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Side {
-    /// For each K: per cent of the charge for heat, or else money for each unit of heat.
+    /// The rate for each K: per cent of the charge for heat, or else money for each unit of heat.
     pub rate: Decimal,
     pub is_percent: bool,
-    /// K
+    /// The width of the neutral zone, K.
     pub neutral: Decimal,
-    /// Of the rate times the degrees.
+    /// The limit of the rate times the degrees.
     pub limit: Option<Decimal>,
 }
 
@@ -57,12 +57,12 @@ pub(crate) struct Side {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Verdict {
     pub side: Side,
-    /// Negative for a bonus.
+    /// The degrees that count; negative for a bonus.
     pub degrees: Decimal,
 }
 
 impl Reference {
-    /// `None` for a month that it lacks, or without the supply that it needs.
+    /// Returns the reference on `day`. `None` for a month that it lacks, or without the supply that it needs.
     pub fn on(&self, day: Date, supply: Option<Decimal>) -> Option<Decimal> {
         match self {
             Self::Constant(reference) => Some(*reference),
@@ -89,7 +89,7 @@ impl TemperatureRule {
         matches!(self.reference, Reference::BySupply { .. })
     }
 
-    /// `None`: neither bonus nor surcharge.
+    /// Returns the side and the degrees that `figure` comes to; `None` for neither bonus nor surcharge.
     pub fn judge(&self, figure: Decimal, reference: Decimal, mean_return: Option<Decimal>) -> Option<Verdict> {
         let worse_by = if self.measure == Measure::Return { figure - reference } else { reference - figure };
         let is_worse = worse_by > Decimal::ZERO;
@@ -105,7 +105,7 @@ impl Verdict {
         self.side.limit.is_some_and(|limit| (self.degrees * self.side.rate).abs() > limit)
     }
 
-    /// `heat` is in the rule's unit.
+    /// Returns the bonus or the surcharge. `heat` is in the rule's unit.
     pub fn amount(self, heat: Decimal, heat_charge: Decimal) -> Decimal {
         let rate = self.degrees * self.side.rate;
         let rate = self.side.limit.map_or(rate, |limit| rate.clamp(-limit, limit));

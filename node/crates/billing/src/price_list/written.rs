@@ -22,18 +22,30 @@ const DEGREES_MAX: u64 = 200;
 const PEAK_DAYS_MAX: u64 = 31;
 const PEAK_MONTHS_MAX: u64 = 36;
 
-/// Each basis with the keys that it takes, beside `name`, `basis` and `months`.
+#[derive(Debug, Clone, Copy)]
+enum BasisKind {
+    Time,
+    Area,
+    Capacity,
+    Heat,
+    Cooling,
+    Water,
+    ReturnTemperature,
+    TemperatureDifference,
+}
+
+/// The bases, each with the keys that it takes beside `name`, `basis` and `months`.
 #[rustfmt::skip]
-const BASES: [(&str, &[&str]); 8] = [
-    ("time", &["price", "factor", "per", "first_month", "twelfths"]),
-    ("area", &["price", "bands", "factor", "per", "first_month", "twelfths"]),
-    ("capacity", &["price", "bands", "factor", "per", "first_month", "twelfths", "unit", "peak"]),
-    ("heat", &["price", "bands", "factor", "per", "first_month", "unit"]),
-    ("cooling", &["price", "bands", "factor", "per", "first_month", "unit"]),
-    ("water", &["price", "bands", "factor", "per", "first_month", "unit"]),
-    ("return-temperature", &["per", "first_month", "unit", "reference", "reference_by_supply", "reference_by_month", "interpolate",
+const BASES: [(&str, BasisKind, &[&str]); 8] = [
+    ("time", BasisKind::Time, &["price", "factor", "per", "first_month", "twelfths"]),
+    ("area", BasisKind::Area, &["price", "bands", "factor", "per", "first_month", "twelfths"]),
+    ("capacity", BasisKind::Capacity, &["price", "bands", "factor", "per", "first_month", "twelfths", "unit", "peak"]),
+    ("heat", BasisKind::Heat, &["price", "bands", "factor", "per", "first_month", "unit"]),
+    ("cooling", BasisKind::Cooling, &["price", "bands", "factor", "per", "first_month", "unit"]),
+    ("water", BasisKind::Water, &["price", "bands", "factor", "per", "first_month", "unit"]),
+    ("return-temperature", BasisKind::ReturnTemperature, &["per", "first_month", "unit", "reference", "reference_by_supply", "reference_by_month", "interpolate",
         "counted_from", "bonus", "surcharge", "exempt_return", "percent_of"]),
-    ("temperature-difference", &["per", "first_month", "unit", "reference", "reference_by_supply", "reference_by_month", "interpolate",
+    ("temperature-difference", BasisKind::TemperatureDifference, &["per", "first_month", "unit", "reference", "reference_by_supply", "reference_by_month", "interpolate",
         "counted_from", "bonus", "surcharge", "exempt_return", "percent_of", "constant"]),
 ];
 
@@ -100,7 +112,7 @@ struct WrittenSide {
     limit: Option<Scalar>,
 }
 
-/// `cycle` is that of the tariff.
+/// Parses the `[[charge]]` tables of a price list. `cycle` is that of the tariff.
 pub(crate) fn named_charges(text: &str, cycle: Cycle) -> Result<Vec<ListedCharge>, Message> {
     if text.is_empty() {
         return Ok(Vec::new());
@@ -131,7 +143,7 @@ fn degrees(field: &str, text: &str) -> Result<Decimal, Message> {
     input::decimal(field, text, DEGREES_MAX, PRICE_DECIMALS)
 }
 
-/// From 1 to `most`.
+/// Parses a whole number from 1 to `most`.
 fn count<T: TryFrom<u64>>(field: &str, value: &Scalar, most: u64) -> Result<T, Message> {
     let count =
         value.0.parse().ok().filter(|count| (1..=most).contains(count)).and_then(|count| T::try_from(count).ok());
@@ -146,13 +158,13 @@ impl Written {
     fn check(&self, table: &toml::Table, of_tariff: Cycle) -> Result<ListedCharge, Message> {
         let known = BASES.map(|basis| (basis.0, basis));
         let given = Some(self.basis.as_str()).filter(|basis| !basis.is_empty()).ok_or_else(|| missing("basis"))?;
-        let (basis, keys) = input::choice("basis", given, &known)?;
+        let (basis, kind, keys) = input::choice("basis", given, &known)?;
         let is_foreign = |key: &&String| !keys.iter().chain(&["name", "basis", "months"]).any(|own| own == key);
         if let Some(key) = table.keys().find(is_foreign) {
             return Err(coded!(error::ChargeKeyForeign { key, basis, keys: keys.join(", ") }));
         }
         let cycle = self.cycle(of_tariff)?;
-        let basis = self.basis(basis, cycle)?;
+        let basis = self.basis(kind, cycle)?;
         let bands = if matches!(basis, Basis::Temperature(_)) { Vec::new() } else { self.bands()? };
         let months = self.months.iter().map(|month| count("months", month, 12)).collect::<Result<_, _>>()?;
         let charge = ListedCharge { name: String::new(), basis, bands, cycle, months };
@@ -177,23 +189,25 @@ impl Written {
         )
     }
 
-    fn basis(&self, name: &str, cycle: Cycle) -> Result<Basis, Message> {
+    fn basis(&self, kind: BasisKind, cycle: Cycle) -> Result<Basis, Message> {
         let unit = self.unit.as_deref().unwrap_or_default().replace('³', "3");
-        Ok(match name {
-            "time" => Basis::Time,
-            "area" => Basis::Area,
-            "heat" => Basis::Heat(self.energy_unit()?),
-            "cooling" => Basis::Cooling(self.energy_unit()?),
-            "water" => input::choice("unit", &unit, &[("m3", ())]).map(|()| Basis::Water)?,
-            "capacity" if self.peak.is_none() && input::choice("unit", &unit, &[("kW", false), ("m3/h", true)])? => {
+        Ok(match kind {
+            BasisKind::Time => Basis::Time,
+            BasisKind::Area => Basis::Area,
+            BasisKind::Heat => Basis::Heat(self.energy_unit()?),
+            BasisKind::Cooling => Basis::Cooling(self.energy_unit()?),
+            BasisKind::Water => input::choice("unit", &unit, &[("m3", ())]).map(|()| Basis::Water)?,
+            BasisKind::Capacity
+                if self.peak.is_none() && input::choice("unit", &unit, &[("kW", false), ("m3/h", true)])? =>
+            {
                 Basis::FlowCapacity
             }
-            "capacity" => {
+            BasisKind::Capacity => {
                 input::choice("unit", &unit, &[("kW", ())])?;
                 Basis::Capacity(self.peak.as_ref().map(|peak| peak.check(cycle)).transpose()?)
             }
-            "return-temperature" => Basis::Temperature(self.temperature_rule(Measure::Return, cycle)?.into()),
-            _ => {
+            BasisKind::ReturnTemperature => Basis::Temperature(self.temperature_rule(Measure::Return, cycle)?.into()),
+            BasisKind::TemperatureDifference => {
                 let constant =
                     number("constant", self.constant.as_ref(), CONSTANT_MAX)?.ok_or_else(|| missing("constant"))?;
                 let unit = self.energy_unit()?;
@@ -266,7 +280,7 @@ impl Written {
             }
             (None, None, Some(months)) => {
                 let field = "reference_by_month";
-                input::choice("per", cycle.per.name(), &[("month", ())])?;
+                input::choice("per", cycle.per.name(), &[(Per::Month.name(), ())])?;
                 let entry =
                     |(month, value): (&String, &Scalar)| Ok((crate::mailing::month(month)?, degrees(field, &value.0)?));
                 months.iter().map(entry).collect::<Result<_, Message>>().map(Reference::ByMonth)
@@ -276,7 +290,8 @@ impl Written {
     }
 }
 
-/// Water takes about 4.18 MJ for each m3 and K. A constant that is a tenth off belongs to another unit.
+/// Checks that the constant of a cooling fits its unit. Water takes about 4.18 MJ for each m3 and K. A constant that is a tenth off belongs
+/// to another unit.
 fn check_constant(constant: Decimal, unit: Unit) -> Result<(), Message> {
     let usual = unit.exact(Decimal::ONE) / Decimal::from(4_186_800);
     if (constant - usual).abs() * Decimal::TEN < usual {

@@ -5,6 +5,7 @@ use protocol::api::admin as api;
 use rust_decimal::Decimal;
 
 use crate::days::Days;
+use crate::facts::{BUILDING_USE, CO2_LANDLORD_PERCENT, CO2_RESTRICTIONS, OTHER_USE, OWNERS_USE};
 use crate::profile::Profile;
 use crate::rules::Co2Rule;
 use crate::tariffs::money;
@@ -18,12 +19,12 @@ pub(super) struct Emissions<'a> {
     pub kg: Decimal,
     pub cost: Decimal,
     pub currency: &'a str,
-    /// m2 of all homes, also the vacant ones.
+    /// The m2 of all homes, also the vacant ones.
     pub area: Decimal,
     pub period: Days,
 }
 
-/// With what is taken off the building's costs.
+/// Divides the CO2 costs, and returns the division with what is taken off the building's costs.
 pub(super) fn divide(rule: &Co2Rule, building: Profile<'_>, emissions: Emissions<'_>) -> (api::Co2Division, Decimal) {
     let Emissions { kg, cost, currency, area, period } = emissions;
     let mut kg_per_m2 = rounded(kg.checked_div(area).unwrap_or_default(), 1);
@@ -35,7 +36,7 @@ pub(super) fn divide(rule: &Co2Rule, building: Profile<'_>, emissions: Emissions
     let mut division =
         api::Co2Division { kg: shown(kg), area: shown(area), kg_per_m2: kg_per_m2.to_string(), ..Default::default() };
     let mut percent = Decimal::ZERO;
-    if building.text("building_use") == Some("other") {
+    if building.text(BUILDING_USE) == Some(OTHER_USE) {
         percent = rule.other_percent;
         "other-use".clone_into(&mut division.exception);
     } else {
@@ -49,12 +50,12 @@ pub(super) fn divide(rule: &Co2Rule, building: Profile<'_>, emissions: Emissions
             division.step_from = shown(bound(from));
         }
     }
-    let restrictions = building.text("co2_restrictions").and_then(|count| count.parse::<usize>().ok()?.checked_sub(1));
+    let restrictions = building.text(CO2_RESTRICTIONS).and_then(|count| count.parse::<usize>().ok()?.checked_sub(1));
     if let Some(left) = restrictions.and_then(|nth| rule.restricted_percents.get(nth)) {
         percent = percent * left / Decimal::ONE_HUNDRED;
         "restrictions".clone_into(&mut division.exception);
     }
-    if let Some(entered) = building.number("co2_landlord_percent") {
+    if let Some(entered) = building.number(CO2_LANDLORD_PERCENT) {
         percent = entered;
         "entered".clone_into(&mut division.exception);
     }
@@ -64,7 +65,7 @@ pub(super) fn divide(rule: &Co2Rule, building: Profile<'_>, emissions: Emissions
     division.cost = cost.to_string();
     division.landlord = landlord.to_string();
     division.tenants = money(cost - landlord, currency).to_string();
-    division.is_only_shown = building.text("building_use") == Some("owners");
+    division.is_only_shown = building.text(BUILDING_USE) == Some(OWNERS_USE);
     let taken_off = if division.is_only_shown { Decimal::ZERO } else { landlord };
     (division, taken_off)
 }

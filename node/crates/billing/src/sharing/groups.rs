@@ -24,7 +24,7 @@ pub(super) struct Group<'a> {
     pub uses: Uses,
 }
 
-/// One group of all homes, unless the rules divide among groups and the homes differ.
+/// Returns one group of all homes, unless the rules divide among groups and the homes differ.
 pub(super) fn of_building<'a>(building: Building<'a>) -> Result<Vec<Group<'a>>, Message> {
     let Building { terms, rules, stays, .. } = building;
     let group = |stays: Vec<Stay<'a>>, meters: Meters| {
@@ -49,7 +49,7 @@ pub(super) fn of_building<'a>(building: Building<'a>) -> Result<Vec<Group<'a>>, 
 }
 
 impl Group<'_> {
-    /// By the homes' own heat meters, or by those of the group among `outer` rows.
+    /// Returns its heat: by the homes' own heat meters, or by those of the group among `outer` rows.
     fn metered_kwh(&self, outer: &[&Row]) -> Option<Decimal> {
         if self.counter == Counter::Energy {
             return self.uses.measured_sum();
@@ -60,7 +60,7 @@ impl Group<'_> {
     }
 }
 
-/// A pool for each of `groups`, and how these came about. `outer` are the rows that are of no home.
+/// Returns a pool for each of `groups`, and how these came about. `outer` are the rows that are of no home.
 pub(super) fn divide(
     building: Building<'_>,
     heating: Pool,

@@ -24,7 +24,7 @@ pub(super) fn co2_of(building: Profile<'_>, kwh: Decimal) -> Option<[Decimal; 2]
     Some([kg, if building.tariff.tax.is_some_and(|tax| tax.is_included) { building.with_tax(net) } else { net }])
 }
 
-/// With the usual calorific value, and the CO2 of its energy, where the invoice has none.
+/// Returns `cost` with the usual calorific value, and the CO2 of its energy, where the invoice has none.
 fn completed(cost: &Cost, rules: &Rules, building: Profile<'_>) -> Cost {
     let mut details = cost.details;
     if is_fuel(cost, building) {

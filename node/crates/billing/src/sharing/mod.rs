@@ -42,7 +42,7 @@ use crate::slice::{Slice, Terms};
 use crate::tariffs::Tariff;
 use crate::units::{Counter, Unit};
 
-/// `slices` are of one building, in the order of places and time.
+/// Shares the costs of a building, if its tariff says so. `slices` are of that building, in the order of places and time.
 pub(crate) fn share(terms: Terms<'_>, households: &Households, slices: &mut [Slice<'_>]) {
     if !slices.iter().any(|slice| slice.tariff.is_some_and(|tariff| tariff.rules.is_some())) {
         let unshared = terms.costs.iter().find(|cost| cost.days.meets(terms.period));
@@ -82,7 +82,7 @@ pub(crate) fn share(terms: Terms<'_>, households: &Households, slices: &mut [Sli
     }
 }
 
-/// With the share of each of `stays`, by its first slice.
+/// Returns how the costs were divided, and the share of each of `stays` by its first slice.
 fn calculate(
     terms: Terms<'_>,
     households: &Households,

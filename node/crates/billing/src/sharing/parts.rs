@@ -33,27 +33,27 @@ const KWH_DECIMALS: u32 = 3;
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Building<'a> {
     pub terms: Terms<'a>,
-    /// With its last tariff.
+    /// Its facts, with its last tariff.
     pub profile: Profile<'a>,
-    /// Of all its tariffs.
+    /// The rules of all its tariffs.
     pub rules: &'a Rules,
     pub stays: &'a [Stay<'a>],
-    /// `None` without a main meter.
+    /// The rows of its main meters; `None` without any.
     pub mains: Option<&'a [&'a Row]>,
 }
 
 #[derive(Debug)]
 pub(super) struct Costs<'a> {
     building: Building<'a>,
-    /// Without its parts.
+    /// The message, without its parts.
     pub message: api::CostSharing,
-    /// By part, without the landlord's share of the CO2 costs.
+    /// The costs by part, without the landlord's share of the CO2 costs.
     amounts: BTreeMap<CostPart, Decimal>,
     /// What the tariffs charge for heat.
     heat_charge: Decimal,
-    /// Of the main meters.
+    /// The heat of the main meters.
     main_kwh: Option<Decimal>,
-    /// Of a boiler's fuel, or why that is not known.
+    /// The energy of a boiler's fuel, or why that is not known.
     fuel_kwh: Option<Result<Decimal, Message>>,
     /// That which divides joint costs, and its part for hot water.
     whole_kwh: Decimal,
@@ -88,7 +88,7 @@ impl Building<'_> {
         Some(joules(self.mains?.iter().filter(|row| days.contains(row.days.from))))
     }
 
-    /// It is charged as one customer with the area of all its homes.
+    /// Returns what `tariff` charges the building for `days`, as one customer with the area of all its homes.
     fn charges(&self, days: Days, tariff: &Tariff) -> Result<Vec<Charge>, Message> {
         if tariff.has(Item::Heat) && self.mains.is_none() {
             return Err(coded!(remark::BuildingMeterMissing { tariff: tariff.name() }));
@@ -106,7 +106,7 @@ impl Building<'_> {
 }
 
 impl<'a> Costs<'a> {
-    /// All of them are heating until they are [divided](Self::divide). `tariffs` have the same rules.
+    /// Gathers the costs of the period. All of them are heating until they are [divided](Self::divide). `tariffs` have the same rules.
     pub fn new(building: Building<'a>, tariffs: &[(Days, &Tariff)]) -> Result<Self, Message> {
         let Building { terms, profile, rules, stays, .. } = building;
         if stays.is_empty() {
@@ -190,7 +190,7 @@ impl<'a> Costs<'a> {
         self.message.co2 = Some(division);
     }
 
-    /// `None`: the heat of hot water counts as the formula gives it.
+    /// Returns the factor for the heat of hot water; `None` if that counts as the formula gives it.
     fn conversion(&self, rule: HotWater) -> Result<Option<Conversion>, Message> {
         let Building { terms, profile, rules, .. } = self.building;
         let is_required = profile.tariff.requires(HEATED_BY) && !terms.is_information;
@@ -243,13 +243,13 @@ impl<'a> Costs<'a> {
         Ok(())
     }
 
-    /// Its part of a `whole`, of which hot water has `round` of its share.
+    /// Returns what `part` has of a `whole`. The share of hot water is rounded by `round`.
     fn part_of(&self, part: CostPart, whole: Decimal, round: impl Fn(Decimal) -> Decimal) -> Decimal {
         let hot_water = round((whole * self.hot_water_kwh).checked_div(self.whole_kwh).unwrap_or_default());
         round(if part == CostPart::HotWater { hot_water } else { whole - hot_water })
     }
 
-    /// Of heating, or of hot water.
+    /// Returns the pool of heating, or of hot water.
     pub fn pool(&self, part: CostPart) -> Pool {
         let in_money = |amount: Decimal| money(amount, self.building.currency());
         let amount_of = |part: CostPart| in_money(self.amounts.get(&part).copied().unwrap_or_default());

@@ -14,7 +14,7 @@ use crate::costs::CostPart;
 use crate::item::Item;
 use crate::rules::Rules;
 use crate::slice::Terms;
-use crate::statement::Charge;
+use crate::statement::{AREA_UNIT, Charge};
 use crate::tariffs::{Tariff, money};
 use crate::units::rounded;
 
@@ -41,7 +41,7 @@ pub(super) struct Pool {
     /// What it has of the charge for heat.
     pub heat_charge: Decimal,
     pub kwh: Decimal,
-    /// With how it came about.
+    /// The message, with how it came about.
     pub message: api::SharedPart,
 }
 
@@ -51,7 +51,7 @@ pub(super) struct Pools<'a> {
     tariff: &'a Tariff,
     rules: &'a Rules,
     parts: Vec<api::SharedPart>,
-    /// By the first slice of each stay.
+    /// The shares, by the first slice of each stay.
     shares: BTreeMap<usize, Shared>,
 }
 
@@ -72,7 +72,7 @@ impl<'a> Pools<'a> {
         money(amount, &self.tariff.message.currency)
     }
 
-    /// `uses` are those of `stays`.
+    /// Shares `pool` among `stays`, by use and by area. `uses` are those of `stays`.
     pub fn share(&mut self, pool: Pool, stays: &[Stay<'_>], uses: &Uses) -> Result<(), Message> {
         let Pool { part, amount, .. } = pool;
         let ([of_use, of_area], percent) = match part {
@@ -114,7 +114,7 @@ impl<'a> Pools<'a> {
             let charges = charges.ok_or_else(|| coded!(remark::NothingToShareBy))?;
             let is_by_degree_days = part != CostPart::HotWater && self.rules.has_degree_days();
             for ((stay, share), charge) in stays.iter().zip(periods).zip(charges) {
-                let mut charge = Charge { quantity: stay.area, unit: "m2".to_owned(), ..charge };
+                let mut charge = Charge { quantity: stay.area, unit: AREA_UNIT.to_owned(), ..charge };
                 if share != Decimal::ONE {
                     charge.periods = Some((rounded(share, PERIOD_DECIMALS).normalize(), "period".into()));
                     charge.is_by_degree_days = is_by_degree_days;
@@ -148,7 +148,8 @@ impl<'a> Pools<'a> {
         Ok(())
     }
 
-    /// One for each stay. Homes get their shares first, so that a change of user moves no cent of another home.
+    /// Shares an amount by `weights`, and returns a charge for each stay. Homes get their shares first, so that a change of user moves no
+    /// cent of another home.
     fn charges(&self, item: Item, pool: Decimal, stays: &[Stay<'_>], weights: &[Decimal]) -> Option<Vec<Charge>> {
         let (decimals, mut rest) = (self.money(Decimal::ZERO).scale(), weights.iter().copied());
         let by_home: Vec<Vec<_>> = homes(stays).map(|home| rest.by_ref().take(home.len()).collect()).collect();

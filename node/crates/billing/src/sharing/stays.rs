@@ -7,12 +7,12 @@ use crate::place::Place;
 use crate::row::Row;
 use crate::slice::Slice;
 
-/// Days on which a home has one account, or none, and one area.
+/// The days on which a home has one account, or none, and one area.
 #[derive(Debug, Clone)]
 pub(super) struct Stay<'a> {
     pub place: &'a Place,
     pub days: Days,
-    /// m2; 0: unknown.
+    /// The floor area in m2; 0 if it is unknown.
     pub area: Decimal,
     pub rows: Vec<&'a Row>,
     pub first_slice: usize,
@@ -24,7 +24,7 @@ impl Stay<'_> {
     }
 }
 
-/// In the order of `slices`.
+/// Joins the slices of each home into stays, in the order of `slices`.
 pub(super) fn stays<'a>(slices: &[Slice<'a>]) -> Vec<Stay<'a>> {
     let homes: Vec<_> = slices.iter().enumerate().filter(|(_, slice)| slice.place.is_home()).collect();
     let goes_on = |(_, one): &(usize, &Slice<'a>), (_, next): &(usize, &Slice<'a>)| {

@@ -26,7 +26,7 @@ fn quantity(cost: &Cost) -> Decimal {
 }
 
 impl<'a> Store<'a> {
-    /// `None` if it has no stock yet, or was empty before `period` and has stayed so.
+    /// Finds the store among `costs`. `None` if it has no stock yet, or was empty before `period` and has stayed so.
     pub fn of(costs: &'a [Cost], period: Days, near_days: i32) -> Option<Self> {
         let mut stored = Vec::from_iter(costs.iter().filter(|cost| cost.is_stored()));
         stored.sort_by_key(|cost| cost.days.from);
@@ -70,7 +70,7 @@ impl<'a> Store<'a> {
         nearest.ok_or_else(|| coded!(remark::StockMissing { day }))
     }
 
-    /// `stock` with the figures of the newest fuel that makes it up. Only the very first stock has figures of its own.
+    /// Returns `stock` with the figures of the newest fuel that makes it up. Only the very first stock has figures of its own.
     fn valued(&self, stock: &Cost) -> Result<Cost, Message> {
         let day = stock.days.from;
         let Some(oldest) = self.stocks.first().copied().filter(|oldest| oldest.days.from < day) else {

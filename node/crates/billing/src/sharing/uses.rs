@@ -19,10 +19,10 @@ use crate::slice::{Slice, Terms};
 use crate::tariffs::Tariff;
 use crate::units::{Counter, Unit, rounded};
 
-/// A home may use so many times as much per m2 as the median of the others, unless a person has looked at it.
+/// The multiple of the others' median use per m2 that a home may have, unless a person has looked at it.
 const SPREAD_MAX: i64 = 6;
 const OTHERS_MIN: usize = 2;
-/// Of the figures in a remark, from which a resident recalculates a weight.
+/// The decimals of the figures in a remark, from which a resident recalculates a weight.
 const REMARK_DECIMALS: u32 = 6;
 
 /// The devices that measure one part of the costs.
@@ -43,12 +43,12 @@ impl Meters {
         Ok(Self(rules.heating_by.or(kinds.first().map(|(_, counter)| *counter)).unwrap_or_default()))
     }
 
-    /// Of a weight.
+    /// Returns the unit of a weight.
     pub const fn unit(self) -> &'static str {
         if matches!(self.0, Counter::OpenTime) { "m2h" } else { Unit::KWH.showing(self.0).name() }
     }
 
-    /// Without those of devices that were out of service all the time.
+    /// Returns their rows in `stay`, without those of devices that were out of service all the time.
     fn rows<'a>(self, stay: &Stay<'a>) -> impl Iterator<Item = &'a Row> {
         let is_water = |row: &Row| Device::of(&row.labels) == Some(Device::HotWater);
         let rows = stay.rows.iter().copied().filter(|row| row.used.is_some() || row.status != Status::Measured);
@@ -69,18 +69,18 @@ impl Meters {
     }
 }
 
-/// Hot water that no rule shares would be paid as heating.
+/// Refuses devices for hot water that no rule shares: it would be paid as heating.
 pub(super) fn refuse_hot_water(slices: &[Slice<'_>], tariff: &Tariff) -> Result<(), Message> {
     let rows = slices.iter().flat_map(|slice| &slice.rows).copied();
     let meters = names(rows.filter(|row| Device::of(&row.labels) == Some(Device::HotWater)));
     if meters.is_empty() { Ok(()) } else { Err(coded!(remark::HotWaterUnshared { meters, tariff: tariff.name() })) }
 }
 
-/// Of one stay.
+/// The use of one stay.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Use {
     pub weight: Decimal,
-    /// Of its devices, from 0 to 1: those that were estimated, and those of them that have no amount.
+    /// The shares of its devices, from 0 to 1, that were estimated, and that have no amount.
     pub estimated: Decimal,
     failed: Decimal,
     /// What devices counted for it and for other stays together, and its part of that.
@@ -92,7 +92,7 @@ pub(super) struct Use {
 #[derive(Debug)]
 pub(super) struct Uses {
     pub meters: Meters,
-    /// One for each stay; none if the part does not go by use at all.
+    /// The use of each stay; none if the part does not go by use at all.
     pub of_stays: Vec<Use>,
     /// Whether all that failed has an estimate.
     pub is_complete: bool,
@@ -146,7 +146,7 @@ impl Uses {
         Ok(Self { meters, of_stays: by_home.into_iter().flat_map(|(_, uses)| uses).collect(), is_complete })
     }
 
-    /// Of the whole building, if it is known.
+    /// Returns the use of the whole building, if it is known.
     pub fn measured_sum(&self) -> Option<Decimal> {
         self.is_complete.then(|| self.of_stays.iter().map(|it| it.weight).sum())
     }
@@ -161,15 +161,6 @@ fn remarked_figure(figure: Decimal) -> Decimal {
     rounded(figure, REMARK_DECIMALS).normalize()
 }
 
-/// The days that each remark of this code names.
-fn remarked<const N: usize>(row: &Row, code: &str, names: [&str; N]) -> Vec<[Date; N]> {
-    let days = |remark: &Message| {
-        let days: Option<Vec<Date>> = names.iter().map(|name| remark.parameter(name)?.parse().ok()).collect();
-        days?.try_into().ok()
-    };
-    row.remarks.iter().filter(|remark| remark.code == code).filter_map(days).collect()
-}
-
 impl UseCalculator<'_> {
     fn size(&self, stay: &Stay<'_>) -> Decimal {
         stay.area * duration(self.meters, self.rules, stay.days)
@@ -181,47 +172,45 @@ impl UseCalculator<'_> {
 
     /// Whether the value of `day` lies between two readings that are both too far from it.
     fn lacks_reading(&self, row: &Row, day: Date) -> bool {
-        let gaps = remarked(row, "estimated", ["before", "after"]);
-        gaps.into_iter().any(|[before, after]| self.is_long(before, day) && self.is_long(day, after))
+        row.interpolated_spans().any(|gap| self.is_long(gap.from, day) && self.is_long(day, gap.to))
     }
 
     fn ends_early(&self, row: &Row) -> bool {
-        row.has_remark("last-read") && row.end.is_some() && self.is_long(day_of(row.end_at), row.days.to)
+        row.is_last_read() && row.end.is_some() && self.is_long(day_of(row.end_at), row.days.to)
     }
 
     fn begins_late(&self, row: &Row) -> bool {
-        remarked(row, "first-read", ["day"]).into_iter().any(|[day]| self.is_long(row.days.from, day))
+        row.first_read_on().is_some_and(|day| self.is_long(row.days.from, day))
     }
 
     fn is_estimated(&self, row: &Row) -> bool {
-        let is_silent = remarked(row, "last-read", ["day"]).into_iter().any(|[day]| self.is_long(day, row.days.to));
-        let gaps = remarked(row, "unmeasured", ["before", "after"]);
+        let is_silent = row.last_read_on().is_some_and(|day| self.is_long(day, row.days.to));
         let counted = row.end.zip(row.begin).map(|(end, begin)| end - begin);
         row.used.is_none()
             || is_silent && !self.ends_early(row)
-            || gaps.into_iter().any(|[before, after]| self.is_long(before, after))
+            || row.unmeasured_spans().any(|gap| self.is_long(gap.from, gap.to))
             || [self.period.from, self.period.to].into_iter().any(|day| self.lacks_reading(row, day))
-            || row.has_remark("settled") && row.used != counted
+            || row.is_settled() && row.used != counted
     }
 
-    /// A device that counted only a part of the time has to have taken over from another, or handed over to one.
+    /// Checks that a device that counted only a part of the time has to have taken over from another, or handed over to one.
     fn check_whole_time(&self, home: &[Stay<'_>]) -> Result<(), Message> {
         let rows: Vec<&Row> = home.iter().flat_map(|stay| self.meters.rows(stay)).collect();
         let hands_over = |old: &Row, new: &Row| {
             let (end, begin) = (day_of(old.end_at), day_of(new.begin_at));
-            old.has_remark("last-read") && new.has_remark("first-read") && !self.is_long(end.min(begin), end.max(begin))
+            old.is_last_read() && new.is_first_read() && !self.is_long(end.min(begin), end.max(begin))
         };
         let is_partial = |row: &&&Row| {
             self.begins_late(row) && !rows.iter().any(|old| hands_over(old, row))
                 || self.ends_early(row) && !rows.iter().any(|new| hands_over(row, new))
         };
-        let mut unsettled = rows.iter().filter(|row| row.used.is_some() && !row.has_remark("settled"));
+        let mut unsettled = rows.iter().filter(|row| row.used.is_some() && !row.is_settled());
         unsettled.find(is_partial).map_or(Ok(()), |row| {
             Err(coded!(remark::DevicePartial { meter: row.meter, from: day_of(row.begin_at), to: day_of(row.end_at) }))
         })
     }
 
-    /// One for each stay of a home.
+    /// Returns the use of each stay of a home.
     fn home(&self, home: &[Stay<'_>]) -> Result<Vec<Use>, Message> {
         self.check_whole_time(home)?;
         let (mut uses, mut by_device) = (Vec::new(), BTreeMap::<u64, Vec<(usize, Decimal)>>::new());
@@ -251,13 +240,14 @@ impl UseCalculator<'_> {
         Ok(uses)
     }
 
-    /// Stays without a reading between them divide what the device counted in all of them.
+    /// Adds the `weights` of one device to the `uses` of a home's stays. Stays without a reading between them divide what the device
+    /// counted in all of them.
     fn add_device(&self, home: &[Stay<'_>], meter: u64, weights: &[(usize, Decimal)], uses: &mut [Use]) {
         let is_unread = |_: &(usize, Decimal), (next, _): &(usize, Decimal)| {
             let unread = |stay: &Stay<'_>| {
-                self.meters.rows(stay).any(|row| {
-                    row.meter_id == meter && !row.has_remark("settled") && self.lacks_reading(row, stay.days.from)
-                })
+                self.meters
+                    .rows(stay)
+                    .any(|row| row.meter_id == meter && !row.is_settled() && self.lacks_reading(row, stay.days.from))
             };
             home.get(*next).is_some_and(unread)
         };
@@ -278,7 +268,7 @@ impl UseCalculator<'_> {
         }
     }
 
-    /// `measured` are homes with their weights and sizes.
+    /// Refuses a home that used far more than the others. `measured` are homes with their weights and sizes.
     fn check_spread(&self, measured: &[(&[Stay<'_>], Decimal, Decimal)]) -> Result<(), Message> {
         let rate = |(_, weight, size): &(_, Decimal, Decimal)| weight.checked_div(*size).unwrap_or_default();
         let mut rates: Vec<Decimal> = measured.iter().map(rate).filter(|rate| *rate > Decimal::ZERO).collect();
@@ -288,7 +278,7 @@ impl UseCalculator<'_> {
         for found @ (home, ..) in measured {
             let rows = || home.iter().flat_map(|stay| self.meters.rows(stay));
             let times = median.map_or(Decimal::ZERO, |median| rate(found) / median);
-            if times > SPREAD_MAX.into() && !rows().any(|row| row.has_remark("settled")) {
+            if times > SPREAD_MAX.into() && !rows().any(|row| row.is_settled()) {
                 return Err(coded!(remark::UseFarAbove { meters: names(rows()), times: times.round() }));
             }
         }

@@ -20,15 +20,14 @@ pub(super) struct Building {
     pub households: Households,
     /// Fuel is cut to the period already.
     pub costs: Vec<Cost>,
-    /// Of the runs that share a term.
+    /// Its statements of the runs that share a term.
     pub capped: Vec<Statement>,
     pub power: Vec<(Place, DailyPower)>,
 }
 
 impl Building {
     pub fn terms<'a>(&'a self, calculator: &'a Calculator, below: &'a [Balance]) -> Terms<'a> {
-        let has_whole_buildings = calculator.selected_levels().is_some_and(|levels| levels <= BUILDING);
-        let terms = Terms::new(calculator.period, &calculator.tariffs, has_whole_buildings);
+        let terms = Terms::new(calculator.period, &calculator.tariffs, calculator.has_whole_buildings());
         Terms {
             below,
             issued: &self.capped,
@@ -47,7 +46,13 @@ impl Calculator {
         levels.try_fold(0, |deepest, level| Some(deepest.max(level? + 1)))
     }
 
-    /// `rows` are all of `buildings`. `others` are the runs in force, without this one and the one that it corrects.
+    /// Whether it selects every meter and home of its buildings.
+    pub(super) fn has_whole_buildings(&self) -> bool {
+        self.selected_levels().is_some_and(|levels| levels <= BUILDING)
+    }
+
+    /// Loads what the statements of `buildings` are calculated from. `rows` are all of theirs. `others` are the runs in force, without this
+    /// one and the one that it corrects.
     pub(super) async fn buildings(
         &self,
         store: &mut BillingStore,
@@ -95,7 +100,7 @@ impl Calculator {
         Ok(all)
     }
 
-    /// Of an invoice that also has other days. `rows` are of its building.
+    /// Returns the period's part of an invoice that also has other days. `rows` are of its building.
     async fn part_of_fuel(
         &self,
         store: &mut BillingStore,
@@ -117,7 +122,7 @@ impl Calculator {
         Ok(invoice.part_by(self.period, &Vec::from_iter(parts.iter().copied().zip(weights)), &billed))
     }
 
-    /// For each of `parts`, which follow one another. `None` unless they were read all that time.
+    /// Returns the heat of the main meters in each of `parts`, which follow one another. `None` unless they were read all that time.
     async fn heat_of_main_meters(
         &self,
         store: &mut BillingStore,
@@ -132,8 +137,7 @@ impl Calculator {
         let bills = calculator.bills(store, &Vec::from_iter(&meters), Counter::Energy, &cuts).await?;
         let rows: Vec<&Row> = bills.iter().flat_map(|bill| &bill.rows).map(|(row, _)| row).collect();
         let counted = |row: &&Row| {
-            let is_whole =
-                row.status != vee::Status::Held && !row.has_remark("first-read") && !row.has_remark("last-read");
+            let is_whole = row.status != vee::Status::Held && !row.is_first_read() && !row.is_last_read();
             row.used.filter(|_| is_whole).map(Decimal::from)
         };
         let heat = |days: &Days| {

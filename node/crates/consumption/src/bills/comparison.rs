@@ -18,7 +18,7 @@ pub struct EarlierUse {
     pub hot_water_kwh: Option<Decimal>,
 }
 
-/// `None` where it is not known.
+/// What a statement is compared with; `None` where it is not known.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Comparison {
     pub period_before: Option<EarlierUse>,
@@ -27,7 +27,7 @@ pub struct Comparison {
     pub average_home: Option<Decimal>,
 }
 
-/// One for each of `statements`, which are of the calculator's period. `daily_average` is that of a home of their run.
+/// Returns a comparison for each of `statements`, which are of the calculator's period. `daily_average` is that of a home of their run.
 pub async fn comparisons(
     store: &mut BillingStore,
     calculator: &Calculator,
@@ -49,7 +49,7 @@ pub async fn comparisons(
     Ok(statements.iter().map(comparison).collect())
 }
 
-/// For a year that hearth has not billed: the share of the main meter that its readings give, by today's rules.
+/// Calculates the shares of a year that hearth has not billed, from its readings and by today's rules.
 async fn shares_a_year_earlier(
     store: &mut BillingStore,
     calculator: &Calculator,
@@ -72,7 +72,8 @@ async fn shares_a_year_earlier(
     Ok(shares)
 }
 
-/// By the key of a statement, so that nobody is shown a former tenant's heat: what was billed, or else what its meters counted.
+/// Returns the heat of `period`: what was billed, or else what the meters counted. It goes by the key of a statement, so that nobody is
+/// shown a former tenant's heat.
 async fn heat_in(
     store: &mut BillingStore,
     calculator: &Calculator,

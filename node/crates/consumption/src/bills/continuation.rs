@@ -2,10 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use billing::{Advance, BUILDING, Baseline, Days, Difference, Issued, Place, PlaceKey, Row, Run, Statement};
+use billing::{Advance, Baseline, Days, Difference, Issued, Place, PlaceKey, Row, Run, Statement};
 use billing_store::{AdvanceSpan, BillingStore};
 use jiff::civil::Date;
 use mysql::DatabaseError;
+use protocol::codes::remark;
 use raft_store::planted::Bug;
 use raft_store::state::level::FeatureLevel;
 
@@ -57,49 +58,21 @@ impl<'a> RunsOfBuildings<'a> {
         corrected: &[Statement],
     ) -> Result<Vec<Statement>, DatabaseError> {
         let period = calculator.period;
-        let rows = || buildings.values().flat_map(|building| &building.rows);
-        let mut late_keys = self.keys_with_late_advances(store, period).await?;
         if self.issued_runs.is_correcting() {
-            let keys: Vec<String> = statements.iter().map(|statement| statement.key.clone()).collect();
-            let mut carriers = self.issued_runs.statements(store, &keys, true).await?;
-            carriers.retain(|_| !Bug::DifferenceTwice.is_planted());
-            statements
-                .iter_mut()
-                .for_each(|statement| statement.take_back_carried(&calculator.tariffs, period, &carriers));
-            late_keys.extend(keys);
-        }
-        let mut candidates = Candidates::new();
-        for row in rows().filter(|row| row.has_remark("begin-differs")) {
-            candidates.entry(row.place().building_key()).or_default().meters.insert(row.meter_id);
-        }
-        let mut differences = self.differences(store, calculator, candidates, corrected).await?;
-        differences.retain(|_| !Bug::DifferenceDropped.is_planted());
-        late_keys.retain(|_| !Bug::LateAdvanceLost.is_planted());
-        if calculator.state.level < FeatureLevel::CARRIED_CHARGES {
-            differences.iter_mut().for_each(|difference| difference.charges = None);
+            self.take_back_carried(store, calculator, &mut statements).await?;
         }
         let earlier = self.in_force().into_iter().filter(|run| run.period.to <= period.from).collect();
         let later = self.in_force().into_iter().rev().filter(|run| period.to <= run.period.from).collect();
         let before = self.nearest(store, earlier, &statements).await?;
         let after = self.nearest(store, later, &statements).await?;
-        late_keys.extend(new_keys_with_earlier_advances(store, period, &statements, &before).await?);
-        let mut late = Vec::new();
-        for account in self.issued_runs.accounts(store, &Vec::from_iter(late_keys)).await? {
-            late.extend(billing::late_advances(&account.advances, &account.issued, Some(period)));
-            billing::doubt_early_advances(&account.advances, &account.issued, period, &mut statements);
-        }
-        differences.extend(billing::deduct_late(late, period, &mut statements));
-        let has_whole_buildings = calculator.selected_levels().is_some_and(|levels| levels <= BUILDING);
-        differences
-            .retain(|difference| has_whole_buildings || statements.iter().any(|it| it.place == difference.place));
-        let mut differences = by_key(differences, |difference| difference.place.building_key());
+        let earlier_rows = self.rows_to_compare(store, calculator, buildings).await?;
 
-        let needs_earlier =
-            |building: &Building| billing::earlier_meters(building.terms(calculator, &[]), &building.rows);
-        let meters: BTreeSet<u64> = buildings.values().flat_map(needs_earlier).collect();
-        let compared: Vec<&Row> = rows().filter(|row| meters.contains(&row.meter_id)).collect();
-        let earlier_rows =
-            by_key(self.earlier_rows(store, calculator, &compared).await?, |row| row.place().building_key());
+        let mut differences = self.differences_to_carry(store, calculator, buildings, corrected).await?;
+        differences.extend(self.deduct_late_advances(store, period, &before, &mut statements).await?);
+        if !calculator.has_whole_buildings() {
+            differences.retain(|difference| statements.iter().any(|it| it.place == difference.place));
+        }
+        let mut differences = by_key(differences, |difference| difference.place.building_key());
 
         let mut followed = Vec::new();
         for (key, mut own) in by_key(statements, |statement| statement.place.building_key()) {
@@ -110,17 +83,96 @@ impl<'a> RunsOfBuildings<'a> {
                     after: after.get(&key).map_or(&[], Vec::as_slice),
                     earlier_rows: earlier_rows.get(&key).map_or(&[], Vec::as_slice),
                 };
-                billing::doubt(building.terms(calculator, &[]), &building.rows, baseline, &mut own);
+                billing::add_doubts(building.terms(calculator, &[]), &building.rows, baseline, &mut own);
             }
             if Bug::GapUnnoticed.is_planted() {
-                own.iter_mut().for_each(|statement| statement.doubts.retain(|doubt| doubt.code != "days-unbilled"));
+                own.iter_mut().for_each(|it| it.doubts.retain(|doubt| doubt.code != remark::DaysUnbilled::CODE));
             }
             followed.extend(own);
         }
         Ok(followed)
     }
 
-    /// For each home of `statements`, by building: those of the first of `runs` that has it.
+    /// Takes back, in the `statements` of a correction, what other runs have carried for its days.
+    async fn take_back_carried(
+        &self,
+        store: &mut BillingStore,
+        calculator: &Calculator,
+        statements: &mut [Statement],
+    ) -> Result<(), DatabaseError> {
+        let keys: Vec<String> = statements.iter().map(|statement| statement.key.clone()).collect();
+        let mut carriers = self.issued_runs.statements(store, &keys, true).await?;
+        if Bug::DifferenceTwice.is_planted() {
+            carriers.clear();
+        }
+        for statement in statements {
+            statement.take_back_carried(&calculator.tariffs, calculator.period, &carriers);
+        }
+        Ok(())
+    }
+
+    /// Returns what earlier runs have billed wrongly in `buildings`, with the charges that carry it where all nodes can read those.
+    async fn differences_to_carry(
+        &self,
+        store: &mut BillingStore,
+        calculator: &Calculator,
+        buildings: &BTreeMap<PlaceKey, Building>,
+        corrected: &[Statement],
+    ) -> Result<Vec<Difference>, DatabaseError> {
+        let mut candidates = Candidates::new();
+        for row in buildings.values().flat_map(|building| &building.rows).filter(|row| row.begin_differs()) {
+            candidates.entry(row.place().building_key()).or_default().meters.insert(row.meter_id);
+        }
+        let mut differences = self.differences_of_earlier_runs(store, calculator, candidates, corrected).await?;
+        if Bug::DifferenceDropped.is_planted() {
+            differences.clear();
+        }
+        if calculator.state.level < FeatureLevel::CARRIED_CHARGES {
+            differences.iter_mut().for_each(|difference| difference.charges = None);
+        }
+        Ok(differences)
+    }
+
+    /// Deducts the advances that issued runs have missed from `statements`, and doubts those that no run will deduct. Returns what only
+    /// a correction can deduct.
+    async fn deduct_late_advances(
+        &self,
+        store: &mut BillingStore,
+        period: Days,
+        before: &BTreeMap<PlaceKey, Vec<Issued>>,
+        statements: &mut [Statement],
+    ) -> Result<Vec<Difference>, DatabaseError> {
+        let mut keys = self.keys_with_late_advances(store, period).await?;
+        if self.issued_runs.is_correcting() {
+            keys.extend(statements.iter().map(|statement| statement.key.clone()));
+        }
+        if Bug::LateAdvanceLost.is_planted() {
+            keys.clear();
+        }
+        keys.extend(new_keys_with_earlier_advances(store, period, statements, before).await?);
+        let mut late = Vec::new();
+        for account in self.issued_runs.accounts(store, &Vec::from_iter(keys)).await? {
+            late.extend(billing::late_advances(&account.advances, &account.issued, Some(period)));
+            billing::doubt_early_advances(&account.advances, &account.issued, period, statements);
+        }
+        Ok(billing::deduct_late(late, period, statements))
+    }
+
+    /// Returns the rows of a year earlier that the shares of `buildings` are compared with, by building.
+    async fn rows_to_compare(
+        &self,
+        store: &mut BillingStore,
+        calculator: &Calculator,
+        buildings: &BTreeMap<PlaceKey, Building>,
+    ) -> Result<BTreeMap<PlaceKey, Vec<Row>>, DatabaseError> {
+        let needed = |building: &Building| billing::earlier_meters(building.terms(calculator, &[]), &building.rows);
+        let meters: BTreeSet<u64> = buildings.values().flat_map(needed).collect();
+        let rows = buildings.values().flat_map(|building| &building.rows);
+        let compared: Vec<&Row> = rows.filter(|row| meters.contains(&row.meter_id)).collect();
+        Ok(by_key(self.earlier_rows(store, calculator, &compared).await?, |row| row.place().building_key()))
+    }
+
+    /// Returns the statements of each home in the first of `runs` that has it, by building.
     async fn nearest(
         &self,
         store: &mut BillingStore,
@@ -143,9 +195,9 @@ impl<'a> RunsOfBuildings<'a> {
         Ok(by_key(found, |issued| issued.statement.place.building_key()))
     }
 
-    /// Of the runs before the period of `calculator`. `candidates` have begun that period otherwise than the last run ended. What the
-    /// `corrected` statements have carried is open again.
-    async fn differences(
+    /// Recalculates earlier issued runs, and returns what they billed too much or too little. `candidates` are meters whose first reading
+    /// differs from the last one that was billed. What the `corrected` statements have carried is open again.
+    async fn differences_of_earlier_runs(
         &self,
         store: &mut BillingStore,
         calculator: &Calculator,
@@ -183,7 +235,8 @@ impl<'a> RunsOfBuildings<'a> {
         Ok(differences)
     }
 
-    /// Those with an advance that was entered after the run of its day, or is for a day between the last run and the end of `period`.
+    /// Returns the keys with an advance that was entered after the run of its day, or is for a day between the last run and the end of
+    /// `period`.
     async fn keys_with_late_advances(
         &self,
         store: &mut BillingStore,
@@ -249,7 +302,7 @@ impl<'a> RunsOfBuildings<'a> {
     }
 }
 
-/// All days before `to`.
+/// Returns all days before `to`.
 fn until(to: Date) -> Days {
     Days { from: jiff::civil::date(1970, 1, 1), to }
 }
@@ -281,7 +334,7 @@ pub(super) struct AccountHistory {
 }
 
 impl IssuedRuns {
-    /// One for each of the statement `keys`.
+    /// Loads the history of each of the statement `keys`.
     pub(super) async fn accounts(
         &self,
         store: &mut BillingStore,

@@ -10,18 +10,19 @@ use super::histories::{Loader, Registers};
 use super::neighbours::{Neighbours, gap_ends};
 use super::{Calculator, Meter};
 
-/// A reading so close to midnight stands for it.
+/// How close to midnight a reading stands for it, ms.
 const AT_MIDNIGHT_MS: u64 = 3_600_000;
 
-/// One register of one meter.
+/// The daily use of one register of one meter.
 #[derive(Debug)]
 pub struct DailyUse {
     pub registers: Registers,
-    /// For each day of the period.
+    /// The use for each day of the period.
     pub used: Vec<Option<Used>>,
 }
 
-/// A day that ends with a meter's first reading, or begins with the very last one, has no figure rather than a zero.
+/// Whether the meter counted on this day. A day that ends with a meter's first reading, or begins with the very last one, has no figure
+/// rather than a zero.
 fn was_there(meter: &Meter, history: &History, (from, to): (u64, u64)) -> bool {
     history.ends().is_some_and(|(first, last)| {
         first.at + AT_MIDNIGHT_MS < to && (meter.in_service || last.at > from + AT_MIDNIGHT_MS)
@@ -29,7 +30,7 @@ fn was_there(meter: &Meter, history: &History, (from, to): (u64, u64)) -> bool {
 }
 
 impl Calculator {
-    /// In the order of `meters`.
+    /// Returns the daily use, in the order of `meters`.
     pub async fn daily(
         &self,
         store: &mut BillingStore,

@@ -14,6 +14,7 @@ use protocol::meter::Quality;
 
 use super::continuation::RunsOfBuildings;
 use super::duplicate_devices::DeviceIndex;
+use super::histories::POLLED;
 use super::issued_runs::IssuedRuns;
 use super::meters::by_key;
 use super::{Calculator, MeterBill};
@@ -22,16 +23,16 @@ use super::{Calculator, MeterBill};
 pub struct Draft {
     pub calculator: Calculator,
     run: u64,
-    /// 0: none.
+    /// The run that it corrects; 0 for none.
     corrects: u64,
     issued_runs: IssuedRuns,
     devices: DeviceIndex,
     running: Mutex<RunningTotals>,
-    /// `None` where release 0.2.0 has changed the draft, and so lost it.
+    /// The last serial number of its statements; `None` where release 0.2.0 has changed the draft, and so lost it.
     last_serial: Option<AtomicU32>,
 }
 
-/// Of some buildings.
+/// The statements and balances of some buildings.
 #[derive(Debug, Default)]
 pub struct Charged {
     pub statements: Vec<Statement>,
@@ -55,7 +56,7 @@ impl Calculator {
                 polled.extend(
                     readings
                         .iter()
-                        .filter(|reading| reading.source == "polled")
+                        .filter(|reading| reading.source == POLLED)
                         .map(|reading| (*meter, registers.slot_of(reading.at))),
                 );
                 rows.push(RunRow { row: row.clone(), readings, changed: false, previous_used: None });
@@ -66,7 +67,7 @@ impl Calculator {
             telegrams.into_iter().map(|(read, raw)| ((read.meter, read.at, read.value), (read.quality, raw))).collect();
         for row in &mut rows {
             let meter = row.row.meter_id;
-            for reading in row.readings.iter_mut().filter(|reading| reading.source == "polled") {
+            for reading in row.readings.iter_mut().filter(|reading| reading.source == POLLED) {
                 if let Some((flags, raw)) = telegrams.get(&(meter, reading.at, reading.value)) {
                     reading.flags = Quality(*flags).words();
                     reading.raw.clone_from(raw);
@@ -158,7 +159,7 @@ impl Draft {
         Ok(rows)
     }
 
-    /// Those that may have a statement, in their order. The rows have to be stored.
+    /// Returns the buildings that may have a statement, in their order. The rows have to be stored.
     pub async fn buildings(&self, store: &mut BillingStore) -> Result<Vec<PlaceKey>, DatabaseError> {
         let mut buildings = store.buildings_of(self.run).await?;
         buildings.extend(store.buildings_of(self.corrects).await?);
@@ -170,7 +171,8 @@ impl Draft {
         Ok(buildings.into_iter().map(|(_, key)| key).filter(|key| seen.insert(*key)).collect())
     }
 
-    /// From the stored rows. `below` is for a [network](billing::Place::is_network), and empty for buildings.
+    /// Calculates the statements of `buildings` from the stored rows. `below` is for a [network](billing::Place::is_network), and empty for
+    /// buildings.
     pub async fn charged(
         &self,
         store: &mut BillingStore,

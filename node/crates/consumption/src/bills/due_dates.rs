@@ -5,10 +5,10 @@ use mysql::{PlantZone, Register};
 use raft_store::state::UnixMillis;
 use vee::{DueDates, DueValue, Reading, Source};
 
-/// Over a longer time, a register that began again from zero may have passed its earlier value, ms.
+/// The time after which a register that began again from zero may have passed its earlier value, ms.
 const UNSEEN_MS: u64 = 62 * 86_400_000;
 
-/// `days` are those of the `registers`.
+/// Collects the due dates of an allocator. `days` are those of the `registers`.
 pub(super) fn due_dates(zone: &PlantZone, registers: &[Register], label: DueDate, days: Days) -> DueDates {
     let restart = |due: DueDate, year: i16| Some(zone.bounds(due.restart_in(year).filter(|day| day.year() > 1970)?).0);
     let sent = |register: &Register| {

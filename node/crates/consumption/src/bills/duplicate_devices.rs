@@ -12,7 +12,7 @@ use mysql::DatabaseError;
 use protocol::coded;
 use protocol::codes::Message;
 
-/// Shorter identities are no serial numbers.
+/// The fewest digits of a serial number.
 const DIGITS_MIN: usize = 5;
 const PAGE_ROWS: u32 = 2_000;
 

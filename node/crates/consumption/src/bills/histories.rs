@@ -27,19 +27,22 @@ use vee::{DueDates, Edits, Exchange, History, Limits, Reading, Source};
 use super::due_dates::{due_dates, may_hide_due_date};
 use super::meters::{Meter, by_key, edits_of};
 
+/// The source of a reading that the meter has sent.
+pub(super) const POLLED: &str = "polled";
 const KILOWATT_HOUR: i64 = 3_600_000;
 const CUBIC_METRE: i64 = 1_000_000;
 const UNIT: i64 = 1_000;
-/// In an hour, by a clock that is fast.
+/// The most seconds that a valve counts in an hour, by a clock that is fast.
 const OPEN_S_MAX: i64 = 3_700;
-/// Days on both sides of the period that show what is usual for a meter, and whether a change lasts.
+/// The days on both sides of the period that show what is usual for a meter, and whether a change lasts.
 pub(super) const NEAR_DAYS: i64 = 14;
 /// How far from an end of the period a reading is looked for, days.
 pub(super) const FAR_DAYS: i64 = 400;
-/// A silent meter is estimated from so long a time before its last reading, ms.
+/// The time before its last reading from which a silent meter is estimated, ms.
 const REFERENCE_MS: u64 = 11 * 86_400_000;
 
-/// Any home may take 50 kW or 2 m3/h, and any radiator 10 units an hour. The coarsest displays count MWh and tens of m3.
+/// Returns what is plausible for a register. Any home may take 50 kW or 2 m3/h, and any radiator 10 units an hour. The coarsest displays
+/// count MWh and tens of m3.
 fn limits(counter: Counter, sanity: &Sanity) -> Limits {
     match counter {
         Counter::Energy | Counter::CoolingEnergy => Limits {
@@ -63,11 +66,11 @@ fn limits(counter: Counter, sanity: &Sanity) -> Limits {
     }
 }
 
-/// One register of one meter.
+/// The validated readings of one register of one meter.
 #[derive(Debug, Clone, Default)]
 pub struct Registers {
     pub history: History,
-    /// In the order of time, also those that do not count.
+    /// Its readings in the order of time, also those that do not count.
     readings: Vec<Reading>,
     edits: Edits,
     due_dates: DueDates,
@@ -75,7 +78,7 @@ pub struct Registers {
     origins: BTreeMap<(u64, Source), (u32, u64)>,
     /// The slots of late readings, by their times.
     slots: BTreeMap<u64, u64>,
-    /// Of energy: the history with the months before it, and the rises that were left out of it.
+    /// The history of energy with the months before it, and the rises that were left out of it.
     pub(super) series: Series,
     pub(super) bursts: Vec<Burst>,
 }
@@ -119,12 +122,12 @@ impl Registers {
             let source = match reading.source {
                 Source::Installed | Source::Manual => "manual",
                 Source::DueDate | Source::Restart => "due-date",
-                Source::Polled => "polled",
+                Source::Polled => POLLED,
                 Source::Imported => "imported",
             };
             let verdict = match self.history.reading_at(reading.at) {
                 _ if self.edits.voids(reading) => "voided",
-                Some(good) if good == reading => "used",
+                Some(good) if good == reading => billing::READING_USED,
                 Some(_) => "replaced",
                 None => "ignored",
             };
@@ -160,7 +163,7 @@ pub(super) struct Loader<'a> {
     limits: Limits,
 }
 
-/// No moment is before 1970.
+/// Widens `days` on both sides. No moment is before 1970.
 pub(super) fn widened(days: Days, by: i64) -> Days {
     let from = days.from.saturating_sub(by.days()).max(jiff::civil::date(1970, 1, 2));
     Days { from, to: days.to.saturating_add((by + 1).days()) }
@@ -204,7 +207,8 @@ impl<'a> Loader<'a> {
         Ok(sampled.into_iter().filter_map(|sampled| sampled.or_else(|| rest.next())).collect())
     }
 
-    /// `None` if its days may tell anything more. It has to have the `needed` months, which come with their ends.
+    /// Validates a register by the ends of its months. `None` if its days may tell anything more. It has to have the `needed` months, which
+    /// come with their ends.
     fn by_months(
         &self,
         meter: &Meter,
@@ -225,7 +229,7 @@ impl<'a> Loader<'a> {
         (validated.history.is_regular() && validated.history.ends()?.1.at >= end).then_some(validated)
     }
 
-    /// In the order of `meters`, which is that of their ids.
+    /// Loads and validates the registers around `period`, in the order of `meters`, which is that of their ids.
     pub async fn around(
         &self,
         store: &mut BillingStore,
@@ -265,7 +269,7 @@ impl<'a> Loader<'a> {
         Ok(all.into_iter().map(validated).collect())
     }
 
-    /// Of these days only. Each meter comes with the days of which every reading is wanted.
+    /// Loads and validates the registers of these days only. Each meter comes with the days of which every reading is wanted.
     pub async fn within(
         &self,
         store: &mut BillingStore,
@@ -348,7 +352,7 @@ impl<'a> Loader<'a> {
         Days { from: changed.map_or(days.from, |changed| changed.min(days.from)), ..days }
     }
 
-    /// Only single readings tell what happened when on these days.
+    /// Returns the days on which only single readings tell what happened when.
     fn days_of_changes(&self, loaded: &Loaded<'_>) -> BTreeSet<Date> {
         let Registers { readings, edits, .. } = &loaded.validated;
         let polled = || readings.iter().filter(|reading| reading.source == Source::Polled);
@@ -369,7 +373,7 @@ impl<'a> Loader<'a> {
         Registers { history: History::edited(&edited.readings, &edited.edits, self.limits), ..edited }
     }
 
-    /// Without a history.
+    /// Returns the readings with their edits, without a history.
     fn edited(&self, registers: &[Register], stored: &[StoredEdit], days: Days) -> Registers {
         let span = self.zone.bounds(days.from).0..self.zone.bounds(days.to).0;
         let (mut edits, mut origins, mut readings) = (Edits::default(), BTreeMap::new(), Vec::new());

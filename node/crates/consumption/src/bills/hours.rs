@@ -10,11 +10,12 @@ use super::Calculator;
 use super::histories::{Loader, NEAR_DAYS, widened};
 
 const HOUR_MS: u64 = 3_600_000;
-/// A reading so much later than the end of an hour still stands for it, ms.
+/// How long after the end of an hour a reading still stands for it, ms.
 const LATE_MS: u64 = HOUR_MS / 4;
 
 impl Calculator {
-    /// From the hour in which `from` is, up to `to`; both are in the period. The counters lack their quantity and unit.
+    /// Returns the use of each hour, from the hour in which `from` is, up to `to`; both are in the period. The counters lack their quantity
+    /// and unit.
     pub async fn hours(
         &self,
         store: &mut BillingStore,

@@ -14,7 +14,7 @@ use mysql::{DatabaseError, MeterCondition};
 use super::meters::by_key;
 use super::{Calculator, PAGE_METERS};
 
-/// No reading arrives by itself so long after its day; the longest run is as long.
+/// The most days after which a reading still arrives by itself; the longest run is as long.
 const LATE_DAYS_MAX: i32 = 732;
 
 /// What may have changed in one building of an issued run.
@@ -52,7 +52,7 @@ impl IssuedRuns {
         Self { issued: runs, corrected, candidates: Mutex::default() }
     }
 
-    /// Also those that were corrected.
+    /// Returns the issued runs, also those that were corrected.
     pub(super) fn issued(&self) -> &[Run] {
         &self.issued
     }
@@ -84,7 +84,7 @@ impl IssuedRuns {
         Ok(store.statements_in_runs(&runs, keys).await?.into_iter().filter_map(issued).collect())
     }
 
-    /// Of all buildings of `run`. `calculator` is that of the run.
+    /// Returns what may have changed in each building of `run`. `calculator` is that of the run.
     pub(super) async fn candidates(
         &self,
         store: &mut BillingStore,
@@ -122,7 +122,7 @@ impl IssuedRuns {
         Ok(candidates)
     }
 
-    /// `calculator` is that of `run`.
+    /// Recalculates the `candidates` of `run`, and compares them with what it issued. `calculator` is that of `run`.
     pub(super) async fn examine(
         &self,
         store: &mut BillingStore,
@@ -217,7 +217,7 @@ impl Calculator {
         Self { period: run.period, selector: run.selector(), ..self.clone() }
     }
 
-    /// As a run would have them.
+    /// Returns the rows of `meters` as a run would have them.
     pub(super) async fn rows_of(
         &self,
         store: &mut BillingStore,

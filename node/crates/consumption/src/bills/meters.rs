@@ -13,17 +13,17 @@ use super::Calculator;
 
 #[derive(Debug, Clone)]
 pub struct Meter {
-    /// With its present labels.
+    /// The meter with its present labels.
     pub place: MeterPlace,
     pub facts: MeterFacts,
     pub(super) in_service: bool,
-    /// Those in effect, the oldest first.
+    /// Its edits in effect, the oldest first.
     pub(super) edits: Vec<StoredEdit>,
     /// They cover the period.
     pub(super) stretches: Vec<Stretch>,
 }
 
-/// Days with the same labels, account and tariff.
+/// The days with the same labels, account and tariff.
 #[derive(Debug, Clone)]
 pub(super) struct Stretch {
     pub days: Days,
@@ -36,7 +36,7 @@ pub(super) struct Stretch {
 /// What the household's entries say of a stretch.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Occupancy {
-    /// m2
+    /// The floor area, m2.
     pub area: Option<f64>,
     pub is_vacant: bool,
     /// When the account, or the vacancy, began and ended.
@@ -44,7 +44,7 @@ pub(super) struct Occupancy {
 }
 
 impl Meter {
-    /// A meter that was never read is taken for what its labels say, or else for a heat meter.
+    /// Whether it has this register. A meter that was never read is taken for what its labels say, or else for a heat meter.
     pub fn has(&self, counter: Counter) -> bool {
         let is_unknown = self.facts.counters.iter().all(|it| *it == Counter::OpenTime) && !self.facts.has_extra_values;
         match (self.device(), counter) {
@@ -64,7 +64,7 @@ impl Meter {
         self.has(counter) || !is_other && (counter.is_energy() || counter == Counter::Volume)
     }
 
-    /// At the end of the period.
+    /// Returns its labels at the end of the period.
     pub(super) fn labels(&self) -> &Labels {
         self.stretches.last().map_or(&self.place.labels, |stretch| &stretch.labels)
     }
@@ -73,7 +73,7 @@ impl Meter {
         Device::of(self.labels())
     }
 
-    /// On each day of the period.
+    /// Returns its labels on each day of the period.
     pub fn daily_labels(&self) -> impl Iterator<Item = &Labels> {
         self.stretches.iter().flat_map(|stretch| std::iter::repeat_n(&stretch.labels, stretch.days.each().len()))
     }
@@ -137,7 +137,7 @@ impl Calculator {
         Ok(meters.into_iter().collect())
     }
 
-    /// Those of `ids` whose labels were selected at some time of the period.
+    /// Loads those of `ids` whose labels were selected at some time of the period.
     pub async fn meters(&self, store: &mut BillingStore, ids: &[u64]) -> Result<Vec<Meter>, DatabaseError> {
         let mut facts = store.meter_facts(ids).await?;
         let mut edits = by_key(store.edits_in_effect(ids).await?, |edit| edit.message.meter_id);

@@ -55,7 +55,7 @@ use references::PeerGroups;
 pub use rows::is_as_reviewed;
 use vee::{DegreeDays, Estimator, History, Part};
 
-/// Meters that are calculated together.
+/// The number of meters that are calculated together.
 pub const PAGE_METERS: usize = 500;
 
 #[derive(Debug, Clone)]
@@ -77,13 +77,13 @@ pub struct Calculator {
     peer_groups: PeerGroups,
 }
 
-/// One register of one meter in the period.
+/// The rows of one register of one meter in the period.
 #[derive(Debug)]
 pub struct MeterBill {
     pub meter: u64,
     pub name: String,
     pub registers: Registers,
-    /// Each with what it was made from.
+    /// Its rows, each with what it was made from.
     pub rows: Vec<(Row, Calculated)>,
 }
 
@@ -125,7 +125,7 @@ impl Calculator {
         })
     }
 
-    /// For a caller that makes a calculator for each page of meters.
+    /// Uses these samples, for a caller that makes a calculator for each page of meters.
     #[must_use]
     pub fn with_peer_samples(self, peer_samples: PeerSamples) -> Self {
         Self { peer_samples, ..self }
@@ -135,12 +135,13 @@ impl Calculator {
         &self.tariffs
     }
 
-    /// Unix ms.
+    /// Returns the first moment of `days` and the one after them, Unix ms.
     pub fn span(&self, days: Days) -> (u64, u64) {
         (self.zone.bounds(days.from).0, self.zone.bounds(days.to).0)
     }
 
-    /// Rows are also cut at each of `cuts`. They are then the steps of a series, and get no range.
+    /// Calculates the rows of one register of `meters`. Rows are also cut at each of `cuts`. They are then the steps of a series, and get
+    /// no range.
     pub async fn bills(
         &self,
         store: &mut BillingStore,
@@ -152,7 +153,7 @@ impl Calculator {
         self.bills_from(store, meters, registers, counter, cuts).await
     }
 
-    /// Of those of `ids` that a run has rows for, by register.
+    /// Calculates the rows that a run has for `ids`, by register.
     async fn billed(
         &self,
         store: &mut BillingStore,

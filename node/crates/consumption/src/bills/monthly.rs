@@ -11,7 +11,8 @@ use super::{Calculator, PAGE_METERS};
 use crate::error::RunError;
 
 impl Calculator {
-    /// Its period is a month, and it selects all meters. It commits; `report` gets how many of how many meters are done.
+    /// Calculates and stores the uses of its period, which is a month, for all meters. It commits; `report` gets how many of how many
+    /// meters are done.
     pub async fn store_month<F: Future<Output = ()>>(
         &self,
         store: &mut BillingStore,
@@ -45,7 +46,7 @@ impl Calculator {
         Ok(store.commit().await?)
     }
 
-    /// A meter that has moved is in several.
+    /// Returns the meters of each building. A meter that has moved is in several.
     async fn meters_by_building(
         &self,
         store: &mut BillingStore,

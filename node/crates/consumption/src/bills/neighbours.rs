@@ -14,14 +14,14 @@ use super::histories::{Loader, Registers, widened};
 use super::meters::Meter;
 use super::{Calculator, PAGE_METERS};
 
-/// So many of the nearest meters, and as many of the nearest on other lines: those of one line fall silent together.
+/// The number of the nearest meters, and of the nearest on other lines: those of one line fall silent together.
 const NEAREST: usize = 8;
-/// Days around a meter's readings for which its neighbours' are loaded.
+/// The days around a meter's readings for which its neighbours' are loaded.
 const MARGIN_DAYS: i64 = 2;
-/// Readings that are closer together are those of consecutive days, ms.
+/// The time within which two readings are those of consecutive days, ms.
 const DAILY_MS: u64 = 2 * 86_400_000;
 
-/// Meters with the same building and line have the same neighbours.
+/// A building and a line: meters that have the same ones have the same neighbours.
 type Position = (Place, String);
 
 #[derive(Debug, Default)]
@@ -49,7 +49,8 @@ fn position(meter: &Meter) -> Position {
 }
 
 impl Neighbours {
-    /// Each of `meters` comes with its [`gap_ends`]. On those days every reading of its neighbours counts, not only the first and last.
+    /// Loads the neighbours of `meters`, each of which comes with its [`gap_ends`]. On those days every reading of its neighbours counts,
+    /// not only the first and last.
     pub async fn load(
         store: &mut BillingStore,
         calculator: &Calculator,

@@ -10,12 +10,13 @@ use protocol::api::admin as api;
 use super::Calculator;
 use super::issued_runs::{Candidates, IssuedRuns};
 
-/// Buildings that are examined together, and in all for one run: somebody waits for a list.
+/// The number of buildings that are examined together, and in all for one run: somebody waits for a list.
 const PAGE_BUILDINGS: usize = 25;
 const BUILDINGS_MAX: usize = 250;
 
 impl IssuedRuns {
-    /// `None` if `run` holds, or later runs have carried all that differs. `calculator` is of any period.
+    /// Returns how `run` differs from what would be calculated now. `None` if `run` holds, or later runs have carried all that differs.
+    /// `calculator` is of any period.
     pub async fn outdated(
         &self,
         store: &mut BillingStore,

@@ -14,7 +14,7 @@ use super::histories::{Loader, Registers};
 
 const HOUR_MS: u64 = 3_600_000;
 const DOUBTS: Quality = Quality::IMPLAUSIBLE.with(Quality::JUMP).with(Quality::UNIT_CHANGED).with(Quality::METER_ERROR);
-/// A day after a standstill is doubted if it has half as much again as any of so many days after it.
+/// The number of days that a day after a standstill is compared with. It is doubted if it has half as much again as any of them.
 const DAYS_AFTER: usize = 3;
 
 impl Calculator {
@@ -24,7 +24,8 @@ impl Calculator {
         selecting.filter_map(|tariff| tariff.peak_window(self.period)).reduce(Days::spanning)
     }
 
-    /// `rows` are of one building. Its meters of the window count, also those that were removed since.
+    /// Returns the daily power of the places of `rows`, which are of one building. Its meters of the window count, also those that were
+    /// removed since.
     pub(super) async fn daily_power(
         &self,
         store: &mut BillingStore,

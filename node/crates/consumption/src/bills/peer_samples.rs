@@ -8,16 +8,17 @@ use mysql::DatabaseError;
 
 use super::PAGE_METERS;
 
-/// By station; `None` is the whole plant.
+/// The samples by station; `None` is the whole plant.
 type Samples = BTreeMap<Option<String>, Arc<[u64]>>;
 
-/// To draw a sample, the database reads every meter of the station. So each is drawn once for all pages; clones share them.
+/// The samples that have been drawn. To draw a sample, the database reads every meter of the station. So each is drawn once for all pages;
+/// clones share them.
 #[derive(Debug, Clone, Default)]
 pub struct PeerSamples(Arc<Mutex<Samples>>);
 
 impl PeerSamples {
-    /// At most a page of meters from all over `station`, or from all over the plant if the station has fewer than `least`. Any first
-    /// part of them is such a sample too.
+    /// Returns at most a page of meters from all over `station`, or from all over the plant if the station has fewer than `least`. Any
+    /// first part of them is such a sample too.
     pub(super) async fn of_station(
         &self,
         store: &mut BillingStore,

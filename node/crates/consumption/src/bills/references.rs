@@ -18,7 +18,7 @@ use super::{Calculator, PAGE_METERS};
 
 /// The meters whose use shows the season at a station.
 const PEERS: usize = 16;
-/// A shorter part has no rate to speak of, ms.
+/// The shortest part that has a rate to speak of, ms.
 const PART_MIN_MS: u64 = 3_600_000;
 
 #[derive(Debug, Default)]
@@ -28,12 +28,12 @@ struct PeerGroup {
     without_member: BTreeMap<u64, Season>,
 }
 
-/// By period, register and station. A run asks for each of them on many pages.
+/// The peer groups by period, register and station. A run asks for each of them on many pages.
 #[derive(Debug, Clone, Default)]
 pub(super) struct PeerGroups(Arc<Mutex<BTreeMap<PeerGroupKey, Arc<PeerGroup>>>>);
 type PeerGroupKey = (Days, Counter, String);
 
-/// For some meters, and one register.
+/// The references for some meters, and one register.
 #[derive(Debug)]
 pub(super) struct References {
     counter: Counter,
@@ -67,7 +67,7 @@ impl Calculator {
         Self { selector: Selector::from_iter([]), ..self.clone() }
     }
 
-    /// `None` for what is no energy. `rows` are the days of the meters' rows.
+    /// Loads the references of one register; `None` for what is no energy. `rows` are the days of the meters' rows.
     pub(super) async fn references(
         &self,
         store: &mut BillingStore,
@@ -203,7 +203,7 @@ impl Calculator {
         Checked { verdict, faults, due_date: None }
     }
 
-    /// Those of `all` of which a row in the period is held, or would be if nobody had settled it.
+    /// Returns those of `all` of which a row in the period is held, or would be if nobody had settled it.
     pub(super) async fn doubtful(
         &self,
         store: &mut BillingStore,

@@ -11,20 +11,20 @@ use super::Calculator;
 use super::histories::Registers;
 use super::references::Checked;
 
-/// Flags of a reading at a boundary that are worth a remark, although validation has accepted it.
+/// The flags of a reading at a boundary that are worth a remark, although validation has accepted it.
 const DOUBTS: Quality = Quality::IMPLAUSIBLE.with(Quality::JUMP).with(Quality::UNIT_CHANGED);
 
 fn whole(kwh: f64) -> i64 {
     kwh.round() as i64
 }
 
-/// Its name in a row, and its remark.
+/// Returns the name that `basis` has in a row, and its remark.
 pub(super) fn basis(basis: Basis) -> (&'static str, Message) {
     match basis {
         Basis::Neighbours => ("neighbours", coded!(remark::ExpectedByNeighbours)),
         Basis::Weather => ("weather", coded!(remark::ExpectedByWeather)),
         Basis::History => ("history", coded!(remark::ExpectedByHistory)),
-        Basis::Water => ("water", coded!(remark::ExpectedByWater)),
+        Basis::Water => (billing::EXPECTED_BY_WATER, coded!(remark::ExpectedByWater)),
         Basis::Area => ("area", coded!(remark::ExpectedByArea)),
         Basis::Buildings => ("buildings", coded!(remark::ExpectedByBuildings)),
         Basis::Capacity => ("capacity", coded!(remark::ExpectedByCapacity)),

@@ -25,7 +25,7 @@ pub(super) struct Piece<'a> {
 }
 
 impl Calculator {
-    /// A settled row keeps its days in a longer period, too.
+    /// Calculates what a meter counted in each part of the period. A settled row keeps its days in a longer period, too.
     pub(super) fn pieces<'a>(
         &self,
         meter: &'a Meter,
@@ -55,7 +55,7 @@ impl Calculator {
         pieces
     }
 
-    /// There is no row for days on which the meter was not there: before it was added, or after it was removed.
+    /// Turns `pieces` into rows. There is no row for days on which the meter was not there: before it was added, or after it was removed.
     pub(super) fn rows(
         &self,
         (meter, registers): (&Meter, &Registers),
@@ -144,7 +144,7 @@ pub fn is_as_reviewed(reviewed: Option<i64>, calculated: Option<i64>, is_held: b
     reviewed == calculated || is_held && reviewed.zip(calculated).is_some_and(is_near)
 }
 
-/// A settlement gives way once later readings tell another amount.
+/// Finds the settlement of `piece`, with its remark. A settlement gives way once later readings tell another amount.
 fn settlement(meter: &Meter, counter: Counter, piece: &Piece<'_>, is_held: bool) -> Option<(Option<i64>, Message)> {
     // What is held only for its amount has no estimate that could drift, and the next row begins where it truly ends.
     let is_held = is_held && piece.part.status() >= Status::Estimated;

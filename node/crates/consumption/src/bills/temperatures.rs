@@ -9,9 +9,9 @@ use vee::Status;
 use super::histories::{FAR_DAYS, Registers, widened};
 use super::{Calculator, MeterBill};
 
-/// Meters whose single readings are loaded together. A year of one has 35,000 at most.
+/// The number of meters whose single readings are loaded together. A year of one has 35,000 at most.
 const METERS_AT_ONCE: usize = 20;
-/// Readings so many days outside the period divide the water at its ends.
+/// The days outside the period whose readings divide the water at its ends.
 const NEAR_DAYS: i64 = 2;
 
 impl Calculator {
@@ -23,7 +23,7 @@ impl Calculator {
         self.tariff_of(row)?.needed_means(row.days.from)
     }
 
-    /// `bills` are of the register volume. Days whose tariff does not charge by it lose their rows.
+    /// Adds the mean temperatures to `bills`, which are of the register volume. Days whose tariff does not charge by it lose their rows.
     pub(super) async fn add_temperatures(
         &self,
         store: &mut BillingStore,
@@ -67,18 +67,18 @@ impl Calculator {
 }
 
 fn hold(row: &mut Row, percent: i64) {
-    if row.status != Status::Held && !row.has_remark("settled") {
+    if row.status != Status::Held && !row.is_settled() {
         row.status = Status::Held;
         row.remarks.insert(0, coded!(remark::Held));
     }
     row.remarks.push(coded!(remark::TemperaturesSparse { percent, least: COVERAGE_MIN_PERCENT }));
 }
 
-/// Those that lie on the way of the register from the begin of `row` to its end, with one on each side. That leaves out false values, and
-/// the devices before and after an exchange.
+/// Returns the samples that lie on the way of the register from the begin of `row` to its end, with one on each side. That leaves out false
+/// values, and the devices before and after an exchange.
 fn of_device<'a>(series: impl Iterator<Item = &'a WaterSample>, row: &Row, registers: &Registers) -> Vec<WaterSample> {
     let Some((begin, end)) = row.begin.zip(row.end) else { return Vec::new() };
-    let is_same_device = !row.has_remark("exchanged") && !row.has_remark("exchange-recorded");
+    let is_same_device = !row.is_exchanged();
     let mut samples: Vec<WaterSample> = Vec::new();
     for sample in series.filter(|sample| !registers.is_voided(sample.at)) {
         if sample.at < row.begin_at {

@@ -14,7 +14,8 @@ use super::Calculator;
 const HOMES: usize = 6;
 
 impl Calculator {
-    /// Its selector is that of `tariff`, and its period ends before today.
+    /// Calculates what `tariff` would have charged some homes. The calculator has the selector of `tariff`, and a period that ends before
+    /// today.
     pub async fn try_tariff(
         mut self,
         store: &mut BillingStore,
