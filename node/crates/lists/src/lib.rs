@@ -111,7 +111,8 @@ pub type Edits = HashMap<(String, u32), Option<HashMap<String, String>>>;
 pub fn read(bytes: &[u8], columns: &[Column], choices: &Choices, limits: Limits) -> Result<Table, Refusal> {
     let mut table = table::read(bytes, columns, choices, limits)?;
     let lacking: Vec<_> = columns.iter().filter(|column| !table.columns.contains(&column.name)).collect();
-    match table.check_unread(|unread| !columns::may_matter(unread.heading, &lacking)) {
+    let unread = table.check_unread(|unread| !columns::may_matter(unread.heading, &lacking));
+    match unread.and_then(|()| rows::check_units(&table)) {
         Ok(()) => Ok(table),
         Err(message) => Err(Refusal { message, outline: table.outline }),
     }

@@ -7,7 +7,7 @@ use protocol::coded;
 use protocol::codes::Message;
 use raft_store::state::registry::PLACES;
 
-use crate::table::{Cell, fold, key, shortened};
+use crate::table::{Cell, Table, fold, heading_unit, key, shortened, unit_key, unknown_unit};
 
 /// Each value with its spellings, as [`key`] writes them.
 type Spellings = [(&'static str, &'static [&'static str])];
@@ -24,17 +24,42 @@ const PARITIES: &Spellings = &[
     ("odd", &["odd", "o", "8o1", "奇", "奇校验", "ungerade"]),
     ("none", &["none", "n", "8n1", "无", "无校验", "keine"]),
 ];
-const SECONDS: &[&str] = &["s", "秒"];
+/// The columns of whole numbers, each with the spellings of its only unit.
+const UNITS: [(&str, &[&str]); 6] = [
+    ("baud", &["bit/s", "bps", "Bd", "baud"]),
+    ("stop_bits", &["位", "bits", "bit"]),
+    ("extra_answer_ms", &["ms", "毫秒"]),
+    ("repeats", &["次"]),
+    ("interval_s", SECONDS),
+    ("offset_s", SECONDS),
+];
+const SECONDS: &[&str] = &["s", "秒", "sec", "seconds", "Sek", "Sekunden"];
+/// Units that these columns may be mistaken for.
+const OTHER_UNITS: &str = "s sec seconds sekunden ms min minutes minuten h hours std stunden d days tage 秒 毫秒 分钟 小时 天 kbit/s kbps kbd";
+
+/// Refuses a heading that gives a column of whole numbers another unit than its own.
+pub fn check_units(table: &Table) -> Result<(), Message> {
+    for (column, units) in UNITS {
+        let is_own = |text: &str| units.iter().any(|unit| unit_key(unit) == unit_key(text));
+        let is_unit = |text: &str| is_own(text) || OTHER_UNITS.split(' ').any(|unit| unit == unit_key(text));
+        let mut headings = table.heading_rows().filter_map(|row| row.heading(column));
+        if let Some(heading) = headings.find(|heading| heading_unit(heading, is_unit).is_some_and(|unit| !is_own(unit)))
+        {
+            return Err(unknown_unit(heading, column, units.first().copied().unwrap_or_default()));
+        }
+    }
+    Ok(())
+}
 
 pub(super) fn read_line(row: &mut Row<'_>) -> LineSpec {
     LineSpec {
         name: row.name("name"),
         endpoint: endpoint(&row.take("endpoint", Cell::code)),
-        baud: row.take("baud", |cell| cell.whole_number(&["bit/s", "bps", "Bd"])).unwrap_or_default(),
+        baud: row.whole_number("baud").unwrap_or_default(),
         parity: row.word("parity", PARITIES),
-        stop_bits: row.take("stop_bits", |cell| cell.whole_number(&["位"])).unwrap_or_default(),
-        extra_answer_ms: row.take("extra_answer_ms", |cell| cell.whole_number(&["ms", "毫秒"])).unwrap_or_default(),
-        repeats: row.take("repeats", |cell| cell.whole_number(&["次"])),
+        stop_bits: row.whole_number("stop_bits").unwrap_or_default(),
+        extra_answer_ms: row.whole_number("extra_answer_ms").unwrap_or_default(),
+        repeats: row.whole_number("repeats"),
         requires: row.take("requires", pairs),
         schedule: row.take("schedule", Cell::code).to_ascii_lowercase(),
         labels: row.labels(),
@@ -48,8 +73,8 @@ pub(super) fn read_meter(row: &mut Row<'_>) -> MeterSpec {
         dialect: row.word("dialect", DIALECTS),
         address: address(row.take("address", Cell::code)),
         profile: row.take("profile", Cell::text),
-        interval_s: row.take("interval_s", |cell| cell.whole_number(SECONDS)).unwrap_or_default(),
-        offset_s: row.take("offset_s", |cell| cell.whole_number(SECONDS)).unwrap_or_default(),
+        interval_s: row.whole_number("interval_s").unwrap_or_default(),
+        offset_s: row.whole_number("offset_s").unwrap_or_default(),
         disabled: row.take("disabled", Cell::flag),
         schedule: row.take("schedule", Cell::code).to_ascii_lowercase(),
         labels: row.labels(),
@@ -86,6 +111,11 @@ impl<'a> Row<'a> {
             self.faults.push((column.to_owned(), message));
             T::default()
         })
+    }
+
+    fn whole_number(&mut self, column: &str) -> Option<u32> {
+        let units = UNITS.iter().find(|(name, _)| *name == column).map(|(_, units)| *units);
+        self.take(column, |cell| cell.whole_number(units.unwrap_or_default()))
     }
 
     /// The cluster folds it, unless something has exactly this name.

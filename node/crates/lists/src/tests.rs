@@ -145,3 +145,20 @@ fn a_list_is_read_block_by_block_and_a_column_that_may_matter_stops_it() {
     }
     assert_eq!(open("Meter size", &Choices::default()), None);
 }
+
+#[test]
+fn a_heading_that_is_mapped_to_seconds_keeps_its_unit() {
+    let refusal = |heading: &str| {
+        let file = format!("name,address,{heading}\nM1,1,15");
+        let choices = Choices { columns: vec![(heading.to_owned(), "interval_s".to_owned())], ..Choices::default() };
+        super::read(file.as_bytes(), MeterSpec::COLUMNS, &choices, FILE_LIMITS)
+            .err()
+            .map(|refusal| refusal.message.code)
+    };
+    for heading in ["Interval (min)", "Takt in Minuten", "period_h", "间隔分钟"] {
+        assert_eq!(refusal(heading).as_deref(), Some("unit-unknown"), "{heading}");
+    }
+    for heading in ["Takt", "Takt (s)", "period_seconds", "interval_s (required)"] {
+        assert_eq!(refusal(heading), None, "{heading}");
+    }
+}

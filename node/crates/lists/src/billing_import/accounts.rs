@@ -16,6 +16,7 @@ const FORMAT: Format = Format {
     columns: &ACCOUNTS,
     values: &["email", "address", "street", "language"],
     preview: &["account", "email", "address", "language"],
+    further: &[],
     subject: |_| Some(Subject::Named),
 };
 /// The columns of each line of an address.

@@ -18,6 +18,7 @@ const FORMAT: Format = Format {
     columns: &ADVANCES,
     values: &["amount"],
     preview: &["account", "place", "day", "amount", "currency"],
+    further: &[],
     subject: |_| Some(Subject::Advances),
 };
 
@@ -27,8 +28,11 @@ pub fn read(bytes: &[u8], options: &Options, lookup: Lookup<'_>) -> Import<Advan
         if !table.columns.contains(&"day") {
             return Err(coded!(file::ValueColumnMissing { columns: "day", headings: table.all_headings() }));
         }
-        let (accounts, days, amounts) =
-            (accounts::named(table, lookup)?, Times::new(table, "day"), Amounts::new(table, options));
+        let (accounts, days, amounts) = (
+            accounts::named(table, lookup)?,
+            Times::new(table, "day"),
+            Amounts::new(table, "amount", options.marks(&[])),
+        );
         let (mut advances, mut known) = (Vec::new(), HashMap::new());
         for row in table.rows() {
             let account = report.check_cells(row).then(|| accounts::of_row(row, &accounts, report)).flatten();

@@ -1,10 +1,10 @@
 //! The headings of the files of billing, in English, Chinese and German. `docs/reference/billing-files.md`
 //! has them, too.
 
-use super::{clock, units};
+use super::{clock, measures, money, units};
 use crate::billing_import::scale::Scale;
 use crate::columns::{BUILDING, COMMUNITY, HOUSEHOLD, REGION, STATION, UNIT};
-use crate::table::{Column, Fit, key};
+use crate::table::{Column, Fit};
 
 const ANY_UNIT: &[&str] = &["unit", "units", "unit of measurement", "UoM", "单位", "Einheit", "Maßeinheit"];
 #[rustfmt::skip]
@@ -36,19 +36,15 @@ const AREA: Column = Column::new(
     "area",
     &["floor area", "heated area", "面积", "采暖面积", "供热面积", "计费面积", "Fläche", "Heizfläche", "beheizte Fläche"],
     &["建筑面积", "Wohnfläche"],
-).qualified(|unit| units::is_square_metres(unit).then_some(Fit::Good));
+).qualified(|unit| measures::AREA.fit(unit));
 const CURRENCY: Column = Column::new("currency", &["货币", "币种", "Währung"], &[]).sparse();
 
 fn celsius(unit: &str) -> Option<Fit> {
-    (Scale::named(unit) == Some(Scale::Celsius)).then_some(Fit::Good)
+    measures::CELSIUS.fit(unit)
 }
 
 fn cubic_metre_degrees(unit: &str) -> Option<Fit> {
-    ["m3c", "m3degc", "m3xc"].contains(&key(&unit.replace('³', "3")).as_str()).then_some(Fit::Good)
-}
-
-fn is_unit(text: &str, unit: &str) -> Option<Fit> {
-    (key(&text.replace('³', "3")) == key(unit)).then_some(Fit::Good)
+    measures::VOLUME_DEGREES.fit(unit)
 }
 
 #[rustfmt::skip]
@@ -112,9 +108,9 @@ pub const HOUSEHOLDS: [Column; 15] = [
     ACCOUNT,
     RESIDENT,
     AREA,
-    Column::new("capacity", &["contracted capacity", "合同容量", "Anschlussleistung", "Anschlusswert"], &[]).sparse().qualified(|unit| is_unit(unit, "kW")),
-    Column::new("flow_capacity", &["contracted flow", "合同流量", "Vertragsdurchfluss"], &[]).sparse().qualified(|unit| is_unit(unit, "m3/h")),
-    Column::new("heated_by", &[], &[]).sparse(),
+    Column::new("capacity", &["contracted capacity", "合同容量", "Anschlussleistung", "Anschlusswert", "Vertragsleistung"], &[]).sparse().qualified(|unit| measures::POWER.fit(unit)),
+    Column::new("flow_capacity", &["contracted flow", "合同流量", "Vertragsdurchfluss"], &[]).sparse().qualified(|unit| measures::FLOW.fit(unit)),
+    Column::new("heated_by", &["heat source", "热源", "Energieträger", "Heizungsart"], &[]).sparse(),
     Column::new("climate_factor", &["Klimafaktor"], &[]).sparse(),
 ];
 
@@ -128,13 +124,13 @@ pub const COSTS: [Column; 18] = [
     CURRENCY,
     Column::new("part", &["用途", "Zuordnung"], &[]).sparse(),
     Column::new("kind", &["费用类别", "Kostengruppe"], &[]).sparse(),
-    Column::new("fuel_quantity", &["燃料数量", "Brennstoffmenge"], &[]).sparse(),
-    Column::new("fuel_unit", &["燃料单位", "Brennstoffeinheit"], &[]).sparse(),
-    Column::new("kwh_per_unit", &["calorific value", "热值", "Heizwert"], &[]).sparse(),
-    Column::new("co2_kg", &[], &[]).sparse(),
-    Column::new("co2_cost", &["CO2-Kosten"], &[]).sparse(),
-    Column::new("labour", &["人工费", "Lohnanteil"], &[]).sparse(),
-    Column::new("included_taxes", &["enthaltene Steuern"], &[]).sparse(),
+    Column::new("fuel_quantity", &["燃料数量", "Brennstoffmenge", "Liefermenge"], &["quantity", "数量", "Menge"]).sparse().qualified(|unit| measures::FUEL.fit(unit)),
+    Column::new("fuel_unit", &["燃料单位", "Brennstoffeinheit", "Mengeneinheit"], &["单位", "Einheit"]).sparse(),
+    Column::new("kwh_per_unit", &["calorific value", "热值", "Heizwert"], &["Brennwert"]).sparse().qualified(|unit| measures::CALORIFIC_VALUE.fit(unit)),
+    Column::new("co2_kg", &["CO2 emissions", "CO2 排放量", "CO2-Ausstoß", "CO2-Emissionen", "CO2-Menge", "Brennstoffemissionen"], &["CO2"]).sparse().qualified(|unit| measures::EMISSIONS.fit(unit)),
+    Column::new("co2_cost", &["CO2 costs", "CO2 费用", "CO2-Kosten"], &[]).sparse().qualified(units::fit_currency),
+    Column::new("labour", &["人工费", "Lohnanteil", "Lohnkosten", "Arbeitskosten"], &[]).sparse().qualified(money::fit),
+    Column::new("included_taxes", &["enthaltene Steuern"], &[]).sparse().qualified(units::fit_currency),
 ];
 
 #[rustfmt::skip]

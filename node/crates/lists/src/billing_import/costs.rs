@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use billing::{Cost, CostKind, CostPart, Place};
+use billing::{Cost, CostKind, CostPart, Money, Place};
 use jiff::civil::Date;
 use protocol::api::admin as api;
 use protocol::coded;
@@ -10,16 +10,17 @@ use protocol::codes::Message;
 use raft_store::state::registry::BUILDING_LABELS;
 
 use super::columns::COSTS;
+use super::cost_details::CostDetails;
 use super::harmless::Subject;
 use super::money::{Amounts, day, describe_sums};
-use super::plain_numbers::PlainNumbers;
-use super::{Format, Import, Options, Origin, Report};
-use crate::table::{Row, Table, Times, key};
+use super::{Format, Import, Options, Origin, Report, with_unit};
+use crate::table::{Row, Table, Times, has_word, key};
 
 const FORMAT: Format = Format {
     columns: &COSTS,
     values: &["amount"],
-    preview: &["place", "name", "first_day", "last_day", "part", "amount", "currency"],
+    preview: &["place", "name", "first_day", "last_day", "part", "amount", "currency", "kind"],
+    further: &["fuel_quantity", "kwh_per_unit", "co2_kg", "co2_cost", "labour", "included_taxes"],
     subject: |_| Some(Subject::Costs),
 };
 /// The other words for each part, as [`key`] writes them.
@@ -36,7 +37,8 @@ const KINDS: [(CostKind, &[&str]); 6] = [
     (CostKind::Other, &["sonstiges", "其他"]),
     (CostKind::Stock, &["bestand", "库存"]),
 ];
-const DETAILS: [&str; 6] = ["fuel_quantity", "kwh_per_unit", "co2_kg", "co2_cost", "labour", "included_taxes"];
+/// The words in the name of a stock. `bestand` is also found in a compound.
+const STOCK_WORDS: &str = "bestand vorrat stock inventory 库存";
 
 /// `fault` tells why a cost cannot be set. No two have the same building, name and first day.
 pub fn read(bytes: &[u8], options: &Options, fault: &dyn Fn(&Cost) -> Option<Message>) -> Import<Cost> {
@@ -45,7 +47,7 @@ pub fn read(bytes: &[u8], options: &Options, fault: &dyn Fn(&Cost) -> Option<Mes
         if let Some(column) = ["name", "from", "to"].into_iter().find(|column| !table.columns.contains(column)) {
             return Err(missing(column));
         }
-        let reader = Reader::new(table, options);
+        let reader = Reader::new(table, options)?;
         let mut costs = Vec::new();
         let mut known = HashMap::new();
         for row in table.rows() {
@@ -75,15 +77,17 @@ struct Reader<'a> {
     first_days: Times<'a>,
     last_days: Times<'a>,
     amounts: Amounts<'a>,
-    details: [Option<PlainNumbers<'a>>; DETAILS.len()],
+    details: CostDetails<'a>,
 }
 
 impl<'a> Reader<'a> {
-    fn new(table: &'a Table, options: &Options) -> Self {
-        let first_days = Times::new(table, "from");
-        let last_days = Times::new(table, "to");
-        let details = DETAILS.map(|column| PlainNumbers::new(table, column, "", options, &["amount"]));
-        Self { first_days, last_days, details, amounts: Amounts::new(table, options) }
+    fn new(table: &'a Table, options: &Options) -> Result<Self, Message> {
+        Ok(Self {
+            first_days: Times::new(table, "from"),
+            last_days: Times::new(table, "to"),
+            amounts: Amounts::new(table, "amount", options.marks(&[])),
+            details: CostDetails::new(table, options)?,
+        })
     }
 
     /// `None` after an error.
@@ -93,21 +97,14 @@ impl<'a> Reader<'a> {
         let place: Vec<_> = BUILDING_LABELS.iter().map(|label| Some(((*label).to_owned(), text(*label)?))).collect();
         let name = text("name");
         let part = text("part");
-        let unit = text("fuel_unit");
         let kind = text("kind").map(|text| known_kind(&text, row, report));
-        let detail = |numbers: &Option<PlainNumbers<'_>>| {
-            let Some(numbers) = numbers else { return Some(String::new()) };
-            Some(
-                report
-                    .check(row, numbers.column, numbers.read(row))?
-                    .map(|number| number.to_string())
-                    .unwrap_or_default(),
-            )
-        };
-        let [quantity, kwh_per_unit, co2_kg, co2_cost, labour, taxes] = self.details.each_ref().map(detail);
         let from = report.check(row, "from", day(&self.first_days, row, "from"));
         let last = report.check(row, "to", day(&self.last_days, row, "to"));
         let (amount, currency) = self.amounts.read(row, report)?;
+        let details = self.details.read(row, &Money { amount, currency: currency.clone() }, report)?;
+        let name = name?;
+        let is_stock = !details.quantity.is_empty() && has_word(&name, STOCK_WORDS);
+        let kind = kind.map(|kind| if kind.is_empty() && is_stock { CostKind::Stock.name().to_owned() } else { kind });
         let part = part.map(|text| {
             let known = PARTS.iter().find(|(_, words)| words.contains(&key(&text).as_str()));
             known.map_or(text, |(part, _)| part.name().to_owned())
@@ -115,20 +112,14 @@ impl<'a> Reader<'a> {
         Some(api::Cost {
             place: place.into_iter().collect::<Option<_>>()?,
             path: String::new(),
-            name: name?,
+            name,
             from: from?.to_string(),
             to: last?.tomorrow().ok()?.to_string(),
             part: part?,
             kind: kind?,
             currency,
             amount: amount.normalize().to_string(),
-            quantity: quantity?,
-            unit: unit?,
-            kwh_per_unit: kwh_per_unit?,
-            co2_kg: co2_kg?,
-            co2_cost: co2_cost?,
-            labour: labour?,
-            taxes: taxes?,
+            ..details
         })
     }
 }
@@ -171,9 +162,14 @@ fn note_extra_day(costs: &[Cost], rows: &HashMap<(Place, String, Date), Row<'_>>
 fn describe(costs: &[Cost], report: &mut Report) {
     for cost in costs {
         report.preview(|| {
-            let api::Cost { path, name, from, part, amount, currency, .. } = cost.message();
+            let it = cost.message();
             let last = cost.days.to.yesterday().map(|day| day.to_string()).unwrap_or_default();
-            [path, name, from, last, part, amount, currency]
+            let fuel = with_unit(&it.quantity, &it.unit);
+            let calorific_value = with_unit(&it.kwh_per_unit, &format!("kWh/{}", it.unit));
+            let emissions = with_unit(&it.co2_kg, "kg");
+            let parts = [it.co2_cost, it.labour, it.taxes].map(|part| with_unit(&part, &it.currency));
+            let own = [it.path, it.name, it.from, last, it.part, it.amount, it.currency, it.kind];
+            own.into_iter().chain([fuel, calorific_value, emissions]).chain(parts)
         });
     }
     let amounts = costs.iter().map(|cost| (cost.currency.as_str(), cost.amount));

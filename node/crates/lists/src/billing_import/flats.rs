@@ -6,9 +6,9 @@ use protocol::codes::Message;
 
 use super::columns::FLATS;
 use super::harmless::Subject;
-use super::households::{area, check_area_heading};
-use super::{Format, Import, Options, Report};
-use crate::table::{Cell, Marks, Numbers, Row, Table, shortened};
+use super::quantities::Quantities;
+use super::{Format, Import, Options, Report, measures};
+use crate::table::{Cell, Marks, Row, Table, shortened};
 
 /// Of one table.
 pub const ROWS_MAX: usize = 2_000;
@@ -17,15 +17,15 @@ const FORMAT: Format = Format {
     columns: &FLATS,
     values: &["area", "name", "account", "meter"],
     preview: &[],
+    further: &[],
     subject: |_| Some(Subject::Named),
 };
 
 pub fn read(bytes: &[u8], options: &Options) -> Import<Flat> {
     FORMAT.read(bytes, options, |table, report| {
         check_length(table.len())?;
-        check_area_heading(table)?;
         check_one_building(table)?;
-        let areas = Numbers::new(table, "area", options.marks(&[]));
+        let areas = Quantities::new(table, "area", measures::AREA, options.marks(&[]))?;
         Ok(table.rows().filter_map(|row| flat(row, &areas, report)).collect())
     })
 }
@@ -38,7 +38,8 @@ pub fn check_length(rows: usize) -> Result<(), Message> {
 pub fn typed_area(text: &str) -> Result<Option<String>, Message> {
     let no_table = Table::default();
     let marks = Marks::Shown { others: &[], is_measured: |_| false };
-    area(&Numbers::new(&no_table, "area", marks), Cell::literal(text))
+    let area = Quantities::new(&no_table, "area", measures::AREA, marks)?.read_typed(Cell::literal(text))?;
+    Ok(area.map(|area| area.to_string()))
 }
 
 fn check_one_building(table: &Table) -> Result<(), Message> {
@@ -51,17 +52,17 @@ fn check_one_building(table: &Table) -> Result<(), Message> {
 }
 
 /// `None` after an error.
-fn flat(row: Row<'_>, areas: &Numbers<'_>, report: &mut Report) -> Option<Flat> {
+fn flat(row: Row<'_>, areas: &Quantities<'_>, report: &mut Report) -> Option<Flat> {
     report.check_cells(row).then_some(())?;
     let texts = ["unit", "household", "name", "account", "meter"];
     let [unit, household, name, account, meter] =
         texts.map(|column| report.check(row, column, row.cell(column).text()));
-    let area = report.check(row, "area", area(areas, row.cell("area")));
+    let area = report.check(row, "area", areas.read(row));
     let by_hand = report.check(row, "by_hand", row.cell("by_hand").flag());
     Some(Flat {
         unit: unit?,
         household: household?,
-        area: area?.unwrap_or_default(),
+        area: area?.map(|area| area.to_string()).unwrap_or_default(),
         name: Some(name?).filter(|name| !name.is_empty()),
         account: Some(account?).filter(|account| !account.is_empty()),
         meter: meter?,

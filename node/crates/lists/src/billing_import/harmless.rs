@@ -19,6 +19,7 @@ const MEASURED: &str = "power flow supply return forward temp temperature outdoo
     usage used difference delta operating runtime cost price amount area rent deposit persons kw bar \
     leistung durchfluss vorlauf ruecklauf temperatur druck batterie verbrauch differenz betriebs kosten preis betrag flaeche \
     miete kaution personen 功率 瞬时 流速 供水 回水 温度 温差 压力 电压 信号 用量 用热 耗热 运行 工作 金额 单价 费用 面积 人数";
+const CAPACITIES: &str = "power capacity load flow kw leistung anschluss durchfluss 功率 容量 负荷 流量";
 /// Of a device. Validation finds the values that are false.
 const STATES: &str = "error errors alarm battery valve fehler batterie ventil 故障 报警 电池 阀门";
 const REMARKS: &str =
@@ -54,6 +55,8 @@ const SAMPLE_CELLS: usize = 1_000;
 pub enum Subject {
     /// Each row names its meter or its home.
     Named,
+    /// The same, and a power or a flow may be the capacity that the file lacks.
+    HomesWithoutCapacity,
     /// A description that changes may be that of another meter.
     OneMeter,
     /// Stations measure many things, and the series shows if one of them was a factor or a second station.
@@ -82,7 +85,8 @@ pub fn is_harmless(column: &Unread<'_>, subject: Subject) -> bool {
     let sample = || cells().take(SAMPLE_CELLS);
     let has_times = sample().filter(|cell| cell.form() == Form::Time).count() * 2 > sample().count();
     let is_second_series = subject == Subject::Weather && has(TEMPERATURES) && !has(OTHER_TEMPERATURES);
-    if has(KINDS) || has_times || is_second_series {
+    let may_be_capacity = subject == Subject::HomesWithoutCapacity && has(CAPACITIES);
+    if has(KINDS) || has_times || is_second_series || may_be_capacity {
         return false;
     }
     let is_of_money = matches!(subject, Subject::Costs | Subject::Advances);
@@ -99,7 +103,7 @@ pub fn is_harmless(column: &Unread<'_>, subject: Subject) -> bool {
     has(REMARKS)
         || is_count(column)
         || match subject {
-            Subject::Named => is_description,
+            Subject::Named | Subject::HomesWithoutCapacity => is_description,
             Subject::Costs => has(INVOICES) && !has(MEASURED) || is_description && !has(HOMES),
             Subject::Advances => has(INVOICES) && !has(MEASURED) || is_description,
             Subject::OneMeter => is_description && is_constant(),

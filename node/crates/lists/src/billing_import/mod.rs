@@ -5,12 +5,14 @@ pub mod accounts;
 pub mod advances;
 mod clock;
 mod columns;
+mod cost_details;
 pub mod costs;
 pub mod flats;
 mod harmless;
 pub mod households;
+mod measures;
 mod money;
-mod plain_numbers;
+mod quantities;
 pub mod readings;
 mod scale;
 #[cfg(test)]
@@ -142,9 +144,9 @@ impl Report {
         row.misplaced().into_iter().map(|(column, message)| self.error(row, &column, message)).count() == 0
     }
 
-    fn preview<const N: usize>(&mut self, cells: impl FnOnce() -> [String; N]) {
+    fn preview<C: IntoIterator<Item = String>>(&mut self, cells: impl FnOnce() -> C) {
         if self.0.preview.len() < PREVIEW_ROWS {
-            self.0.preview.push(PreviewRow { cells: cells().into() });
+            self.0.preview.push(PreviewRow { cells: cells().into_iter().collect() });
         }
     }
 
@@ -177,6 +179,8 @@ struct Format {
     /// A file has one of them at least.
     values: &'static [&'static str],
     preview: &'static [&'static str],
+    /// The columns that follow those of `preview`. Each is shown only if the file has it.
+    further: &'static [&'static str],
     /// What its rows are about. `None`: hearth has written it, and all that it does not read is harmless.
     subject: fn(&Table) -> Option<Subject>,
 }
@@ -189,17 +193,26 @@ impl Format {
         options: &Options,
         read: impl FnOnce(&Table, &mut Report) -> Result<Vec<T>, Message>,
     ) -> Import<T> {
-        let preview_columns = self.preview.iter().map(|name| (*name).to_owned()).collect();
+        let preview_columns = self.preview.iter().chain(self.further).map(|name| (*name).to_owned()).collect();
         let known_columns = self.columns.iter().map(|column| column.name.to_owned()).collect();
         let mut report = Report(ImportFileReply { preview_columns, known_columns, ..ImportFileReply::default() });
         let items = self.table(bytes, &options.choices, &mut report).and_then(|table| {
             let items = read(&table, &mut report)?;
+            self.drop_absent_columns(&table, &mut report.0);
             // Only now: an addition that is a wrong unit or zone has a better message.
             table.doubtful.iter().for_each(|(heading, column)| report.doubt(heading, heading, column));
             if items.is_empty() && !report.has_errors() { Err(coded!(file::ValuesMissing)) } else { Ok(items) }
         });
         let items = items.map_err(|message| report.error(Origin::default(), "", message)).ok();
         Import { items: items.filter(|_| !report.has_errors()).unwrap_or_default(), report }
+    }
+
+    fn drop_absent_columns(&self, table: &Table, reply: &mut ImportFileReply) {
+        let absent = self.further.iter().enumerate().filter(|(_, column)| !table.columns.contains(column));
+        for at in absent.rev().map(|(nth, _)| self.preview.len() + nth) {
+            reply.preview_columns.remove(at);
+            reply.preview.iter_mut().for_each(|row| drop(row.cells.remove(at)));
+        }
     }
 
     fn table(&self, bytes: &[u8], choices: &Choices, report: &mut Report) -> Result<Table, Message> {
@@ -229,4 +242,9 @@ fn extremes<T: Ord + Copy>(values: impl IntoIterator<Item = T>) -> Option<(T, T)
         .into_iter()
         .map(|value| (value, value))
         .reduce(|(least, most), (value, _)| (least.min(value), most.max(value)))
+}
+
+/// Returns a cell of the preview: empty without a number.
+fn with_unit(number: &str, unit: &str) -> String {
+    if number.is_empty() { String::new() } else { format!("{number} {unit}").trim_end().to_owned() }
 }

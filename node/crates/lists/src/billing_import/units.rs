@@ -1,21 +1,21 @@
-//! The units of registers and areas that headings and cells name.
+//! The units of registers and the currencies that headings and cells name.
 
 use billing::{Counter, Decimal, Unit};
 use protocol::coded;
 use protocol::codes::Message;
 
-use crate::table::{Fit, key, shortened, words};
+use crate::table::{Fit, key, unit_key, words};
 
-/// Each unit with its other spellings, as [`key`] writes them.
+/// Each unit with its other spellings, as [`unit_key`] writes them.
 const SPELLINGS: [(&str, &[&str]); 9] = [
-    ("kWh", &["千瓦时", "度"]),
-    ("MWh", &["兆瓦时"]),
+    ("kWh", &["kw·h", "kw-h", "kw.h", "kw*h", "千瓦时", "度"]),
+    ("MWh", &["mw·h", "mw-h", "mw.h", "mw*h", "兆瓦时"]),
     ("GJ", &["吉焦"]),
     ("MJ", &["兆焦"]),
     ("Wh", &["瓦时"]),
     ("Gcal", &["吉卡", "гкал"]),
     ("Mcal", &["兆卡", "мкал"]),
-    ("m3", &["m³", "㎥", "cbm", "立方米"]),
+    ("m3", &["m^3", "cbm", "立方米"]),
     ("L", &["liter", "liters", "litre", "litres", "升"]),
 ];
 /// The same for allocators and valves. In a title or beside energy, these words are no units.
@@ -23,10 +23,19 @@ const COUNT_SPELLINGS: [(&str, &[&str]); 3] =
     [("units", &["hca", "einheiten", "ve"]), ("mHCA", &[]), ("h", &["hours", "stunden", "小时"])];
 /// The signs that stand for one currency.
 const CURRENCIES: [(&str, &[&str]); 3] = [("EUR", &["€", "euro"]), ("CNY", &["元", "rmb"]), ("GBP", &["£"])];
+/// The signs that need a code beside them, each with the currencies that it may stand for.
+const SHARED_SIGNS: [(&str, &str); 7] = [
+    ("$", "USD CAD AUD NZD SGD HKD"),
+    ("¥", "CNY JPY"),
+    ("kr", "DKK SEK NOK ISK"),
+    ("fr", "CHF"),
+    ("zł", "PLN"),
+    ("kč", "CZK"),
+    ("₽", "RUB"),
+];
 /// A value in one of them is refused, and not read in the unit of the request.
 const FOREIGN: [&str; 14] =
     ["j", "kj", "gwh", "kcal", "btu", "kbtu", "mbtu", "mmbtu", "therm", "kw", "mw", "ml", "gal", "t"];
-const SQUARE_METRES: [&str; 7] = ["m2", "m²", "㎡", "qm", "sqm", "平方米", "平米"];
 /// The calorie of the international steam tables.
 const JOULES_A_CALORIE: Decimal = Decimal::from_parts(41_868, 0, 0, false, 4);
 
@@ -73,7 +82,7 @@ fn count_name(text: &str) -> Option<&'static str> {
 }
 
 fn spelled(spellings: &[(&'static str, &[&str])], text: &str) -> Option<&'static str> {
-    let text = key(text);
+    let text = unit_key(text);
     let is_it = |(name, others): &&(&str, &[&str])| name.eq_ignore_ascii_case(&text) || others.contains(&text.as_str());
     spellings.iter().find(is_it).map(|(name, _)| *name)
 }
@@ -99,6 +108,11 @@ pub fn currency(text: &str) -> String {
     known.map_or_else(|| text.trim().to_uppercase(), |(code, _)| (*code).to_owned())
 }
 
+/// Whether `sign` may stand for the currency with this `code`.
+pub fn is_sign_of(sign: &str, code: &str) -> bool {
+    SHARED_SIGNS.iter().any(|(known, codes)| *known == unit_key(sign) && codes.split(' ').any(|known| known == code))
+}
+
 /// A word such as `net` or `VAT` has three letters too, so other codes need a column of their own.
 pub fn fit_currency(text: &str) -> Option<Fit> {
     let code = currency(text);
@@ -108,13 +122,4 @@ pub fn fit_currency(text: &str) -> Option<Fit> {
 pub fn choices(counter: Counter) -> String {
     let names = SPELLINGS.iter().chain(&COUNT_SPELLINGS).map(|(name, _)| *name);
     names.filter(|name| FileUnit::written(name, counter).is_some()).collect::<Vec<_>>().join(", ")
-}
-
-pub fn is_square_metres(text: &str) -> bool {
-    SQUARE_METRES.contains(&key(text).as_str())
-}
-
-/// `text` is the heading or the cell that has the unit.
-pub fn unknown(text: &str, column: &str, units: &str) -> Message {
-    coded!(file::UnitUnknown { text: shortened(text), column, units })
 }

@@ -6,6 +6,7 @@ use protocol::coded;
 use protocol::codes::Message;
 
 use super::grid::{Entry, Kind, Sheet};
+use super::number_format::with_unit;
 use super::text::{Damage, fold, fold_all, formula_text, is_digits, shortened, unescape};
 use super::{decimal, time};
 use crate::serial_day::DAY_ZERO;
@@ -111,7 +112,8 @@ impl<'a> Cell<'a> {
     /// `None` where the cell is empty. One of its `units` may follow the number.
     /// Thousands may be separated, but `1.000` could be one or a thousand.
     pub fn whole_number(self, units: &[&str]) -> Result<Option<u32>, Message> {
-        let text = if self.kind == Kind::Number { self.value.to_owned() } else { self.code()? };
+        let text =
+            if self.kind == Kind::Number { with_unit(self.value.to_owned(), self.displayed) } else { self.code()? };
         if text.is_empty() {
             return Ok(None);
         }

@@ -72,7 +72,7 @@ pub(super) const OPENING: [char; 4] = ['(', '（', '[', '【'];
 pub(super) const CLOSING: [char; 4] = [')', '）', ']', '】'];
 
 /// The longest known word with which a heading ends; else what it has in brackets.
-pub fn qualifier(heading: &str, qualifiers: Qualifiers) -> Option<&str> {
+pub fn qualifier(heading: &str, qualifiers: impl Fn(&str) -> Option<Fit>) -> Option<&str> {
     let known = splits(heading).map(|(_, end)| end).find(|end| qualifiers(end).is_some());
     let bracketed = || heading.split(OPENING).skip(1).filter_map(|part| part.split(CLOSING).next()).map(str::trim);
     known.or_else(|| bracketed().find(|part| qualifiers(part).is_some())).or_else(|| bracketed().last())

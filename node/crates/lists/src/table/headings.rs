@@ -16,7 +16,7 @@ const HEADING_BYTES_MAX: usize = 200;
 pub const ALL_OTHERS: &str = "*";
 /// Additions to a heading that leave its meaning as it is, as [`key`] writes them.
 #[rustfmt::skip]
-const PLAIN_ADDITIONS: [&str; 14] = [
+pub(super) const PLAIN_ADDITIONS: [&str; 14] = [
     "required", "optional", "text", "total", "cumulative", "accumulated", "pflicht", "pflichtfeld", "gesamt", "kumuliert", "必填", "选填",
     "累计", "年月日",
 ];

@@ -19,15 +19,12 @@ use super::delimited::other_splits;
 use super::grid::{Entry, Kind, Merged, Sheet, column_letters};
 use super::headings::{Headings, Meaning, Rank, key};
 use super::text::{is_totals_label, shortened};
+use super::unit::is_common;
 
 /// Filled rows at the top of a sheet that may be its headings.
 const HEADING_ROWS: usize = 100;
-/// What a row of units may have without brackets.
-#[rustfmt::skip]
-const UNITS: [&str; 30] = [
-    "-", "s", "ms", "h", "bit/s", "bps", "秒", "毫秒", "Wh", "kWh", "MWh", "MJ", "GJ", "Mcal", "Gcal", "L", "l/h", "m3", "m³", "m3/h", "m³/h",
-    "kW", "K", "m2", "m²", "°C", "℃", "°F", "%", "bar",
-];
+/// What a row of units may have without brackets, beside the common units.
+const UNITS: [&str; 14] = ["-", "s", "ms", "min", "h", "bit/s", "bps", "秒", "毫秒", "L", "K", "W", "t", "g"];
 
 #[derive(Debug, Clone, Default)]
 pub struct Layout {
@@ -149,7 +146,8 @@ impl Layout {
         let has_key =
             self.positions().iter().any(|(at, column)| self.keys.contains(at) && below.headings.contains_key(column));
         let is_heading = !has_key && below.headings.values().any(|(_, meaning)| meaning.is_some());
-        let is_bare_unit = |text: &str| is_unit(text) || UNITS.iter().any(|unit| unit.eq_ignore_ascii_case(text));
+        let is_bare_unit =
+            |text: &str| is_unit(text) || is_common(text) || UNITS.iter().any(|unit| unit.eq_ignore_ascii_case(text));
         let has_units = !has_key && below.headings.values().all(|(text, _)| is_bare_unit(text));
         below.row == self.row + 1 && (is_heading || has_units || below.headings.values().all(|(text, _)| is_unit(text)))
     }

@@ -25,6 +25,7 @@ mod tests;
 mod text;
 mod time;
 mod times;
+mod unit;
 mod unread;
 #[cfg(test)]
 mod value_tests;
@@ -51,6 +52,7 @@ use protocol::codes::Message;
 pub use row::Row;
 pub use text::{escape_for_import, escape_formula, fold, fold_all, shortened};
 pub use times::{Moment, Times};
+pub use unit::{agreed_unit, heading_unit, unit_key, unknown_unit};
 pub use unread::Unread;
 
 /// Names that one note lists.

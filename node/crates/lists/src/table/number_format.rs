@@ -1,9 +1,10 @@
 //! A number as its format displays it (ECMA-376 part 1, 18.8.31): 401 with `0000` is `0401`, and 3 with `0"号楼"` is `3号楼`.
 //!
 //! A format never takes digits away here: a number that it would round or show with an exponent is written in full. Separators
-//! of thousands are left out.
+//! of thousands are left out. Nor does it lose its unit: 0.7 with `0%` is 70, and is displayed as `70%`.
 
 use super::grid::{Content, Kind};
+use super::unit::beside_digits;
 
 /// Longer codes are not valid in Excel.
 const CODE_CHARACTERS_MAX: usize = 255;
@@ -23,6 +24,9 @@ pub struct NumberFormat {
     /// Empty: the number is written as it is.
     tokens: Vec<Token>,
     is_date: bool,
+    is_percent: bool,
+    /// Its digits are not laid out by the tokens, as with an exponent or a fraction.
+    is_plain: bool,
 }
 
 impl NumberFormat {
@@ -30,7 +34,8 @@ impl NumberFormat {
     pub fn built_in(id: u32) -> Self {
         match id {
             2 | 4 | 39 | 40 | 43 => Self::parse("0.00"),
-            14..=22 | 27..=36 | 45..=47 | 50..=58 => Self { tokens: Vec::new(), is_date: true },
+            9 | 10 => Self::parse("0%"),
+            14..=22 | 27..=36 | 45..=47 | 50..=58 => Self { is_date: true, ..Self::default() },
             _ => Self::default(),
         }
     }
@@ -41,25 +46,43 @@ impl NumberFormat {
         let code = ["G/通用格式", "General", "GENERAL"]
             .iter()
             .fold(code, |code, general| code.replace(general, "0.###############"));
-        let (mut tokens, mut rest) = (Vec::new(), code.chars());
+        let mut tokens = Vec::new();
+        let mut rest = code.chars();
+        let mut format = Self::default();
         while let Some(c) = rest.next() {
             match c {
                 ';' => break,
                 '0' => tokens.push(Token::Digit),
                 '#' | '?' => tokens.push(Token::OptionalDigit),
                 '.' => tokens.push(Token::Point),
+                // Behind the digits it shows thousands, and the unit is then not that of the value.
+                ',' if !rest.as_str().starts_with(['0', '#', '?']) && rest.as_str().contains(['"', '\\']) => {
+                    tokens.extend("÷1000".chars().map(Token::Literal));
+                }
                 ',' => {}
                 '"' => tokens.extend(rest.by_ref().take_while(|c| *c != '"').map(Token::Literal)),
                 '\\' | '!' => tokens.extend(rest.next().map(Token::Literal)),
                 '_' | '*' => drop(rest.next()),
-                '[' => drop(rest.by_ref().find(|c| *c == ']')),
+                '[' => {
+                    let inner: String = rest.by_ref().take_while(|c| *c != ']').collect();
+                    let currency = inner.strip_prefix('$').and_then(|inner| inner.split('-').next());
+                    tokens.extend(currency.unwrap_or_default().chars().map(Token::Literal));
+                }
                 'y' | 'm' | 'd' | 'h' | 's' | 'Y' | 'M' | 'D' | 'H' | 'S' => return Self::built_in(14),
-                'E' | 'e' | '%' | '@' => return Self::default(),
-                '/' if tokens.last() == Some(&Token::OptionalDigit) => return Self::default(),
+                '%' => {
+                    format.is_percent = true;
+                    tokens.push(Token::Literal(c));
+                }
+                'E' | 'e' if rest.as_str().starts_with(['+', '-']) => {
+                    format.is_plain = true;
+                    rest.next();
+                }
+                '@' => return Self::default(),
+                '/' if tokens.last() == Some(&Token::OptionalDigit) => format.is_plain = true,
                 other => tokens.push(Token::Literal(other)),
             }
         }
-        Self { tokens, is_date: false }
+        Self { tokens, ..format }
     }
 
     /// `is_1904`: the workbook counts days from 1904-01-01.
@@ -68,10 +91,17 @@ impl NumberFormat {
         if self.is_date {
             return Content::date(if is_1904 { value + DAYS_BEFORE_1904 } else { value });
         }
-        let value = significant(value);
+        let value = significant(if self.is_percent { value * 100.0 } else { value });
         let plain = value.to_string();
-        let displayed = if value.is_finite() && value >= 0.0 { self.display(&plain) } else { None };
-        Content { value: Some(value), ..Content::of(Kind::Number, displayed.unwrap_or(plain)) }
+        let displayed = if value.is_finite() && value >= 0.0 && !self.is_plain { self.display(&plain) } else { None };
+        let displayed = displayed.unwrap_or_else(|| with_unit(plain, &self.sample()));
+        Content { value: Some(value), ..Content::of(Kind::Number, displayed) }
+    }
+
+    /// Returns its literals around a zero for each digit.
+    fn sample(&self) -> String {
+        let shown = |token: &Token| if let Token::Literal(c) = token { *c } else { '0' };
+        self.tokens.iter().map(shown).collect()
     }
 
     fn display(&self, plain: &str) -> Option<String> {
@@ -80,6 +110,12 @@ impl NumberFormat {
         let (before, after) = self.tokens.split_at(point);
         Some(whole_part(before, whole)? + &fraction_part(after, fraction)?)
     }
+}
+
+/// Returns a `plain` number, followed by the unit that `displayed` has.
+pub fn with_unit(plain: String, displayed: &str) -> String {
+    let unit = beside_digits(displayed);
+    if unit.is_empty() { plain } else { format!("{plain} {unit}") }
 }
 
 /// Spreadsheets keep 15 digits: the rest is the noise of binary fractions.

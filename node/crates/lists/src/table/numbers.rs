@@ -9,6 +9,7 @@ use protocol::codes::Message;
 use super::decimal::{self, Mark, Written};
 use super::grid::Kind;
 use super::text::{Damage, fold_all, shortened};
+use super::unit::beside_digits;
 use super::{Cell, Table, Unread, unanimous};
 
 /// What programs and people write for a value that is not there, in lower case.
@@ -67,6 +68,7 @@ impl<'a> Numbers<'a> {
             _ => folded(cell),
         };
         let (digits, suffix) = (self.split)(&text);
+        let suffix = if cell.kind == Kind::Number { beside_digits(&text) } else { suffix };
         let digits = digits.as_str();
         let number = match decimal::parse(digits) {
             _ if cell.kind == Kind::Number => cell.value.parse().ok(),
@@ -118,7 +120,7 @@ fn folded(cell: Cell<'_>) -> String {
 
 /// `12,5 m3` is `12,5` and `m3`; `1e-3` has no suffix.
 fn split_suffix(text: &str) -> (String, String) {
-    let begins_suffix = |c: char| (c.is_alphabetic() || !c.is_ascii()) && !matches!(c, 'e' | 'E' | '’');
+    let begins_suffix = |c: char| (c.is_alphabetic() || !c.is_ascii() || c == '%') && !matches!(c, 'e' | 'E' | '’');
     let (digits, suffix) = text.split_at(text.find(begins_suffix).unwrap_or(text.len()));
     (digits.trim_end().to_owned(), suffix.to_owned())
 }

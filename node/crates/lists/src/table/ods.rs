@@ -13,7 +13,7 @@ use quick_xml::escape::resolve_predefined_entity;
 use quick_xml::events::{BytesStart, Event};
 
 use super::grid::{Area, Budget, COLUMNS_MAX, Content, Kind, Sheet, damaged};
-use super::number_format::significant;
+use super::number_format::{significant, with_unit};
 use crate::serial_day::DAY_ZERO;
 
 /// Spaces that one `<text:s>` stands for, at most.
@@ -166,7 +166,8 @@ impl Cell {
         let displayed = self.displayed.trim();
         match (self.value_type.as_str(), self.value.parse().map(significant)) {
             _ if self.is_error => Content::of(Kind::Error, displayed),
-            ("float" | "percentage" | "currency", Ok(value)) => {
+            (kind @ ("float" | "percentage" | "currency"), Ok(value)) => {
+                let value = if kind == "percentage" { significant(value * 100.0) } else { value };
                 Content { value: Some(value), ..Content::of(Kind::Number, number_text(displayed, value)) }
             }
             ("date" | "time", _) => Content { value: days(&self.value), ..Content::of(Kind::Date, displayed) },
@@ -192,7 +193,7 @@ fn number_text(displayed: &str, value: f64) -> String {
     let is_complete =
         digits(displayed).contains(digits(&plain).trim_start_matches('0')) && !displayed.contains(['E', '%']);
     if is_grouped && value >= 1_000.0 || !is_complete || displayed.is_empty() {
-        plain
+        with_unit(plain, displayed)
     } else {
         displayed.replace(',', ".")
     }

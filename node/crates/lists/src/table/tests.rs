@@ -275,6 +275,11 @@ fn a_number_format_adds_zeros_and_text_but_takes_no_digit_away() {
         ("#,##0", 2_400.0, "2400"),
         ("@", 401.0, "401"),
         ("0000", -4.0, "-4"),
+        ("0%", 0.7, "70%"),
+        ("0.0\" W\"", 12.55, "12.55 W"),
+        ("0.00E+00\" m3\"", 12.5, "12.5 m3"),
+        ("#,##0.00\\ [$€-407]", -20.25, "-20.25 €"),
+        ("[$CHF-807]\\ #,##0.00", 20.25, "CHF 20.25"),
     ];
     for (format, value, displayed) in cases {
         assert_eq!(NumberFormat::parse(format).content(value, false).displayed, displayed, "{format}");

@@ -3,7 +3,7 @@ import type { DatedFact } from "../../../api/generated/billing_pb";
 import { named } from "../../../codes/bills";
 import { dayText } from "../../../format/calendar";
 import { words } from "../../../language/words";
-import { Select } from "../../../parts/Field";
+import { Input, Select } from "../../../parts/Field";
 import { ValueInput } from "../../../parts/ValueInput";
 
 const w = words({ more: ["Capacity and heating", "容量与热源", "Leistung und Heizung"] });
@@ -12,17 +12,21 @@ const factName = named({
   capacity: ["Capacity (kW)", "容量（kW）", "Leistung (kW)"],
   flow_capacity: ["Contracted flow (m³/h)", "合同流量（m³/h）", "Vertragsdurchfluss (m³/h)"],
   heated_by: ["Heated by", "热源", "Beheizt mit"],
+  building_address: ["Address of the building", "楼栋地址", "Anschrift des Gebäudes"],
   building_use: ["Use of the building", "楼栋用途", "Nutzung des Gebäudes"],
   co2_restrictions: ["Restrictions by public law", "公法限制", "Öffentlich-rechtliche Beschränkungen"],
   climate_factor: ["Climate factor", "气候系数", "Klimafaktor"],
 });
 
-const valueName = named({
+export const valueName = named({
   "district-heat": ["District heat", "集中供热", "Fernwärme"],
   gas: ["Gas, by gross calorific value", "天然气（按高位热值）", "Gas, nach Brennwert"],
   "gas-net": ["Gas, by net calorific value", "天然气（按低位热值）", "Gas, nach Heizwert"],
+  "gas-l": ["L gas, by net calorific value", "低热值天然气（按低位热值）", "Erdgas L, nach Heizwert"],
+  lpg: ["LPG", "液化石油气", "Flüssiggas"],
   oil: ["Oil", "燃油", "Heizöl"],
   pellets: ["Pellets", "木颗粒", "Pellets"],
+  "wood-chips": ["Wood chips", "木片", "Holzhackschnitzel"],
   "heat-pump": ["Heat pump", "热泵", "Wärmepumpe"],
   residential: ["Homes", "住宅", "Wohngebäude"],
   other: ["Not mainly homes", "非住宅", "Nichtwohngebäude"],
@@ -30,7 +34,7 @@ const valueName = named({
 });
 
 const CHOICES = {
-  heated_by: ["district-heat", "gas", "gas-net", "oil", "pellets", "heat-pump"],
+  heated_by: ["district-heat", "gas", "gas-net", "gas-l", "lpg", "oil", "pellets", "wood-chips", "heat-pump"],
   building_use: ["residential", "other", "owners"],
   co2_restrictions: ["0", "1", "2"],
 };
@@ -54,6 +58,7 @@ export function FactFields({ values, isBuilding, onValue }: Props) {
             <Select key={name} among={["", ...choices].map((value) => [value, valueName(value)] as const)} {...field(name)} />
           ))}
         {isBuilding && <ValueInput kind="decimal" {...field("climate_factor")} />}
+        {isBuilding && <Input {...field("building_address")} />}
       </div>
     </details>
   );

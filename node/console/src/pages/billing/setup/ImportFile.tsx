@@ -18,7 +18,8 @@ import { HeadingMenus } from "../../../parts/HeadingMenus";
 import { ENCODINGS, TABLE_FILES } from "../../../parts/tableFiles";
 import { useSettled } from "../../../parts/useSettled";
 import { w as billing } from "../words";
-import { previewName, w } from "./words";
+import { valueName } from "./Facts";
+import { costKindName, previewName, w } from "./words";
 
 const FILE_MAX = 32 * 1024 * 1024;
 
@@ -201,9 +202,19 @@ function Findings({ of: findings, look, more }: { of: readonly RowError[]; look:
   );
 }
 
+/** The columns of a preview whose cells are a number and its unit. */
+const WITH_UNIT = [
+  ...["capacity", "flow_capacity", "climate_factor"],
+  ...["fuel_quantity", "kwh_per_unit", "co2_kg", "co2_cost", "labour", "included_taxes"],
+  ...["mean_supply", "mean_return", "supply_volume", "return_volume"],
+];
+
 function previewCell(column: string, text: string): string {
-  if (["time", "from", "first_day", "last_day", "day"].includes(column)) return momentText(text);
+  if (["time", "from", "to", "first_day", "last_day", "day"].includes(column)) return momentText(text);
   if (["value", "area_m2", "amount", "temperature_c"].includes(column)) return text && decimal(text);
+  if (WITH_UNIT.includes(column)) return text.replace(/^\S+/, (number) => decimal(number));
+  if (column === "kind") return costKindName(text);
+  if (column === "heated_by") return valueName(text);
   return column === "part" ? partName(text) : column === "counter" ? counterName(text) : text;
 }
 

@@ -60,6 +60,22 @@ export const previewName = named({
   email: ["E-mail", "电子邮箱", "E-Mail"],
   address: ["Address", "地址", "Anschrift"],
   language: ["Language", "语言", "Sprache"],
+  to: ["Last day", "截止日", "Letzter Tag"],
+  capacity: ["Capacity", "容量", "Leistung"],
+  flow_capacity: ["Contracted flow", "合同流量", "Vertragsdurchfluss"],
+  climate_factor: ["Climate factor", "气候系数", "Klimafaktor"],
+  heated_by: ["Heated by", "热源", "Beheizt mit"],
+  kind: ["Kind", "类别", "Art"],
+  fuel_quantity: ["Fuel", "燃料数量", "Brennstoffmenge"],
+  kwh_per_unit: ["Calorific value", "热值", "Heizwert"],
+  co2_kg: ["CO2", "CO2 排放量", "CO2-Ausstoß"],
+  co2_cost: ["CO2 costs", "CO2 费用", "CO2-Kosten"],
+  labour: ["Labour", "人工费", "Lohnanteil"],
+  included_taxes: ["Included taxes", "所含税费", "Enthaltene Steuern"],
+  mean_supply: ["Mean supply", "平均供水温度", "Mittlerer Vorlauf"],
+  mean_return: ["Mean return", "平均回水温度", "Mittlerer Rücklauf"],
+  supply_volume: ["Supply × volume", "供水温度 × 体积", "Vorlauf × Volumen"],
+  return_volume: ["Return × volume", "回水温度 × 体积", "Rücklauf × Volumen"],
 });
 
 export const onlyName = named({

@@ -14,20 +14,40 @@ use raft_store::state::registry::PLACES;
 
 use super::columns::HOUSEHOLDS;
 use super::harmless::Subject;
-use super::plain_numbers::PlainNumbers;
-use super::{Format, Import, Options, Origin, Report, Tally, extremes, units};
-use crate::table::{Cell, Fit, Numbers, Row, Table, Times, is_absent, key, qualifier};
+use super::measures::{self, Measure};
+use super::quantities::Quantities;
+use super::{Format, Import, Options, Origin, Report, Tally, extremes, with_unit};
+use crate::table::{Cell, Row, Table, Times, is_absent, key};
 
 const FORMAT: Format = Format {
     columns: &HOUSEHOLDS,
     values: &["account", "name", "area", "to", "capacity", "flow_capacity", "heated_by", "climate_factor"],
     preview: &["place", "from", "account", "name", "area_m2"],
-    subject: |_| Some(Subject::Named),
+    further: &["to", "capacity", "flow_capacity", "climate_factor", "heated_by"],
+    subject: |table| {
+        let has_capacity = ["capacity", "flow_capacity"].iter().any(|column| table.columns.contains(column));
+        Some(if has_capacity { Subject::Named } else { Subject::HomesWithoutCapacity })
+    },
 };
 /// In place of an account, as [`key`] writes them. An empty cell leaves the account as it is.
 const VACANT: [&str; 4] = ["vacant", "空置", "leer", "leerstand"];
-/// Each with its unit.
-const NUMBER_FACTS: [(&str, &str); 3] = [("capacity", "kW"), ("flow_capacity", "m3/h"), ("climate_factor", "")];
+/// Each with its units, and the one in which it is stored.
+const NUMBER_FACTS: [(&str, Measure, &str); 3] = [
+    ("capacity", measures::POWER, "kW"),
+    ("flow_capacity", measures::FLOW, "m3/h"),
+    ("climate_factor", measures::FACTOR, ""),
+];
+/// The other words for what heats a building, as [`key`] writes them.
+const HEAT_SOURCES: [(&str, &[&str]); 8] = [
+    ("district-heat", &["districtheat", "districtheating", "fernwaerme", "nahwaerme", "集中供热"]),
+    ("gas", &["naturalgas", "erdgas", "erdgash", "hgas", "天然气", "燃气"]),
+    ("gas-l", &["erdgasl", "lgas"]),
+    ("lpg", &["propane", "fluessiggas", "propan", "液化石油气", "液化气"]),
+    ("oil", &["heatingoil", "oel", "heizoel", "heizoelel", "燃油"]),
+    ("pellets", &["woodpellets", "holzpellets", "木颗粒"]),
+    ("wood-chips", &["woodchips", "hackschnitzel", "holzhackschnitzel", "木片"]),
+    ("heat-pump", &["heatpump", "waermepumpe", "热泵"]),
+];
 /// Other systems write a day as late as this for a tenancy without an end.
 const OPEN_FROM_YEAR: i16 = 2099;
 
@@ -51,6 +71,8 @@ pub fn read(bytes: &[u8], options: &Options, plant: &Plant<'_>) -> Import<Househ
             let end = to.map(|to| MoveOut::new(entry, to, &stored)).transpose();
             ends.extend(report.check(*row, "to", end).flatten().flatten().map(|end| (*row, end)));
         }
+        let last_days = rows.iter().filter_map(|(_, entry, to)| Some(((entry.place.clone(), entry.from), (*to)?)));
+        let last_days: LastDays = last_days.collect();
         let (mut entries, mut known) = (Vec::new(), HashMap::new());
         for (row, entry, _) in rows.into_iter().filter(|(_, entry, _)| has_values(entry)) {
             let (first, position) = *known.entry((entry.place.clone(), entry.from)).or_insert((row, entries.len()));
@@ -67,6 +89,7 @@ pub fn read(bytes: &[u8], options: &Options, plant: &Plant<'_>) -> Import<Househ
             }
         }
         move_outs::add_vacancies(&mut entries, &ends, &stored, report);
+        preview(&entries, &last_days, report);
         describe(&entries, ends.len(), report);
         Ok(entries)
     })
@@ -76,6 +99,8 @@ fn has_values(entry: &HouseholdEntry) -> bool {
     entry.is_of_tenancy() || !entry.facts.is_empty()
 }
 
+/// The last day of each tenancy of the file that has one, by its home and its first day.
+type LastDays = HashMap<(Place, Option<Date>), Date>;
 /// A row with its entry and its last day.
 type Tenancy<'a> = (Row<'a>, HouseholdEntry, Option<Date>);
 
@@ -85,10 +110,13 @@ fn rows<'a>(
     plant: &Plant<'_>,
     report: &mut Report,
 ) -> Result<Vec<Tenancy<'a>>, Message> {
-    check_area_heading(table)?;
     let (days, last_days) = (Times::new(table, "from"), Times::new(table, "to"));
-    let (areas, mut rows, mut empty) = (Numbers::new(table, "area", options.marks(&[])), Vec::new(), Tally::NONE);
-    let number_facts = NUMBER_FACTS.map(|(column, unit)| PlainNumbers::new(table, column, unit, options, &["area"]));
+    let areas = Quantities::new(table, "area", measures::AREA, options.marks(&[]))?;
+    let number_facts =
+        NUMBER_FACTS.map(|(column, measure, _)| Quantities::new(table, column, measure, options.marks(&["area"])));
+    let number_facts = number_facts.into_iter().collect::<Result<Vec<_>, _>>()?;
+    let mut rows = Vec::new();
+    let mut empty = Tally::NONE;
     for row in table.rows() {
         let Some(mut request) = request(row, &days, &areas, report) else { continue };
         let Some(facts) = facts(row, &number_facts, report) else { continue };
@@ -110,27 +138,26 @@ fn rows<'a>(
     Ok(rows)
 }
 
-/// Refuses a unit other than square metres.
-pub(super) fn check_area_heading(table: &Table) -> Result<(), Message> {
-    let unit = |heading| qualifier(heading, |unit| units::is_square_metres(unit).then_some(Fit::Good));
-    let mut headings = table.heading_rows().filter_map(|row| row.heading("area"));
-    let other = headings.find(|heading| unit(heading).is_some_and(|unit| !units::is_square_metres(unit)));
-    other.map_or(Ok(()), |heading| Err(units::unknown(heading, "area", "m2")))
-}
-
 /// Whether this stands in place of an account.
 pub fn means_vacant(text: &str) -> bool {
     VACANT.contains(&key(text).as_str())
 }
 
-fn describe(entries: &[HouseholdEntry], ends: usize, report: &mut Report) {
-    for HouseholdEntry { place, from, account, name, area, .. } in entries {
+fn preview(entries: &[HouseholdEntry], last_days: &LastDays, report: &mut Report) {
+    for HouseholdEntry { place, from, account, name, area, facts, .. } in entries {
         report.preview(|| {
             let account = account.as_deref().map(|account| if account.is_empty() { "(vacant)" } else { account });
-            let [from, area] = [from.map(|from| from.to_string()), area.map(|area| area.to_string())];
-            [Some(place.path()), from, account.map(str::to_owned), name.clone(), area].map(Option::unwrap_or_default)
+            let to = last_days.get(&(place.clone(), *from)).map(Date::to_string);
+            let from = from.map(|from| from.to_string());
+            let area = area.map(|area| area.to_string());
+            let numbers = NUMBER_FACTS.map(|(fact, _, unit)| facts.get(fact).map(|number| with_unit(number, unit)));
+            let own = [Some(place.path()), from, account.map(str::to_owned), name.clone(), area, to];
+            own.into_iter().chain(numbers).chain([facts.get("heated_by").cloned()]).map(Option::unwrap_or_default)
         });
     }
+}
+
+fn describe(entries: &[HouseholdEntry], ends: usize, report: &mut Report) {
     let homes = entries.iter().map(|entry| &entry.place).collect::<BTreeSet<_>>().len();
     let accounts = entries.iter().filter_map(|entry| entry.account.as_deref()).filter(|account| !account.is_empty());
     report.range(coded!(file::RangeOfHouseholds { homes, accounts: accounts.collect::<BTreeSet<_>>().len(), ends }));
@@ -143,12 +170,12 @@ fn describe(entries: &[HouseholdEntry], ends: usize, report: &mut Report) {
 }
 
 /// `None` after an error.
-fn request(row: Row<'_>, days: &Times<'_>, areas: &Numbers<'_>, report: &mut Report) -> Option<SetHouseholdRequest> {
+fn request(row: Row<'_>, days: &Times<'_>, areas: &Quantities<'_>, report: &mut Report) -> Option<SetHouseholdRequest> {
     report.check_cells(row).then_some(())?;
     let mut text = |column| report.check(row, column, row.cell(column).text());
     let (place, account, name) = (PLACES.map(&mut text), text("account"), text("name"));
     let from = report.check(row, "from", day(days, row.cell("from")));
-    let area = report.check(row, "area", area(areas, row.cell("area")));
+    let area = report.check(row, "area", areas.read(row));
     let place = PLACES.iter().zip(place).map(|(label, text)| Some(((*label).to_owned(), text?)));
     let present = |text: String| (!text.is_empty()).then_some(text);
     Some(SetHouseholdRequest {
@@ -156,20 +183,22 @@ fn request(row: Row<'_>, days: &Times<'_>, areas: &Numbers<'_>, report: &mut Rep
         from: from?.map(|from| from.to_string()).unwrap_or_default(),
         account: present(account?).map(|text| if means_vacant(&text) { String::new() } else { text }),
         name: present(name?),
-        area: area?,
+        area: area?.map(|area| area.to_string()),
         cancel: false,
         ..Default::default()
     })
 }
 
 /// `None` after an error.
-fn facts(row: Row<'_>, numbers: &[Option<PlainNumbers<'_>>], report: &mut Report) -> Option<HashMap<String, String>> {
+fn facts(row: Row<'_>, numbers: &[Quantities<'_>], report: &mut Report) -> Option<HashMap<String, String>> {
     let mut facts = HashMap::new();
-    for numbers in numbers.iter().flatten() {
+    for numbers in numbers {
         let number = report.check(row, numbers.column, numbers.read(row))?;
         facts.extend(number.map(|number| (numbers.column.to_owned(), number.to_string())));
     }
     let heated_by = report.check(row, "heated_by", row.cell("heated_by").text())?;
+    let known = HEAT_SOURCES.iter().find(|(_, words)| words.contains(&key(&heated_by).as_str()));
+    let heated_by = known.map_or(heated_by, |(source, _)| (*source).to_owned());
     facts.extend((!heated_by.is_empty()).then(|| ("heated_by".to_owned(), heated_by)));
     Some(facts)
 }
@@ -185,13 +214,4 @@ fn day(days: &Times<'_>, cell: Cell<'_>) -> Result<Option<Date>, Message> {
 fn is_dash(cell: Cell<'_>) -> bool {
     let text = cell.displayed();
     !text.is_empty() && is_absent(&text) && (!text.contains(char::is_alphabetic) || text.eq_ignore_ascii_case("null"))
-}
-
-pub(super) fn area(areas: &Numbers<'_>, cell: Cell<'_>) -> Result<Option<String>, Message> {
-    match areas.read(cell)? {
-        Some((_, unit)) if !unit.is_empty() && !units::is_square_metres(&unit) => {
-            Err(units::unknown(&cell.displayed(), "area", "m2"))
-        }
-        read => Ok(read.map(|(area, _)| area.normalize().to_string())),
-    }
 }

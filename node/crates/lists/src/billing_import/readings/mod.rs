@@ -20,9 +20,9 @@ use titles::Titles;
 use super::clock::{Clock, zone_name};
 use super::columns::READINGS;
 use super::harmless::{Subject, is_measured};
-use super::plain_numbers::PlainNumbers;
+use super::quantities::Quantities;
 use super::units::FileUnit;
-use super::{Format, Import, Options, Origin, Report, Tally};
+use super::{Format, Import, Options, Origin, Report, Tally, measures, with_unit};
 use crate::language::Language;
 use crate::table::{Mark, Marks, Row, Table, fold, key, shortened};
 
@@ -31,6 +31,7 @@ const FORMAT: Format = Format {
     columns: &READINGS,
     values: &REGISTERS,
     preview: &["meter", "time", "counter", "value", "unit", "serial", "written"],
+    further: &["mean_supply", "mean_return", "supply_volume", "return_volume"],
     subject: |table| {
         let subject = if table.columns.contains(&"meter") { Subject::Named } else { Subject::OneMeter };
         (!is_export(table)).then_some(subject)
@@ -100,14 +101,28 @@ fn is_export(table: &Table) -> bool {
     })
 }
 
+fn is_mean(series: TemperatureSeries) -> bool {
+    series.basis == TemperatureBasis::Imported
+}
+
+fn temperature_unit(series: TemperatureSeries) -> &'static str {
+    if is_mean(series) { "°C" } else { "m3·°C" }
+}
+
 fn thousandths(series: TemperatureSeries, number: Decimal) -> Result<i64, Message> {
-    let is_mean = series.basis == TemperatureBasis::Imported;
-    let most = Decimal::from(if is_mean { 200 } else { 1_000_000_000_000_i64 });
+    let most = Decimal::from(if is_mean(series) { 200 } else { 1_000_000_000_000_i64 });
     let value =
         (Decimal::ZERO..=most).contains(&number).then(|| (number * Decimal::ONE_THOUSAND).round().try_into().ok());
-    value
-        .flatten()
-        .ok_or_else(|| coded!(file::RegisterOutOfRange { text: number, unit: if is_mean { "°C" } else { "m3·°C" } }))
+    value.flatten().ok_or_else(|| coded!(file::RegisterOutOfRange { text: number, unit: temperature_unit(series) }))
+}
+
+/// Returns the further cells of a row's preview.
+fn shown_temperatures(columns: &[(TemperatureSeries, Quantities<'_>)], row: Row<'_>) -> Vec<String> {
+    let shown = |name: &&str| {
+        let (series, column) = columns.iter().find(|(series, _)| series.name == *name)?;
+        Some(with_unit(&column.read(row).ok()??.to_string(), temperature_unit(*series)))
+    };
+    FORMAT.further.iter().map(|name| shown(name).unwrap_or_default()).collect()
 }
 
 /// The register that a text means, as a heading would.
@@ -145,8 +160,12 @@ pub fn read(
                 .collect::<Result<_, _>>()?,
             temperature_columns: TemperatureSeries::ALL
                 .into_iter()
-                .filter_map(|series| Some((series, PlainNumbers::new(table, series.name, "°C", options, &REGISTERS)?)))
-                .collect(),
+                .filter(|series| table.columns.contains(&series.name))
+                .map(|series| {
+                    let measure = if is_mean(series) { measures::CELSIUS } else { measures::VOLUME_DEGREES };
+                    Ok((series, Quantities::new(table, series.name, measure, options.marks(&REGISTERS))?))
+                })
+                .collect::<Result<_, Message>>()?,
             temperatures: HashMap::new(),
             clock: Clock::new(table, options)?,
             given_meter: &defaults.meter,
@@ -167,7 +186,7 @@ pub fn read(
 
 struct Reader<'a> {
     registers: Vec<Register<'a>>,
-    temperature_columns: Vec<(TemperatureSeries, PlainNumbers<'a>)>,
+    temperature_columns: Vec<(TemperatureSeries, Quantities<'a>)>,
     /// By the id of the meter.
     temperatures: HashMap<u64, Vec<Temperature>>,
     clock: Clock<'a>,
@@ -234,7 +253,8 @@ impl<'a> Reader<'a> {
                 self.previewed.push((position, found.len()));
                 let time = when.at.to_zoned_datetime(when.zone.clone()).strftime("%Y-%m-%d %H:%M:%S%:z").to_string();
                 let (value, written) = (shown.text(Some(value)), format!("{} {}", amount.normalize(), unit.name));
-                [&**name, time.as_str(), counter.name(), &value, shown.name(), &serial, &written].map(str::to_owned)
+                let own = [&**name, time.as_str(), counter.name(), &value, shown.name(), &serial, &written];
+                own.map(str::to_owned).into_iter().chain(shown_temperatures(&self.temperature_columns, row))
             });
             found.push(Found { counter, at, value, serial: shared.clone(), record, shift: when.shift });
         }

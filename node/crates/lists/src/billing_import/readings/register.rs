@@ -6,7 +6,7 @@ use protocol::codes::Message;
 
 use super::Defaults;
 use crate::billing_import::units::{self, FileUnit};
-use crate::table::{Marks, Numbers, Row, Table, qualifier, shortened};
+use crate::table::{Marks, Numbers, Row, Table, agreed_unit, heading_unit, shortened, unknown_unit};
 
 /// What a cell has.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -31,14 +31,9 @@ impl<'a> Register<'a> {
     pub fn new(table: &'a Table, counter: Counter, marks: Marks<'a>, defaults: &'a Defaults) -> Result<Self, Message> {
         let mut heading_units = Vec::new();
         for heading in table.heading_rows().map(|row| row.heading(counter.name()).unwrap_or_default()) {
-            let text = qualifier(
-                heading,
-                if matches!(counter, Counter::AllocatorUnits | Counter::OpenTime) {
-                    units::fit_count
-                } else {
-                    units::fit
-                },
-            );
+            let is_count = matches!(counter, Counter::AllocatorUnits | Counter::OpenTime);
+            let fit = if is_count { units::fit_count } else { units::fit };
+            let text = heading_unit(heading, |text| fit(text).is_some());
             text.map(|text| unit(text, counter, heading)).transpose()?;
             heading_units.push(text);
         }
@@ -88,17 +83,14 @@ impl<'a> Register<'a> {
             }
             Some(text) => Some(unit(text, counter, text)?),
         };
-        let mut named = [above, behind, beside].into_iter().flatten();
+        let named = agreed_unit([above, behind, beside], |unit| unit.name)?;
         let default = match counter {
             Counter::Energy | Counter::CoolingEnergy => self.defaults.energy_unit,
             Counter::Volume => self.defaults.volume_unit,
             Counter::AllocatorUnits => FileUnit::written("units", counter),
             Counter::OpenTime => None,
         };
-        let unit = named.next().or(default).ok_or_else(|| no_unit(heading, counter))?;
-        if let Some(other) = named.find(|other| *other != unit) {
-            return Err(coded!(file::UnitsDiffer { one: unit.name, other: other.name }));
-        }
+        let unit = named.or(default).ok_or_else(|| no_unit(heading, counter))?;
         let out_of_range = || coded!(file::RegisterOutOfRange { text: amount, unit: unit.name });
         Ok(Some(Shown { counter, value: unit.value(amount).ok_or_else(out_of_range)?, amount, unit }))
     }
@@ -106,7 +98,7 @@ impl<'a> Register<'a> {
 
 /// `within` is the heading or the cell that has it.
 fn unit(text: &str, counter: Counter, within: &str) -> Result<FileUnit, Message> {
-    FileUnit::written(text, counter).ok_or_else(|| units::unknown(within, counter.name(), &units::choices(counter)))
+    FileUnit::written(text, counter).ok_or_else(|| unknown_unit(within, counter.name(), &units::choices(counter)))
 }
 
 fn no_unit(heading: &str, counter: Counter) -> Message {

@@ -3,6 +3,7 @@
 mod accounting;
 mod series;
 mod sharing;
+mod units;
 
 use billing::{Counter, HouseholdEntry, Unit};
 use rust_xlsxwriter::{Format as CellFormat, Workbook};
@@ -313,5 +314,5 @@ fn a_rare_implausible_temperature_and_a_begun_day_are_left_out_and_a_wrong_unit_
     assert_eq!(remarks(&notes), ["0  times-local", "32 temperature temperatures-ignored", "0  days-incomplete"]);
     assert_eq!(weather("day,temperature\n2026-11-01,2000"), ["2 temperature temperature-implausible"]);
     assert_eq!(weather("day,temperature [°R]\n2026-11-01,41"), ["0  unit-unknown"]);
-    assert_eq!(weather("day,temperature\n2026-11-01,41 %"), ["2 temperature decimal-unreadable"]);
+    assert_eq!(weather("day,temperature\n2026-11-01,41 %"), ["2 temperature unit-unknown"]);
 }

@@ -15,14 +15,15 @@ use super::clock::{Clock, Shift, When, shown, zone_name};
 use super::columns::WEATHER;
 use super::harmless::Subject;
 pub use super::scale::Scale;
-use super::{Format, Import, Options, Origin, Report, Tally, extremes, units};
-use crate::table::{Fit, Numbers, Row, Table, key, qualifier, shortened};
+use super::{Format, Import, Options, Origin, Report, Tally, extremes};
+use crate::table::{Numbers, Row, Table, agreed_unit, heading_unit, key, shortened, unknown_unit};
 
 const COLUMN: &str = "temperature";
 const FORMAT: Format = Format {
     columns: &WEATHER,
     values: &[COLUMN],
     preview: &["day", "temperature_c", "values"],
+    further: &[],
     subject: |_| Some(Subject::Weather),
 };
 /// °C
@@ -102,7 +103,7 @@ pub fn read(bytes: &[u8], options: &Options, given: Option<Scale>, plant: &TimeZ
 
 /// `within` is the heading or the cell that has it.
 fn scale(text: &str, within: &str) -> Result<Scale, Message> {
-    Scale::named(text).ok_or_else(|| units::unknown(within, COLUMN, &Scale::ALL.map(Scale::name).join(", ")))
+    Scale::named(text).ok_or_else(|| unknown_unit(within, COLUMN, &Scale::ALL.map(Scale::name).join(", ")))
 }
 
 fn values<'a>(
@@ -114,7 +115,7 @@ fn values<'a>(
 ) -> Result<Vec<Value<'a>>, Message> {
     let above = |row: Row<'_>| {
         let heading = row.heading(COLUMN).unwrap_or_default();
-        let own = qualifier(heading, |unit| Scale::named(unit).map(|_| Fit::Good)).map(|unit| scale(unit, heading));
+        let own = heading_unit(heading, |unit| Scale::named(unit).is_some()).map(|unit| scale(unit, heading));
         agreed([own.transpose()?, given])
     };
     let above = table.heading_rows().map(above).collect::<Result<Vec<_>, _>>()?;
@@ -150,11 +151,7 @@ fn values<'a>(
 }
 
 fn agreed<const N: usize>(scales: [Option<Scale>; N]) -> Result<Option<Scale>, Message> {
-    let mut named = scales.into_iter().flatten();
-    let Some(one) = named.next() else { return Ok(None) };
-    named
-        .find(|other| *other != one)
-        .map_or(Ok(Some(one)), |other| Err(coded!(file::UnitsDiffer { one: one.name(), other: other.name() })))
+    agreed_unit(scales, |scale| scale.name())
 }
 
 fn number(
