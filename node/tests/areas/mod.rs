@@ -3,6 +3,7 @@
 mod accounts;
 mod every_call;
 pub mod requests;
+mod tariffs;
 
 use crate::billing::office::{Office, daily};
 

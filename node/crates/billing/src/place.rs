@@ -50,7 +50,7 @@ impl Place {
     }
 
     /// Parses a selector by labels of places. An empty one selects all.
-    pub(crate) fn selector(text: &str) -> Result<Selector, Message> {
+    pub fn selector(text: &str) -> Result<Selector, Message> {
         let selector: Selector = if text.is_empty() { Selector::from_iter([]) } else { text.parse()? };
         selector.names().try_for_each(Self::check_label)?;
         Ok(selector)

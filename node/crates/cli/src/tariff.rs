@@ -50,7 +50,7 @@ pub enum Command {
         /// Name of the tariff
         #[arg(add = completion::tariffs())]
         name: String,
-        /// Its first day; the one that begins last if absent
+        /// Its first day; the one that begins last if absent. Needed if the name has versions for different homes
         #[arg(long, value_name = "DATE")]
         from: Option<String>,
     },
@@ -128,7 +128,8 @@ pub struct Set {
     /// Prices and costs include the tax already
     #[arg(long, requires = "tax")]
     tax_included: bool,
-    /// Take all that is not given from the tariff of this name that is in force on --from
+    /// Take all that is not given from the tariff of this name that is in force on --from. If the name has versions for
+    /// different homes, --for says which, and * is all homes
     #[arg(long)]
     keep: bool,
 }

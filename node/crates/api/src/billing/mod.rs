@@ -23,6 +23,7 @@ mod named;
 mod review;
 mod runs;
 mod shared;
+mod tariff_names;
 mod tariffs;
 
 use protocol::api::admin as api;

@@ -12,6 +12,7 @@ use tonic::Status;
 
 use super::households::listed;
 use super::shared::failed;
+use super::tariff_names::{check_one_to_export, choose_versions_to_keep, keep_own_versions};
 use crate::Admin;
 use crate::errors::not_found;
 
@@ -96,15 +97,14 @@ impl Admin {
         let values = listed(values.map(|(name, value)| (name, Some(value.as_str()).filter(|value| !value.is_empty()))));
         let act = coded!(act::TariffSet { name, from, values });
         let mut store = self.billing_store().await?;
-        if stored(&mut store, name, from).await?.is_some_and(|replaced| !self.covers(&replaced.selector)) {
-            return Err(self.outside_area(&act, &format!("tariff {name}")));
-        }
+        self.check_name_is_free(&mut store, name, &act).await?;
         let changes = self.changes_by(&mut store, &tariff).await?;
         Ok(api::Tariff { changes, ..self.enter_tariff(&mut store, tariff, false, act).await? })
     }
 
     async fn changes_by(&self, store: &mut BillingStore, tariff: &Tariff) -> Result<Vec<api::TariffChange>, Status> {
-        let tariffs = self.visible_tariffs(store).await?;
+        let mut tariffs = self.visible_tariffs(store).await?;
+        keep_own_versions(&mut tariffs, tariff);
         Ok(tariffs
             .followed_by(&tariff.message)
             .map(|followed| billing::tariff_changes(followed, &tariff.message))
@@ -120,6 +120,9 @@ impl Admin {
             return Err(outside.permission_denied());
         }
         let mut store = self.billing_store().await?;
+        if let Some(taken) = self.taken_name(&mut store, &tariff.message.name).await? {
+            return Err(taken.permission_denied());
+        }
         let changes = self.changes_by(&mut store, &tariff).await?;
         let this_month = Days::month(self.today());
         let last_year = Days { from: this_month.a_year_earlier().from, to: this_month.from };
@@ -134,6 +137,7 @@ impl Admin {
         let tariffs = self.visible_tariffs(&mut *self.billing_store().await?).await?;
         let named =
             tariffs.0.iter().filter(|it| it.message.name == name && (from.is_empty() || it.message.from == from));
+        check_one_to_export(&name, named.clone()).map_err(Message::invalid_argument)?;
         let tariff = named.max_by_key(|tariff| tariff.days.from).ok_or_else(|| {
             if from.is_empty() {
                 not_found("tariff", &name)
@@ -146,8 +150,9 @@ impl Admin {
 
     pub(super) async fn add_tariff_with_rest(&self, request: api::Tariff) -> Result<api::Tariff, Status> {
         let from = billing::day("from", &request.from).map_err(Message::invalid_argument)?;
+        let mut tariffs = self.visible_tariffs(&mut *self.billing_store().await?).await?;
+        let request = choose_versions_to_keep(&mut tariffs, request, from).map_err(Message::invalid_argument)?;
         let name = request.name.trim();
-        let tariffs = self.visible_tariffs(&mut *self.billing_store().await?).await?;
         let followed = tariffs.followed_by(&request).filter(|followed| followed.name == name);
         let followed = followed.ok_or_else(|| coded!(error::TariffNotInForce { name, from }).not_found())?;
         self.add_tariff(billing::with_rest_of(request, followed)).await
