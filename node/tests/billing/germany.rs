@@ -97,13 +97,26 @@ async fn an_oil_boiler_is_billed_by_its_stocks_with_the_landlords_part_of_co2_ta
     );
     assert_eq!(
         doubts(clerk),
-        ["information-missing", "information-missing", "metering-costs-missing", "weather-unknown"]
+        [
+            "hot-water-by-formula",
+            "information-missing",
+            "information-missing",
+            "metering-costs-missing",
+            "weather-unknown"
+        ]
     );
     clerk.is_refused("billing issue 1 --yes", "confirm");
     cost(&format!("billing {YEAR} --amount 0"));
     building("--from 2025-01-01 --fact climate_factor=1.1");
     clerk.run("tariff set house --from 2025-01-01 --keep --information average_kwh_per_m2=130 --information dispute_resolution=Kehl");
-    assert_eq!(doubts(clerk), [""; 0]);
+    assert_eq!(doubts(clerk), ["hot-water-by-formula"]);
+    building("--fact building_address='Ulmenweg 3'");
+    clerk.run("billing draft 1");
+    has_printed(
+        clerk,
+        "A",
+        &["Liegenschaft Ulmenweg 3", "Zu verteilende Kosten 2.740,50 EUR", "Stufe 6 von 10", "0,26 kg/kWh"],
+    );
     // Heating has 5,000 kWh, and hot water 2,000.
     has_printed(
         clerk,
@@ -117,6 +130,7 @@ async fn an_oil_boiler_is_billed_by_its_stocks_with_the_landlords_part_of_co2_ta
         building(&format!("--fact {fact}"));
         assert_eq!(statements(clerk, "sharing/co2/landlord")[0], landlord, "{fact}");
     }
+    clerk.run("billing confirm 1 --all --reason 'a meter would cost too much'");
     clerk.run("billing issue 1 --yes");
     cost("tank --kind stock --from 2025-12-31 --quantity 600 --unit l");
     clerk.says("billing list", &["out of date"]);

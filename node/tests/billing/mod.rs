@@ -22,5 +22,6 @@ mod reconciliation;
 mod restore;
 mod runs;
 mod sharing;
+mod statements;
 pub mod workbooks;
 mod years;

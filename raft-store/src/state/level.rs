@@ -49,6 +49,8 @@ impl FeatureLevel {
     pub const AMBIGUOUS_VALUES: Self = Self::SPOOL_LOSSES;
     /// Bills take a meter that is read by hand to be in service.
     pub const READ_BY_HAND: Self = Self::SPOOL_LOSSES;
+    /// An issuer's logo, due date and note for credits.
+    pub const LETTERHEADS: Self = Self::SPOOL_LOSSES;
     /// The highest level that this release reads.
     pub const NEWEST: Self = Self::SPOOL_LOSSES;
 

@@ -18,7 +18,10 @@ pub(crate) const CLIMATE_FACTOR: &str = "climate_factor";
 pub(crate) const REQUIRED: &str = "required";
 pub(crate) const GAS: &str = "gas";
 pub(crate) const GAS_NET: &str = "gas-net";
+pub(crate) const GAS_L: &str = "gas-l";
+pub(crate) const LPG: &str = "lpg";
 pub(crate) const OIL: &str = "oil";
+pub(crate) const BUILDING_ADDRESS: &str = "building_address";
 pub(crate) const BUILDING_USE: &str = "building_use";
 pub(crate) const CO2_RESTRICTIONS: &str = "co2_restrictions";
 pub(crate) const CO2_LANDLORD_PERCENT: &str = "co2_landlord_percent";
@@ -49,8 +52,9 @@ enum Form {
 }
 
 const OF_HOMES: [(&str, Form); 2] = [(CAPACITY, Form::Number(10_000_000)), (FLOW_CAPACITY, Form::Number(100_000))];
-const OF_BUILDINGS: [(&str, Form); 5] = [
-    (HEATED_BY, Form::Choice(&[DISTRICT_HEAT, GAS, GAS_NET, OIL, "pellets", HEAT_PUMP])),
+const OF_BUILDINGS: [(&str, Form); 6] = [
+    (BUILDING_ADDRESS, Form::Text),
+    (HEATED_BY, Form::Choice(&[DISTRICT_HEAT, GAS, GAS_NET, GAS_L, LPG, OIL, "pellets", "wood-chips", HEAT_PUMP])),
     (BUILDING_USE, Form::Choice(&["residential", OTHER_USE, OWNERS_USE])),
     (CO2_RESTRICTIONS, Form::Choice(&["0", "1", "2"])),
     (CO2_LANDLORD_PERCENT, Form::Number(100)),

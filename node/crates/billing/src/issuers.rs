@@ -11,6 +11,10 @@ use crate::place::Place;
 const HEAD_LINES: usize = 4;
 const NOTE_LINES: usize = 12;
 const NOTE_CHARACTERS: usize = 500;
+const DUE_DAYS_MAX: u64 = 365;
+const LOGO_KIB_MAX: usize = 48;
+/// An issuer has to fit a column of 64 KiB.
+const STORED_KIB_MAX: usize = 63;
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct Issuer {
@@ -29,7 +33,12 @@ impl Issuer {
             contact: input::lines("contact", &given.contact, HEAD_LINES, input::TEXT_CHARACTERS_MAX)?,
             note: input::lines("note", &given.note, NOTE_LINES, NOTE_CHARACTERS)?,
             language: input::language(&given.language)?,
+            credit_note: input::lines("credit_note", &given.credit_note, NOTE_LINES, NOTE_CHARACTERS)?,
+            due_days: input::decimal("due_days", &given.due_days.to_string(), DUE_DAYS_MAX, 0)
+                .map(|_| given.due_days)?,
+            logo: given.logo.clone(),
         };
+        check_logo_size(&message)?;
         if message.name.is_empty() || message.address.is_empty() {
             return Err(coded!(error::BillingFieldMissing {
                 field: if message.name.is_empty() { "name" } else { "address" }
@@ -37,6 +46,14 @@ impl Issuer {
         }
         Ok(Self { message, selector })
     }
+}
+
+fn check_logo_size(issuer: &api::Issuer) -> Result<(), Message> {
+    let texts = [&issuer.name, &issuer.selector, &issuer.address, &issuer.contact, &issuer.note, &issuer.credit_note];
+    let texts_kib = texts.iter().map(|text| text.len()).sum::<usize>().div_ceil(1_024);
+    let most = STORED_KIB_MAX.saturating_sub(texts_kib).min(LOGO_KIB_MAX);
+    let kib = issuer.logo.len().div_ceil(1_024);
+    if kib <= most { Ok(()) } else { Err(coded!(error::LogoTooLarge { kib, most })) }
 }
 
 /// Every change of an issuer in order, with its moment in Unix ms and whether it removes it.

@@ -59,6 +59,7 @@ mod term_charges;
 mod tests;
 mod units;
 mod usage;
+mod year_change;
 
 pub use accounts::{Account, Contact, Reach};
 pub use advances::{Advance, LateAdvance, deduct_late, doubt_early_advances, late_advances};
@@ -99,3 +100,4 @@ pub use temperatures::{
 };
 pub use term_charges::PoorCooling;
 pub use units::{Counter, Unit};
+pub use year_change::year_change;

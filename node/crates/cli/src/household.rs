@@ -69,7 +69,7 @@ pub struct Set {
     /// Contracted capacity in kW
     #[arg(long, value_name = "KW")]
     capacity: Option<String>,
-    /// Of a building: district-heat, gas, gas-net, oil, pellets or heat-pump
+    /// Of a building: district-heat, gas, gas-net, gas-l, lpg, oil, pellets, wood-chips or heat-pump
     #[arg(long, value_name = "SOURCE")]
     heated_by: Option<String>,
     /// Another fact, such as flow_capacity=0.4 or climate_factor=1.12. docs/guide/households.md lists them

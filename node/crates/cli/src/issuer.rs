@@ -1,5 +1,7 @@
 //! `hearth issuer`: who statements are from.
 
+use std::path::PathBuf;
+
 use clap::Subcommand;
 use client::confirm::confirm;
 use client::failure::Failure;
@@ -11,10 +13,10 @@ use protocol::api::admin as api;
 use super::billing::args::LANGUAGES;
 
 const SET_HELP: &str = "\
-Give --address, --contact and --note once for each line. An issued run keeps the issuer that it was issued with.
+Give --address, --contact, --note and --credit-note once for each line. An issued run keeps the issuer that it was issued with.
 
 Example:
-  hearth issuer set 'Elm Heat' --address '1 Mill Lane' --address 'Elmton EL1 2AB' --contact 'Tel. 0123 4567' --note 'Please pay within 30 days.'";
+  hearth issuer set 'Elm Heat' --address '1 Mill Lane' --address 'Elmton EL1 2AB' --contact 'Tel. 0123 4567' --due-days 30 --logo elm.png";
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
@@ -32,6 +34,15 @@ pub enum Command {
         /// A paragraph below the amount, such as how and when to pay
         #[arg(long, value_name = "TEXT")]
         note: Vec<String>,
+        /// A paragraph in place of --note where the account gets money back
+        #[arg(long, value_name = "TEXT")]
+        credit_note: Vec<String>,
+        /// An amount is due so many days after its run is issued; no due date if absent
+        #[arg(long, value_name = "DAYS")]
+        due_days: Option<u32>,
+        /// A PNG or JPEG file of at most 48 KiB for the head of its letters
+        #[arg(long, value_name = "FILE")]
+        logo: Option<PathBuf>,
         /// Language of accounts that have none; en if absent
         #[arg(long, value_parser = LANGUAGES)]
         language: Option<String>,
@@ -53,11 +64,22 @@ pub enum Command {
 
 pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Failure> {
     match command {
-        Command::Set { name, address, contact, note, language, selector } => {
-            let [address, contact, note] = [address, contact, note].map(|lines| lines.join("\n"));
-            let [language, selector] = [language, selector].map(Option::unwrap_or_default);
-            let issuer =
-                session.delivery().set_issuer(api::Issuer { name, selector, address, contact, note, language }).await;
+        Command::Set { name, address, contact, note, credit_note, due_days, logo, language, selector } => {
+            let read = |file: PathBuf| {
+                std::fs::read(&file).map_err(|error| Failure::Usage(format!("{}: {error}", file.display())))
+            };
+            let request = api::Issuer {
+                name,
+                selector: selector.unwrap_or_default(),
+                address: address.join("\n"),
+                contact: contact.join("\n"),
+                note: note.join("\n"),
+                language: language.unwrap_or_default(),
+                credit_note: credit_note.join("\n"),
+                due_days: due_days.unwrap_or_default(),
+                logo: logo.map(read).transpose()?.unwrap_or_default(),
+            };
+            let issuer = session.delivery().set_issuer(request).await;
             let issuer = issuer.map_err(Failure::of_change)?.into_inner();
             out.show(|| json::message(&issuer), || issuers_table(std::slice::from_ref(&issuer)))
         }

@@ -23,7 +23,7 @@ pub enum Format {
 }
 
 enum Writer {
-    Html,
+    Html(html::Logos),
     Pdf(Pdf),
     Zip(Box<ZipWriter<StreamWriter<Pipe>>>, SimpleFileOptions),
 }
@@ -60,7 +60,9 @@ impl LetterFile {
         let (sender, written) = mpsc::channel();
         let mut pipe = Pipe(sender);
         let writer = match format {
-            Format::Html => pipe.write_all(html::begin(title, language).as_bytes()).map(|()| Writer::Html)?,
+            Format::Html => pipe
+                .write_all(html::begin(title, language).as_bytes())
+                .map(|()| Writer::Html(html::Logos::default()))?,
             Format::Pdf => Writer::Pdf(Pdf::new(title, language)),
             Format::Zip => Writer::Zip(Box::new(ZipWriter::new_stream(pipe.clone())), entry_options(now)),
         };
@@ -74,8 +76,8 @@ impl LetterFile {
                 self.without_address.get_or_insert_with(|| (0, account.clone())).0 += 1;
             }
             let lacking = match &mut self.writer {
-                Writer::Html => {
-                    self.pipe.write_all(html::article(document).as_bytes())?;
+                Writer::Html(logos) => {
+                    self.pipe.write_all(html::article(document, logos).as_bytes())?;
                     continue;
                 }
                 Writer::Pdf(pdf) => {
@@ -101,7 +103,7 @@ impl LetterFile {
     /// Returns the rest of the file, and what to know before its letters are sent.
     pub fn finish(mut self) -> io::Result<(Vec<u8>, Vec<Message>)> {
         match self.writer {
-            Writer::Html => self.pipe.write_all(html::END.as_bytes())?,
+            Writer::Html(_) => self.pipe.write_all(html::END.as_bytes())?,
             Writer::Pdf(pdf) => self.pipe.write_all(&pdf.finish())?,
             Writer::Zip(zip, _) => drop(zip.finish()?),
         }

@@ -7,9 +7,9 @@ use billing::{
     Statement, Unit,
 };
 use billing_store::BillingStore;
-use consumption::bills::{Calculator, Comparison, EarlierUse, comparisons};
+use consumption::bills::{Calculator, Comparison, EarlierUse, comparisons, year_changes};
 use documents::information::{self, Informed};
-use documents::printed::{Earlier, Printed};
+use documents::printed::{Corrected, Earlier, Printed};
 use documents::statement;
 use documents::{Document, Envelope, Language};
 use jiff::civil::Date;
@@ -130,6 +130,8 @@ impl Letters {
             by_meter.entry(row.row.meter_id).or_default().push(row);
         }
         let compared = comparisons(store, calculator, &statements, *daily).await?;
+        let changes = year_changes(store, calculator.period, &statements).await?;
+        let corrected = corrected_by(store, run, keys).await?;
         let numbers = Vec::from_iter(statements.iter().map(|it| it.account.as_str()));
         let withheld = self.withheld(store, &numbers).await?;
         let mut contacts = store.contacts(&numbers).await?;
@@ -138,7 +140,11 @@ impl Letters {
             let rows = statement.meter_ids.iter().filter_map(|meter| by_meter.get(meter)).flatten();
             let (rows, breaks) =
                 rows.filter(|it| statement.rests_on(&it.row)).map(|it| as_displayed(it, &statement)).unzip();
+            let is_of_same_days =
+                |it: &&api::YearChange| Days::parse(&it.from, &it.to) == Ok(statement.period.a_year_earlier());
             let printed = Printed {
+                year_change: changes.get(&statement.key).filter(is_of_same_days).cloned(),
+                corrected: corrected.get(&statement.key).cloned(),
                 rows,
                 breaks,
                 period_before: compared.period_before.map(earlier),
@@ -228,4 +234,17 @@ fn as_displayed(whole @ RunRow { row, .. }: &RunRow, statement: &Statement) -> (
 
 fn earlier(EarlierUse { days, kwh, hot_water_kwh }: EarlierUse) -> Earlier {
     Earlier { from: days.from.to_string(), to: days.to.to_string(), heat_kwh: kwh, hot_water_kwh }
+}
+
+/// Returns, by their keys, the statements that `run` replaces.
+async fn corrected_by(
+    store: &mut BillingStore,
+    run: &api::Run,
+    keys: &[String],
+) -> Result<HashMap<String, Corrected>, DatabaseError> {
+    let earlier = if run.corrects == 0 { None } else { store.run(run.corrects).await? };
+    let Some(earlier) = earlier else { return Ok(HashMap::new()) };
+    let corrected =
+        |it: Statement| (it.key.clone(), Corrected { number: it.number_in(earlier.id), issued_at: earlier.issued_at });
+    Ok(store.statements_with_keys(earlier.id, keys).await?.into_iter().map(corrected).collect())
 }

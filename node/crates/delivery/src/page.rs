@@ -34,7 +34,7 @@ const ROOM_AGE_MAX_MS: u64 = 3 * 86_400_000;
 const RULES: [(&str, &str); 5] = [
     (
         "content-security-policy",
-        "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; frame-ancestors 'none'",
+        "default-src 'none'; style-src 'unsafe-inline'; img-src data:; base-uri 'none'; frame-ancestors 'none'",
     ),
     ("cache-control", "no-store"),
     ("referrer-policy", "no-referrer"),

@@ -59,8 +59,8 @@ pub(crate) fn calculation(charge: &Charge, currency: &str, language: Language) -
         let part = if periods.is_empty() { periods } else { format!(" × {periods}") };
         let pool = language.money(&charge.pool, currency);
         return format!(
-            "{pool} × {own}{part} ÷ {all}\n{} {per_unit}",
-            language.approximately(&charge.price, PRICE_DECIMALS)
+            "{pool} × {own}{part} ÷ {all}\n{}",
+            language.approximate_price(&charge.price, PRICE_DECIMALS, &per_unit)
         );
     }
     let quantity = charge.term.as_ref().map_or(&charge.quantity, |term| &term.quantity);

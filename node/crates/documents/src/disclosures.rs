@@ -1,6 +1,7 @@
 //! What the law asks a statement to show beside its charges: the division of CO2 costs, and information about energy, taxes and contacts.
 
-use protocol::api::admin::{Co2Division, Statement, StatementInformation};
+use billing::Decimal;
+use protocol::api::admin::{Co2Division, CostSharing, Statement, StatementInformation};
 
 use crate::document::Table;
 use crate::language::{Language, Words};
@@ -10,6 +11,9 @@ const SOURCES: &Words = &[
     ("district-heat", ["district heat", "集中供热", "Fernwärme"]),
     ("gas", ["100 % natural gas", "100 % 天然气", "100 % Erdgas"]),
     ("gas-net", ["100 % natural gas", "100 % 天然气", "100 % Erdgas"]),
+    ("gas-l", ["100 % natural gas", "100 % 天然气", "100 % Erdgas L"]),
+    ("lpg", ["100 % LPG", "100 % 液化石油气", "100 % Flüssiggas"]),
+    ("wood-chips", ["100 % wood chips", "100 % 木片", "100 % Holzhackschnitzel"]),
     ("oil", ["100 % heating oil", "100 % 燃油", "100 % Heizöl"]),
     ("pellets", ["100 % wood pellets", "100 % 木颗粒", "100 % Holzpellets"]),
     ("heat-pump", ["heat pump (electricity)", "热泵（电）", "Wärmepumpe (Strom)"]),
@@ -33,6 +37,9 @@ const EXCEPTIONS: &Words = &[
     ),
     ("entered", ["set for this building", "为该楼栋单独设定", "für dieses Gebäude festgelegt"]),
 ];
+/// The steps of the table in the annex of the CO2KostAufG.
+const STEPS: u32 = 10;
+const EMISSION_FACTOR: [&str; 3] = ["Emission factor", "排放系数", "Emissionsfaktor"];
 const EMISSIONS: [&str; 3] = ["CO2 emitted", "CO2 排放量", "CO2-Ausstoß"];
 
 #[derive(Debug, Clone, Copy)]
@@ -46,6 +53,12 @@ pub(crate) fn tables(statement: &Statement, language: Language) -> Vec<Table> {
     let Some(information) = &statement.information else { return Vec::new() };
     let writer = Writer { statement, information, language };
     [writer.co2(), writer.information()].into_iter().filter(|table| !table.lines.is_empty()).collect()
+}
+
+/// Returns the energy that the building has bought: its fuel, or else the heat of its main meter if no invoice has the CO2.
+fn emitting_kwh(sharing: &CostSharing) -> Option<Decimal> {
+    let is_invoiced = sharing.costs.iter().any(|cost| !cost.co2_kg.is_empty());
+    sharing.fuel_kwh.parse().ok().or_else(|| sharing.heat_kwh.parse().ok().filter(|_| !is_invoiced))
 }
 
 impl Writer<'_> {
@@ -67,12 +80,13 @@ impl Writer<'_> {
     fn co2(self) -> Table {
         let language = self.language;
         let mut table = Table::new(language, ["CO2 costs", "CO2 费用", "CO2-Kosten"], HEADINGS, &[1]);
-        if let Some(division) = self.statement.sharing.as_ref().and_then(|sharing| sharing.co2.as_ref()) {
+        if let Some((sharing, division)) = self.statement.sharing.as_ref().and_then(|it| Some((it, it.co2.as_ref()?))) {
+            self.add_basis(&mut table, sharing, division);
             self.add_division(&mut table, division);
         } else if !self.information.co2_kg.is_empty() {
             self.add(&mut table, ["Heat", "用热量", "Wärme"], &language.quantity(&self.statement.heat_kwh, "kWh"));
             let factor = language.quantity(&self.text("co2_kg_per_kwh"), "kg/kWh");
-            self.add(&mut table, ["Emission factor", "排放系数", "Emissionsfaktor"], &factor);
+            self.add(&mut table, EMISSION_FACTOR, &factor);
             self.add(&mut table, EMISSIONS, &language.quantity(&self.information.co2_kg, "kg"));
             let cost = [
                 "CO2 costs in your charges, with tax\ntenants who buy their heat themselves can claim a part from their landlord",
@@ -84,6 +98,22 @@ impl Writer<'_> {
         table
     }
 
+    /// Adds the law, and the energy and the emission factor from which the kg follow.
+    fn add_basis(self, table: &mut Table, sharing: &CostSharing, division: &Co2Division) {
+        let language = self.language;
+        self.add(table, ["Divided by the law", "分摊依据", "Aufgeteilt nach"], "CO2KostAufG");
+        let Some(kwh) = emitting_kwh(sharing) else { return };
+        let energy = ["Energy of the fuel or heat", "燃料或热量的能量", "Energiegehalt des Brennstoffs oder der Wärme"];
+        self.add(table, energy, &language.kwh(Some(kwh), false));
+        if let Some(factor) = division.kg.parse::<Decimal>().ok().and_then(|kg| kg.checked_div(kwh)) {
+            self.add(
+                table,
+                EMISSION_FACTOR,
+                &format!("{} kg/kWh", language.approximately(&factor.normalize().to_string(), 4)),
+            );
+        }
+    }
+
     fn add_division(self, table: &mut Table, it: &Co2Division) {
         let language = self.language;
         let [kg, area] = [language.quantity(&it.kg, "kg"), language.quantity(&it.area, "m2")];
@@ -91,7 +121,10 @@ impl Writer<'_> {
         if it.step > 0 {
             let upper =
                 if it.step_to.is_empty() { String::new() } else { format!(", < {}", language.number(&it.step_to)) };
-            let step = format!("{}\n≥ {}{upper} kg/m²", it.step, language.number(&it.step_from));
+            let step = language.fill(["step #", "第 # 级", "Stufe #"], &it.step);
+            let of_all = language.fill([" of #", "（共 # 级）", " von #"], &STEPS);
+            let of_all = if it.step <= STEPS { of_all.as_str() } else { "" };
+            let step = format!("{step}{of_all}\n≥ {}{upper} kg/m²", language.number(&it.step_from));
             self.add(table, ["Step of the building", "楼栋等级", "Einstufung des Gebäudes"], &step);
         }
         self.add(

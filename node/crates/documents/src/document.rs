@@ -4,6 +4,7 @@ use billing::Decimal;
 use protocol::api::admin as api;
 
 use crate::language::Language;
+use crate::logo::Logo;
 
 /// Who writes to whom.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -57,6 +58,8 @@ pub(crate) struct Column {
 pub(crate) struct Line {
     pub cells: Vec<String>,
     pub is_total: bool,
+    /// It is a part of the line above it, and is indented.
+    pub is_part: bool,
 }
 
 /// Its first bar is the reader's own.
@@ -88,6 +91,10 @@ impl Document {
         self.facts.extend((!value.is_empty()).then(|| [self.language.pick(name), value].map(str::to_owned)));
     }
 
+    pub(crate) fn logo(&self) -> Option<Logo<'_>> {
+        Logo::of(&self.issuer.as_ref()?.logo)
+    }
+
     pub const fn has_issuer(&self) -> bool {
         self.issuer.is_some()
     }
@@ -108,11 +115,21 @@ impl Table {
     }
 
     pub fn add<const N: usize>(&mut self, cells: [&str; N]) {
-        self.lines.push(Line { cells: cells.map(str::to_owned).into(), is_total: false });
+        self.lines.push(Line::of(cells));
     }
 
     pub fn add_total<const N: usize>(&mut self, cells: [&str; N]) {
-        self.lines.push(Line { cells: cells.map(str::to_owned).into(), is_total: true });
+        self.lines.push(Line { is_total: true, ..Line::of(cells) });
+    }
+
+    pub fn add_part<const N: usize>(&mut self, cells: [&str; N]) {
+        self.lines.push(Line { is_part: true, ..Line::of(cells) });
+    }
+}
+
+impl Line {
+    fn of<const N: usize>(cells: [&str; N]) -> Self {
+        Self { cells: cells.map(str::to_owned).into(), is_total: false, is_part: false }
     }
 }
 

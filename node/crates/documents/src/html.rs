@@ -4,10 +4,13 @@
 
 use std::fmt::Write as _;
 
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
 use quick_xml::escape::escape;
 
-use crate::document::{Bar, Block, Chart, Document, Table};
+use crate::document::{Bar, Block, Chart, Document, Line, Table};
 use crate::language::Language;
+use crate::logo::Logo;
 
 const STYLE: &str = include_str!("document.css");
 /// The file is its [`begin`], the [`article`] of each document, and this.
@@ -17,15 +20,22 @@ pub fn begin(title: &str, language: Language) -> String {
     let mut page = Page::default();
     page.markup("<!doctype html>\n<html lang=\"").markup(language.tag()).markup(concat!(
         "\">\n<head>\n<meta charset=\"utf-8\">\n<meta name=\"viewport\" content=\"width=device-width\">\n",
-        "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'unsafe-inline'\">\n",
+        "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'unsafe-inline'; img-src data:\">\n",
     ));
     page.element("title", "", title).markup("\n<style>\n").markup(STYLE).markup("</style>\n</head>\n<body>\n<main>\n");
     page.0
 }
 
-pub fn article(document: &Document) -> String {
+/// The logos that a file has so far. It has each once, however many documents show it.
+#[derive(Debug, Default)]
+pub struct Logos(Vec<Vec<u8>>);
+
+pub fn article(document: &Document, logos: &mut Logos) -> String {
     let mut page = Page::default();
     page.markup("<article lang=\"").markup(document.language.tag()).markup("\">\n");
+    if let Some(logo) = document.logo() {
+        page.logo(logo, logos);
+    }
     if let Some(issuer) = &document.issuer {
         let [address, contact] = [&issuer.address, &issuer.contact].map(|lines| lines.replace('\n', " · "));
         page.element("p", "issuer", &format!("{}\n{address}\n{contact}", issuer.name));
@@ -53,7 +63,7 @@ pub fn article(document: &Document) -> String {
 }
 
 pub fn file(document: &Document) -> String {
-    begin(&document.title, document.language) + &article(document) + END
+    begin(&document.title, document.language) + &article(document, &mut Logos::default()) + END
 }
 
 #[derive(Debug, Default)]
@@ -79,6 +89,24 @@ impl Page {
             self.markup(" class=\"").markup(class).markup("\"");
         }
         self.markup(">").text(text).markup("</").markup(tag).markup(">")
+    }
+
+    fn logo(&mut self, logo: Logo<'_>, Logos(known): &mut Logos) {
+        let Logo { file, width, height } = logo;
+        let view = format!("viewBox=\"0 0 {width} {height}\" preserveAspectRatio=\"xMaxYMin\"");
+        let _ = write!(self.0, "<svg class=\"logo\" aria-hidden=\"true\" {view}>");
+        if let Some(nth) = known.iter().position(|known| known == file) {
+            let _ = write!(self.0, "<use href=\"#logo-{nth}\"/>");
+        } else {
+            let data = format!("data:{};base64,{}", logo.media_type(), STANDARD.encode(file));
+            let _ = write!(
+                self.0,
+                "<image id=\"logo-{}\" width=\"{width}\" height=\"{height}\" href=\"{data}\"/>",
+                known.len()
+            );
+            known.push(file.to_vec());
+        }
+        self.markup("</svg>");
     }
 
     fn block(&mut self, block: &Block) {
@@ -110,7 +138,11 @@ impl Page {
         }
         self.markup("</tr></thead>\n");
         for line in lines {
-            self.markup(if line.is_total { "<tr class=\"total\">" } else { "<tr>" });
+            self.markup(match line {
+                Line { is_total: true, .. } => "<tr class=\"total\">",
+                Line { is_part: true, .. } => "<tr class=\"part\">",
+                _ => "<tr>",
+            });
             for (column, cell) in columns.iter().zip(&line.cells) {
                 self.element("td", class(column.is_number), cell);
             }

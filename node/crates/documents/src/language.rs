@@ -101,6 +101,13 @@ impl Language {
         self.quantity(&format!("{amount}{}", if has_one_decimal { "0" } else { "" }), currency)
     }
 
+    /// Returns a price with two decimals at least and `decimals` at most, and with `≈` if that has changed it.
+    pub(crate) fn approximate_price(self, price: &str, decimals: u32, unit: &str) -> String {
+        let Ok(exact) = price.parse::<Decimal>() else { return self.money(price, unit) };
+        let rounded = exact.round_dp(decimals).normalize();
+        format!("{}{}", if rounded == exact { "" } else { "≈ " }, self.money(&rounded.to_string(), unit))
+    }
+
     /// With at most so many decimals, and `≈` if that has changed it.
     pub(crate) fn approximately(self, number: &str, decimals: u32) -> String {
         match number.parse::<Decimal>().ok().filter(|exact| exact.normalize().scale() > decimals) {

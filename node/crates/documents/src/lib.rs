@@ -13,6 +13,7 @@ mod document;
 pub mod html;
 pub mod information;
 mod language;
+pub mod logo;
 pub mod overview;
 pub mod pdf;
 pub mod printed;
@@ -22,6 +23,7 @@ pub mod statement;
 mod tests;
 pub mod text;
 mod words;
+mod year_change;
 
 pub use document::{Document, Envelope};
 pub use language::Language;

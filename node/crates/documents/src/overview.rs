@@ -50,7 +50,7 @@ pub fn document(account: &str, homes: &[Home], statements: &[Offered], envelope:
     let link = |(run, statement, address): &Offered| {
         let result = result(run, statement, language).map(|result| result.join(" ")).unwrap_or_default();
         let days = language.days(&statement.from, &statement.to);
-        [format!("{} {}\n{days}\n{result}", title(run, language), statement.number), address.clone()]
+        [format!("{} {}\n{days}\n{result}", title(run, statement, language), statement.number), address.clone()]
     };
     let heading = language.pick(["Statements", "账单", "Abrechnungen"]).to_owned();
     document

@@ -1,7 +1,7 @@
 //! The figures from which a statement is written.
 
 use billing::Decimal;
-use protocol::api::admin::{BillRow, Statement};
+use protocol::api::admin::{BillRow, Statement, YearChange};
 
 /// What is printed of one statement.
 #[derive(Debug, Clone, Default)]
@@ -16,6 +16,17 @@ pub struct Printed {
     pub year_before: Option<Earlier>,
     /// kWh of the average home in as many days.
     pub average_kwh: Option<Decimal>,
+    /// Why its total differs from that of the same days a year earlier.
+    pub year_change: Option<YearChange>,
+    pub corrected: Option<Corrected>,
+}
+
+/// The statement that a correction replaces.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Corrected {
+    pub number: String,
+    /// Unix ms
+    pub issued_at: u64,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

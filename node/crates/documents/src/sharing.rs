@@ -8,14 +8,37 @@ use crate::words::{GROUPS, ITEMS, PARTS};
 
 /// What each step gives, its calculation and its result. Further lines of a text are remarks.
 pub fn steps(sharing: &CostSharing, language: Language) -> Vec<[String; 3]> {
-    let mut steps = Vec::new();
-    if let Some(co2) = sharing.co2.as_ref().filter(|co2| !co2.is_only_shown) {
+    let division = division(sharing, language).into_iter().map(|step| step.cells);
+    deduction(sharing, language).into_iter().chain(division).collect()
+}
+
+/// A step of the division into pools.
+pub(crate) struct Step {
+    pub cells: [String; 3],
+    /// It divides the amount of a step above it.
+    pub is_part: bool,
+}
+
+/// Returns the costs less the landlord's part of the CO2 costs.
+pub(crate) fn shared_amount(sharing: &CostSharing) -> String {
+    let landlord = sharing.co2.iter().filter(|co2| !co2.is_only_shown).map(|co2| format!("-{}", co2.landlord));
+    sum([&sharing.total].into_iter().chain(&Vec::from_iter(landlord)))
+}
+
+/// Returns the step that takes the landlord's part of the CO2 costs off.
+pub(crate) fn deduction(sharing: &CostSharing, language: Language) -> Option<[String; 3]> {
+    sharing.co2.as_ref().filter(|co2| !co2.is_only_shown).map(|co2| {
         let step =
             ["Landlord's part of the CO2 costs", "出租方承担的 CO2 费用", "Anteil des Vermieters an den CO2-Kosten"];
         let calculation = format!("{} × {} %", language.number(&co2.cost), language.number(&co2.landlord_percent));
         let sign = if is_zero(&co2.landlord) { "" } else { "-" };
-        steps.push([language.pick(step).to_owned(), calculation, language.number(&format!("{sign}{}", co2.landlord))]);
-    }
+        [language.pick(step).to_owned(), calculation, language.number(&format!("{sign}{}", co2.landlord))]
+    })
+}
+
+pub(crate) fn division(sharing: &CostSharing, language: Language) -> Vec<Step> {
+    let whole_step = |cells| Step { cells, is_part: false };
+    let mut steps = Vec::new();
     if !sharing.hot_water_formula.is_empty() {
         let step = [
             "Heat of hot water\nit has no heat meter",
@@ -23,7 +46,11 @@ pub fn steps(sharing: &CostSharing, language: Language) -> Vec<[String; 3]> {
             "Wärme für Warmwasser\nohne eigenen Wärmezähler",
         ];
         let formula = Vec::from_iter(sharing.hot_water_formula.split(' ').map(|word| language.number(word))).join(" ");
-        steps.push([language.pick(step).to_owned(), formula, language.quantity(&sharing.hot_water_kwh, "kWh")]);
+        steps.push(whole_step([
+            language.pick(step).to_owned(),
+            formula,
+            language.quantity(&sharing.hot_water_kwh, "kWh"),
+        ]));
     }
     let whole = if sharing.fuel_kwh.is_empty() { &sharing.heat_kwh } else { &sharing.fuel_kwh };
     let has_hot_water = sharing.parts.iter().any(|part| part.part == "hot-water");
@@ -33,15 +60,16 @@ pub fn steps(sharing: &CostSharing, language: Language) -> Vec<[String; 3]> {
             let [own, all] = [&part.kwh, whole].map(|kwh| language.quantity(kwh, "kWh"));
             let more = if is_zero(&part.own) { String::new() } else { format!(" + {}", language.number(&part.own)) };
             let calculation = format!("{} × {own} ÷ {all}{more}", language.number(&part.joint));
-            steps.push([
+            steps.push(whole_step([
                 language.word(PARTS, &part.part).to_owned(),
                 calculation,
                 language.number(&whole_amount(part)),
-            ]);
+            ]));
         }
         let group = sharing.groups.iter().find(|group| group.devices == part.group);
-        steps.extend(group.map(|group| group_step(sharing, group, &whole_amount(part), language)));
-        steps.extend(pools(part, language));
+        steps.extend(group.map(|group| whole_step(group_step(sharing, group, &whole_amount(part), language))));
+        let is_part = has_hot_water || group.is_some();
+        steps.extend(pools(part, language).into_iter().map(|cells| Step { cells, is_part }));
     }
     steps
 }

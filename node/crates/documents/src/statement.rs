@@ -3,37 +3,68 @@
 use std::cmp::Ordering;
 use std::fmt::Write as _;
 
-use billing::Decimal;
-use jiff::Timestamp;
+use billing::{Decimal, Money};
+use jiff::civil::Date;
 use jiff::tz::TimeZone;
-use protocol::api::admin::{BillRow, Charge, Run, Statement, Tax};
+use jiff::{Timestamp, ToSpan as _};
+use protocol::api::admin::{BillRow, Charge, Issuer, Run, Statement, Tax};
 
 use crate::document::{Block, Document, Envelope, Table};
 use crate::language::Language;
-use crate::printed::Printed;
-use crate::sharing::steps;
+use crate::printed::{Corrected, Printed};
 use crate::words::{ACCOUNT, COUNTERS, HEATING_WATER, HOME, PARTS, PERIOD, REMARKS, STATUSES};
-use crate::{charges, comparison, disclosures};
+use crate::{charges, comparison, disclosures, sharing, year_change};
 
-pub const fn title(run: &Run, language: Language) -> &'static str {
+const ADVANCES: [&str; 3] = ["Paid in advance", "已预缴", "Vorauszahlungen"];
+/// A statement of so many days tells what a month costs.
+const YEAR_DAYS_MIN: u32 = 360;
+
+/// In German, a share of a building's costs has another name than a supplier's invoice.
+pub(crate) const fn title(run: &Run, statement: &Statement, language: Language) -> &'static str {
+    let german = match (run.corrects, &statement.sharing) {
+        (0, Some(_)) => "Heizkostenabrechnung",
+        (0, None) => "Wärmeabrechnung",
+        (_, Some(_)) => "Berichtigte Heizkostenabrechnung",
+        (_, None) => "Berichtigte Wärmeabrechnung",
+    };
     match run.corrects {
-        0 => language.pick(["Heat statement", "热费账单", "Heizkostenabrechnung"]),
-        _ => language.pick(["Corrected heat statement", "热费更正账单", "Berichtigte Heizkostenabrechnung"]),
+        0 => language.pick(["Heat statement", "热费账单", german]),
+        _ => language.pick(["Corrected heat statement", "热费更正账单", german]),
     }
 }
 
 pub fn document(run: &Run, zone: &TimeZone, printed: &Printed, envelope: &Envelope) -> Document {
-    let (statement, language) = (&printed.statement, envelope.language);
-    let writer = Writer { run, statement, language };
-    let mut document = Document::letter(envelope, title(run, language), &statement.name, &writer.home());
-    writer.head(zone, &mut document);
-    let tables = [writer.meters(printed), writer.shares(), writer.building_costs(), writer.charges()];
-    let note = envelope.issuer.iter().flat_map(|issuer| issuer.note.lines()).map(|line| Block::Text(line.to_owned()));
-    let blocks = writer.result().into_iter().chain(writer.notices()).chain(note);
-    let blocks = blocks.chain(tables.into_iter().flatten().map(Block::Table)).chain(writer.heat_difference());
-    let blocks = blocks.chain(disclosures::tables(statement, language).into_iter().map(Block::Table));
-    document.blocks = blocks.chain(comparison::blocks(run, printed, language)).collect();
+    let statement = &printed.statement;
+    let language = envelope.language;
+    let writer = Writer { run, zone, statement, language };
+    let owner = language.pick(["To the owner", "致业主", "An den Eigentümer"]);
+    let name = if is_vacancy(statement) { owner } else { &statement.name };
+    let mut document = Document::letter(envelope, title(run, statement, language), name, &writer.home());
+    writer.head(&mut document, envelope.issuer.as_ref());
+    let blocks = &mut document.blocks;
+    blocks.extend(writer.result());
+    blocks.extend(writer.notices(printed.corrected.as_ref()));
+    blocks
+        .extend(envelope.issuer.iter().flat_map(|it| writer.note(it).lines()).map(|line| Block::Text(line.to_owned())));
+    let tables = [
+        writer.summary(),
+        writer.meters(printed),
+        writer.shares(),
+        writer.building_costs(),
+        writer.division(),
+        writer.charges(),
+    ];
+    blocks.extend(tables.into_iter().flatten().map(Block::Table));
+    blocks.extend(writer.heat_difference());
+    blocks.extend(printed.year_change.iter().map(|it| Block::Table(year_change::table(it, statement, language))));
+    blocks.extend(disclosures::tables(statement, language).into_iter().map(Block::Table));
+    blocks.extend(comparison::blocks(run, printed, language));
     document
+}
+
+/// Whether it is the share of a home that nobody had, which its owner bears.
+const fn is_vacancy(statement: &Statement) -> bool {
+    statement.sharing.is_some() && statement.account.is_empty() && statement.name.is_empty()
 }
 
 /// The name of what is left to pay, and its amount. `None` without a tariff.
@@ -45,6 +76,11 @@ pub(crate) fn result(run: &Run, statement: &Statement, language: Language) -> Op
             ["Difference, to be paid", "差额（应补）", "Differenz, zu zahlen"],
         ];
         (&statement.balance_difference, names)
+    } else if is_vacancy(statement) {
+        (
+            &statement.balance,
+            [["Vacancy, borne by the owner", "空置费用，由业主承担", "Leerstand, trägt der Eigentümer"]; 3],
+        )
     } else {
         let to_pay = ["To be paid", "应缴", if statement.advances.is_empty() { "Zu zahlen" } else { "Nachzahlung" }];
         (&statement.balance, [["In your favour", "应退", "Guthaben"], to_pay, to_pay])
@@ -58,9 +94,15 @@ pub(crate) fn result(run: &Run, statement: &Statement, language: Language) -> Op
     Some([language.pick(name).to_owned(), language.money(&amount.abs().to_string(), &statement.currency)])
 }
 
+/// Zero keeps its sign, so that it is not printed as `-0.00`.
+fn negated(amount: Decimal) -> Decimal {
+    if amount.is_zero() { amount } else { -amount }
+}
+
 #[derive(Debug, Clone, Copy)]
 struct Writer<'a> {
     run: &'a Run,
+    zone: &'a TimeZone,
     statement: &'a Statement,
     language: Language,
 }
@@ -70,10 +112,32 @@ impl Writer<'_> {
         self.language.home(&self.statement.place, &self.statement.path)
     }
 
-    fn head(self, zone: &TimeZone, document: &mut Document) {
-        let Self { run, statement, language } = self;
+    fn day_of(self, unix_ms: u64) -> Date {
+        self.zone.to_datetime(Timestamp::from_millisecond(unix_ms as i64).unwrap_or_default()).date()
+    }
+
+    /// Returns what is left to pay; negative for a credit. `None` where nobody is asked to pay, or is paid.
+    fn open_amount(self) -> Option<Decimal> {
+        let Self { run, statement, .. } = self;
+        let amount = if run.corrects > 0 { &statement.balance_difference } else { &statement.balance };
+        amount.parse().ok().filter(|_| !is_vacancy(statement) && statement.problems.is_empty())
+    }
+
+    fn note(self, issuer: &Issuer) -> &str {
+        let is_credit = self.open_amount().is_some_and(|amount| amount < Decimal::ZERO);
+        if is_vacancy(self.statement) {
+            ""
+        } else if is_credit && !issuer.credit_note.is_empty() {
+            &issuer.credit_note
+        } else {
+            &issuer.note
+        }
+    }
+
+    fn head(self, document: &mut Document, issuer: Option<&Issuer>) {
+        let Self { run, statement, language, .. } = self;
         let is_issued = run.state == billing::RunState::Issued.name();
-        let at = Timestamp::from_millisecond(if is_issued { run.issued_at } else { run.drafted_at } as i64);
+        let date = self.day_of(if is_issued { run.issued_at } else { run.drafted_at });
         let days = if statement.days == 1 { ["# day", "#天", "# Tag"] } else { ["# days", "#天", "# Tage"] };
         let period =
             format!("{}\n{}", language.days(&statement.from, &statement.to), language.fill(days, &statement.days));
@@ -87,9 +151,18 @@ impl Writer<'_> {
                 .clone_into(&mut document.mark);
             document.footer = format!("{} · {run_name}", document.mark);
         }
-        document.fact(["Date", "日期", "Datum"], &language.day(zone.to_datetime(at.unwrap_or_default()).date()));
+        document.fact(["Date", "日期", "Datum"], &language.day(date));
+        let is_owed = self.open_amount().is_some_and(|amount| amount > Decimal::ZERO);
+        if let Some(days) = issuer.map(|issuer| i64::from(issuer.due_days)).filter(|days| *days > 0 && is_owed) {
+            document.fact(["Due on", "缴费截止日", "Fällig am"], &language.day(date.saturating_add(days.days())));
+        }
         document.fact(ACCOUNT, &statement.account);
         document.fact(HOME, &self.home());
+        let address = statement.information.as_ref().and_then(|information| information.texts.get("building_address"));
+        document.fact(
+            ["Building", "楼栋地址", "Liegenschaft"],
+            &address.map(|it| it.replace('\n', ", ")).unwrap_or_default(),
+        );
         document.fact(["Floor area", "采暖面积", "Fläche"], &language.quantity(&statement.area, "m2"));
         if statement.from == run.from && statement.to == run.to {
             document.fact(PERIOD, &period);
@@ -114,8 +187,43 @@ impl Writer<'_> {
         }
     }
 
-    fn notices(self) -> Vec<Block> {
-        let (Self { run, statement, language }, mut notices) = (self, Vec::new());
+    /// Returns the sums for the first page of a statement whose charges come only after the building's costs.
+    fn summary(self) -> Option<Table> {
+        let Self { run, statement, language, .. } = self;
+        let is_wanted = statement.sharing.is_some() && run.corrects == 0 && statement.problems.is_empty();
+        let advances: Decimal = statement.advances.parse().ok().filter(|_| is_wanted)?;
+        let [name, amount] = result(run, statement, language)?;
+        let headings = [["Item", "项目", "Posten"], [language.unit(&statement.currency); 3]];
+        let mut table = Table::new(language, ["Summary", "概要", "Übersicht"], headings, &[1]);
+        table.add([language.pick(["Your costs", "本户费用", "Ihre Kosten"]), &language.number(&statement.total)]);
+        table.add([language.pick(ADVANCES), &language.number(&negated(advances).to_string())]);
+        table.add_total([&name, &amount]);
+        if let Some(total) = statement.total.parse::<Decimal>().ok().filter(|_| statement.days >= YEAR_DAYS_MIN) {
+            let name = [
+                "A monthly advance that would cover these costs",
+                "足以支付此费用的每月预缴额",
+                "Monatliche Vorauszahlung, die diese Kosten decken würde",
+            ];
+            let monthly = Money::new((total / Decimal::from(12)).ceil(), &statement.currency);
+            table.add([language.pick(name), &language.number(&monthly.amount.to_string())]);
+        }
+        Some(table)
+    }
+
+    /// Returns the sentence that names the statement which this one replaces.
+    fn replacement(self, corrected: &Corrected) -> String {
+        let number = &corrected.number;
+        let day = self.language.day(self.day_of(corrected.issued_at));
+        match self.language {
+            Language::English => format!("This statement replaces statement {number} of {day}."),
+            Language::Chinese => format!("原账单 {number}（{day}）由本账单取代。"),
+            Language::German => format!("Diese Abrechnung ersetzt die Abrechnung {number} vom {day}."),
+        }
+    }
+
+    fn notices(self, corrected: Option<&Corrected>) -> Vec<Block> {
+        let Self { run, statement, language, .. } = self;
+        let mut notices = Vec::new();
         if run.corrected_by > 0 {
             let texts = [
                 "Billing run # has replaced this statement.",
@@ -143,6 +251,7 @@ impl Writer<'_> {
                 ],
             };
             notices.push(Block::Text(language.fill(texts, &run.corrects)));
+            notices.extend(corrected.map(|corrected| Block::Text(self.replacement(corrected))));
         }
         if !statement.problems.is_empty() || statement.status == "held" {
             let texts = [
@@ -172,7 +281,11 @@ impl Writer<'_> {
         let is_empty = |row: &&BillRow| {
             row.part > 1 && row.used_in_unit == "0" && row.end_at.checked_sub(row.begin_at).is_some_and(|ms| ms < 1_000)
         };
-        for (number, row) in rows.iter().enumerate().filter(|(_, row)| !is_empty(row)) {
+        // Allocators come first, so that their sum stands below them.
+        let mut printed = Vec::from_iter(rows.iter().enumerate().filter(|(_, row)| !is_empty(row)));
+        printed.sort_by_key(|(_, row)| row.rated_units.is_empty());
+        let rated_lines = printed.iter().filter(|(_, row)| !row.rated_units.is_empty()).count();
+        for (number, row) in printed {
             let device = billing::Device::of(&row.labels.clone().into_iter().collect());
             let whose = match device {
                 _ if row.path == self.statement.path => "",
@@ -226,6 +339,7 @@ impl Writer<'_> {
             let name =
                 language.pick(["Rated units that were counted", "折算读数合计", "Summe der bewerteten Einheiten"]);
             table.add_total([name, "", "", &format!("{sum} {}", language.unit("units")), ""]);
+            table.lines.get_mut(rated_lines..).into_iter().for_each(|others| others.rotate_right(1));
         }
         (!rows.is_empty()).then_some(table)
     }
@@ -294,14 +408,25 @@ impl Writer<'_> {
             table.add([&format!("{}{part}\n{days}", cost.name), &quantity, &language.number(&cost.amount)]);
         }
         table.add_total([language.pick(["All homes", "全楼合计", "Alle Wohnungen"]), "", &self.money(&sharing.total)]);
-        for [step, calculation, result] in steps(sharing, language) {
+        if let Some([step, calculation, result]) = sharing::deduction(sharing, language) {
             table.add([&step, &calculation, &result]);
+            let name = language.pick(["Costs to be shared", "待分摊费用", "Zu verteilende Kosten"]);
+            table.add_total([name, "", &self.money(&sharing::shared_amount(sharing))]);
         }
         Some(table)
     }
 
+    fn division(self) -> Option<Table> {
+        let mut table = self.money_table(["Division of the costs", "费用划分", "Aufteilung der Kosten"]);
+        for step in sharing::division(self.statement.sharing.as_ref()?, self.language) {
+            let cells = step.cells.each_ref().map(String::as_str);
+            if step.is_part { table.add_part(cells) } else { table.add(cells) }
+        }
+        (!table.lines.is_empty()).then_some(table)
+    }
+
     fn charges(self) -> Option<Table> {
-        let Self { run, statement, language } = self;
+        let Self { run, statement, language, .. } = self;
         let result = result(run, statement, language)?;
         let mut table = self.money_table(["Charges", "费用", "Ihre Kosten"]);
         for charge in &statement.charges {
@@ -323,11 +448,11 @@ impl Writer<'_> {
         table.add_total([language.pick(["Total", "合计", "Gesamtbetrag"]), "", &self.money(&statement.total)]);
         included.into_iter().for_each(|tax| self.tax(tax, &mut table));
         let less = [
-            (["Paid in advance", "已预缴", "Vorauszahlungen"], &statement.advances),
+            (ADVANCES, &statement.advances),
             (["Billed before", "原账单应缴", "Bereits abgerechnet"], &statement.previous_balance),
         ];
         for (name, amount) in less {
-            let less = amount.parse::<Decimal>().map(|amount| if amount.is_zero() { amount } else { -amount });
+            let less = amount.parse::<Decimal>().map(negated);
             less.into_iter().for_each(|less| table.add([language.pick(name), "", &language.number(&less.to_string())]));
         }
         if less.iter().any(|(_, amount)| !amount.is_empty()) {
@@ -360,11 +485,15 @@ impl Writer<'_> {
     }
 
     fn heat_difference(self) -> Option<Block> {
-        let Self { run, statement, language } = self;
+        let Self { run, statement, language, .. } = self;
         let [now, before, difference] =
             [&statement.heat_kwh, &statement.previous_heat_kwh, &statement.heat_difference_kwh]
                 .map(|kwh| language.number(kwh));
-        (run.corrects > 0 && statement.changed).then(|| {
+        // The homes of a building with a boiler have no heat of their own.
+        let has_heat = [&statement.heat_kwh, &statement.previous_heat_kwh]
+            .iter()
+            .any(|kwh| kwh.parse::<Decimal>().is_ok_and(|kwh| !kwh.is_zero()));
+        (run.corrects > 0 && statement.changed && has_heat).then(|| {
             Block::Text(match language {
                 Language::English => {
                     format!("Heat: {now} kWh; billed before: {before} kWh; difference: {difference} kWh.")

@@ -16,12 +16,14 @@ macro_rules! with {
     }};
 }
 
-fn run(state: &str) -> Run {
+pub(crate) use with;
+
+pub(crate) fn run(state: &str) -> Run {
     let run = Run { id: 8, corrects: 7, drafted_at: 1_796_166_000_000, issued_at: 1_796_252_400_000, ..Run::default() };
     with!(run, from: "2026-11-01", to: "2026-12-01", state: state)
 }
 
-fn printed() -> Printed {
+pub(crate) fn printed() -> Printed {
     let (from, to, path) = ("2026-11-01", "2026-12-01", "Elm / 3 / 0401");
     let charge = with!(Charge::default(), tariff: "City", from: from, to: to);
     let charges = vec![
@@ -56,6 +58,7 @@ fn printed() -> Printed {
         period_before: Some(before),
         year_before: None,
         average_kwh: Some(4_500.into()),
+        ..Printed::default()
     }
 }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use billing::{Counter, Days, RunRow, Statement, Unit};
 use billing_store::BillingStore;
-use consumption::bills::{Calculator, MeterBill};
+use consumption::bills::{Calculator, MeterBill, year_changes};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
@@ -40,7 +40,7 @@ impl Admin {
         let bills = calculator.bills(&mut store, &Vec::from_iter(&meters), counter, &[]).await.map_err(failed)?;
         let rows = Calculator::with_evidence(&mut store, &bills, counter).await.map_err(failed)?;
         let meters = explained(&mut store, &calculator, (&bills, counter), &rows, unit).await?;
-        Ok(api::Explanation { statements: Vec::new(), meters })
+        Ok(api::Explanation { meters, ..Default::default() })
     }
 
     async fn explain_run(&self, request: &api::ExplainAmountRequest, unit: Unit) -> Result<api::Explanation, Status> {
@@ -87,7 +87,9 @@ impl Admin {
             let bills = calculator.bills(&mut store, &billed, counter, &[]).await.map_err(failed)?;
             meters.extend(explained(&mut store, &calculator, (&bills, counter), &rows, unit).await?);
         }
-        Ok(api::Explanation { statements: statements.iter().map(Statement::message).collect(), meters })
+        let year_changes =
+            year_changes(&mut store, run.period, &statements).await.map_err(failed)?.into_values().collect();
+        Ok(api::Explanation { statements: statements.iter().map(Statement::message).collect(), meters, year_changes })
     }
 }
 

@@ -5,6 +5,7 @@ use billing_store::BillingStore;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
+use raft_store::state::level::FeatureLevel;
 use tonic::Status;
 
 use super::households::listed;
@@ -18,9 +19,28 @@ async fn in_force(store: &mut BillingStore) -> Result<Vec<Issuer>, Status> {
 impl Admin {
     pub(super) async fn add_issuer(&self, request: api::Issuer) -> Result<api::Issuer, Status> {
         let issuer = Issuer::parse(&request).map_err(Message::invalid_argument)?;
-        let api::Issuer { name, selector, address, contact, note, language } = &issuer.message;
-        let values =
-            [("for", selector), ("address", address), ("contact", contact), ("note", note), ("language", language)];
+        let api::Issuer { name, selector, address, contact, note, language, credit_note, due_days, logo } =
+            &issuer.message;
+        if !credit_note.is_empty() || *due_days > 0 || !logo.is_empty() {
+            let level = self.cluster.state().state.level;
+            let required = level.require(FeatureLevel::LETTERHEADS, "a logo, a due date or a note for credits");
+            required.map_err(|refused| refused.message().failed_precondition())?;
+        }
+        if !logo.is_empty() {
+            documents::logo::check(logo).map_err(Message::invalid_argument)?;
+        }
+        let due_days = if *due_days == 0 { String::new() } else { due_days.to_string() };
+        let logo = if logo.is_empty() { String::new() } else { format!("{} bytes", logo.len()) };
+        let values = [
+            ("for", selector),
+            ("address", address),
+            ("contact", contact),
+            ("note", note),
+            ("language", language),
+            ("credit note", credit_note),
+            ("due days", &due_days),
+            ("logo", &logo),
+        ];
         let values = listed(values.map(|(name, value)| (name, Some(value.as_str()).filter(|value| !value.is_empty()))));
         let act = coded!(act::IssuerSet { name, values: values.replace('\n', " / ") });
         self.enter_issuer(&name.clone(), Some(issuer), act).await

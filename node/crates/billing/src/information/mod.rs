@@ -12,7 +12,9 @@ use rust_decimal::Decimal;
 use crate::averages::hides_each_home;
 use crate::costs::{CostKind, CostPart};
 use crate::days::Days;
-use crate::facts::{AREA_FEE, AVERAGE, AVERAGE_KWH_PER_M2, BASE_LOAD_PERCENT, HEATED_BY, WEATHER, information_names};
+use crate::facts::{
+    AREA_FEE, AVERAGE, AVERAGE_KWH_PER_M2, BASE_LOAD_PERCENT, BUILDING_ADDRESS, HEATED_BY, WEATHER, information_names,
+};
 use crate::households::{Household, Households};
 use crate::profile::Profile;
 use crate::rules::Rules;
@@ -90,6 +92,7 @@ pub(crate) fn add(terms: Terms<'_>, households: &Households, slices: &[&[Slice<'
         let profile = Profile::new(households, &statement.place, tariff, statement.period.to.saturating_sub(1.day()));
         let mut it = api::StatementInformation {
             texts: information_names()
+                .chain([BUILDING_ADDRESS])
                 .filter_map(|name| Some((name.to_owned(), profile.text(name)?.to_owned())))
                 .collect(),
             heated_by: profile.text(HEATED_BY).unwrap_or_default().to_owned(),

@@ -8,15 +8,17 @@ use super::weather::YEAR_DAYS_MIN;
 use crate::costs::CostKind;
 use crate::days::Days;
 use crate::facts::{
-    AVERAGE, AVERAGE_KWH_PER_M2, DISTRICT_HEAT, ENERGY_SOURCES, GAS, GAS_NET, GREENHOUSE_GASES, HEATED_BY, LEVIES,
-    METERING, OIL, PRIMARY_ENERGY_FACTOR, WEATHER, information_names,
+    AVERAGE, AVERAGE_KWH_PER_M2, DISTRICT_HEAT, ENERGY_SOURCES, GAS, GAS_L, GAS_NET, GREENHOUSE_GASES, HEATED_BY,
+    LEVIES, LPG, METERING, OIL, PRIMARY_ENERGY_FACTOR, WEATHER, information_names,
 };
 use crate::place::BUILDING;
 use crate::profile::Profile;
 use crate::statement::Statement;
 
 /// What has a price for its CO2.
-const FOSSIL: [&str; 4] = [DISTRICT_HEAT, GAS, GAS_NET, OIL];
+const FOSSIL: [&str; 6] = [DISTRICT_HEAT, GAS, GAS_NET, GAS_L, LPG, OIL];
+/// An amendment of the CO2KostAufG is reported to divide the costs of some fossil boilers differently from this year on.
+const CO2_RULES_END_YEAR: i16 = 2028;
 
 pub(super) fn doubts(
     profile: Profile<'_>,
@@ -39,7 +41,9 @@ pub(super) fn doubts(
     if lacks(WEATHER, &it.weather_by) && period.count() >= YEAR_DAYS_MIN {
         doubts.push(coded!(remark::WeatherUnknown { tariff: tariff.name(), from }));
     }
-    if lacks(AVERAGE, &it.average_kwh) {
+    // A customer with a whole building has no average home to be compared with.
+    let needs_benchmark = !statement.place.is_home() && lacks(WEATHER, &it.average_kwh);
+    if lacks(AVERAGE, &it.average_kwh) || needs_benchmark {
         doubts.push(coded!(remark::InformationMissing { tariff: tariff.name(), name: AVERAGE_KWH_PER_M2, from }));
     }
     if lacks(HEATED_BY, &it.heated_by) {
@@ -54,6 +58,13 @@ pub(super) fn doubts(
         && lacks_co2(sharing)
     {
         doubts.push(coded!(remark::Co2Missing { building, from }));
+    }
+    if tariff.requires(HEATED_BY) && !sharing.hot_water_formula.is_empty() {
+        doubts.push(coded!(remark::HotWaterByFormula { building }));
+    }
+    if rules.co2.is_some() && profile.boiler().is_some_and(|fuel| FOSSIL.contains(&fuel)) && outlasts_co2_rules(period)
+    {
+        doubts.push(coded!(remark::Co2RulesOutdated { building, year: CO2_RULES_END_YEAR }));
     }
     let percents = rules
         .heating_use_percent
@@ -73,4 +84,20 @@ fn lacks_co2(sharing: &api::CostSharing) -> bool {
         super::number(&cost.amount).is_some_and(|amount| amount.is_sign_positive() && !amount.is_zero())
     };
     sharing.co2.is_none() || sharing.costs.iter().filter(is_fuel).filter(is_bought).any(|cost| cost.co2_kg.is_empty())
+}
+
+fn outlasts_co2_rules(period: Days) -> bool {
+    period.to > jiff::civil::date(CO2_RULES_END_YEAR, 1, 1)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::days::tests::days;
+
+    #[test]
+    fn the_co2_rules_are_doubted_for_a_period_with_a_day_of_2028() {
+        let periods = [days("2027-01-01", "2028-01-01"), days("2027-01-02", "2028-01-02")];
+        assert_eq!(periods.map(outlasts_co2_rules), [false, true]);
+    }
 }

@@ -112,13 +112,27 @@ async fn explain_account(
     for meter in &mut meters {
         meter.rows.retain(|row| row.row.as_ref().is_some_and(|row| row.account == account));
     }
-    Ok(api::Explanation { statements: Vec::new(), meters })
+    Ok(api::Explanation { meters, ..Default::default() })
 }
 
 fn text(explanation: &api::Explanation, with_curve: bool, zone: &Zone) -> String {
-    let statements = explanation.statements.iter().map(statement_text);
+    let statements = explanation.statements.iter().map(|statement| {
+        let change = explanation.year_changes.iter().find(|change| change.statement == statement.key);
+        statement_text(statement)
+            + &change.map(|change| year_change_text(change, &statement.currency)).unwrap_or_default()
+    });
     let meters = explanation.meters.iter().map(|meter| meter_text(meter, with_curve, zone));
     statements.chain(meters).collect::<Vec<_>>().join("\n\n")
+}
+
+fn year_change_text(change: &api::YearChange, currency: &str) -> String {
+    let api::YearChange { from, to, earlier_total, .. } = change;
+    let [difference, by_use, by_price, rest] =
+        [&change.difference, &change.by_use, &change.by_price, &change.rest].map(|amount| signed(amount));
+    format!(
+        "\n  a year earlier, {from} to {to}: {earlier_total} {currency}\n  \
+         change {difference} {currency}: by use {by_use}, by price {by_price}, rest {rest}"
+    )
 }
 
 fn indented(text: &str) -> String {

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use billing::{Counter, Days, Decimal, Statement, Unit};
 use billing_store::BillingStore;
 use mysql::DatabaseError;
+use protocol::api::admin as api;
 use vee::{Remark, Status};
 
 use super::Calculator;
@@ -34,19 +35,55 @@ pub async fn comparisons(
     statements: &[Statement],
     daily_average: Option<Decimal>,
 ) -> Result<Vec<Comparison>, DatabaseError> {
-    let period_before = heat_in(store, calculator, calculator.period.before(), statements).await?;
-    let mut year_before = heat_in(store, calculator, calculator.period.a_year_earlier(), statements).await?;
-    let lacks_year =
-        |it: &&Statement| it.sharing.is_some() && it.information.is_some() && !year_before.contains_key(&it.key);
-    let shares =
-        shares_a_year_earlier(store, calculator, &Vec::from_iter(statements.iter().filter(lacks_year))).await?;
-    year_before = shares.into_iter().chain(year_before).collect();
+    let period_before = heat_in(store, calculator, calculator.period.before(), &Vec::from_iter(statements)).await?;
+    let mut by_days = BTreeMap::<Days, Vec<&Statement>>::new();
+    statements.iter().for_each(|statement| by_days.entry(statement.period).or_default().push(statement));
+    let mut year_before = BTreeMap::new();
+    for (period, statements) in by_days {
+        year_before
+            .extend(heat_a_year_earlier(store, &Calculator { period, ..calculator.clone() }, &statements).await?);
+    }
     let comparison = |statement: &Statement| Comparison {
         period_before: period_before.get(&statement.key).copied(),
         year_before: year_before.get(&statement.key).copied(),
         average_home: daily_average.map(|daily| (daily * Decimal::from(statement.days)).round_dp(3).normalize()),
     };
     Ok(statements.iter().map(comparison).collect())
+}
+
+/// Returns the heat of the same days a year earlier. All `statements` have the days of the calculator, which may be a part of a run.
+async fn heat_a_year_earlier(
+    store: &mut BillingStore,
+    calculator: &Calculator,
+    statements: &[&Statement],
+) -> Result<BTreeMap<String, EarlierUse>, DatabaseError> {
+    let heat = heat_in(store, calculator, calculator.period.a_year_earlier(), statements).await?;
+    let lacks_year = |it: &&Statement| it.sharing.is_some() && it.information.is_some() && !heat.contains_key(&it.key);
+    let lacking = Vec::from_iter(statements.iter().copied().filter(lacks_year));
+    let mut shares = shares_a_year_earlier(store, calculator, &lacking).await?;
+    shares.retain(|key, _| lacking.iter().any(|statement| statement.key == *key));
+    Ok(shares.into_iter().chain(heat).collect())
+}
+
+/// Returns, by their keys, why `statements` of a run of this `period` differ from those that were issued for a year earlier.
+pub async fn year_changes(
+    store: &mut BillingStore,
+    period: Days,
+    statements: &[Statement],
+) -> Result<BTreeMap<String, api::YearChange>, DatabaseError> {
+    let by_key = BTreeMap::from_iter(statements.iter().filter(|it| it.days > 0).map(|it| (it.key.as_str(), it)));
+    let keys = Vec::from_iter(by_key.keys().copied());
+    let mut changes = BTreeMap::new();
+    for run in store.runs().await? {
+        if run.is_in_force() && run.period == period.a_year_earlier() {
+            let earlier = store.statements_with_keys(run.id, &keys).await?;
+            let change = |earlier: &Statement| billing::year_change(by_key.get(earlier.key.as_str())?, earlier);
+            changes.extend(
+                earlier.iter().filter(|it| it.days > 0).filter_map(change).map(|it| (it.statement.clone(), it)),
+            );
+        }
+    }
+    Ok(changes)
 }
 
 /// Calculates the shares of a year that hearth has not billed, from its readings and by today's rules.
@@ -78,7 +115,7 @@ async fn heat_in(
     store: &mut BillingStore,
     calculator: &Calculator,
     period: Days,
-    statements: &[Statement],
+    statements: &[&Statement],
 ) -> Result<BTreeMap<String, EarlierUse>, DatabaseError> {
     let keys: Vec<&str> = statements.iter().map(|statement| statement.key.as_str()).collect();
     let mut heat = BTreeMap::new();

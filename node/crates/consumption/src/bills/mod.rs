@@ -36,7 +36,7 @@ use std::sync::Arc;
 use base::config::Sanity;
 use billing::{Counter, Days, Row, Tariffs};
 use billing_store::BillingStore;
-pub use comparison::{Comparison, EarlierUse, comparisons};
+pub use comparison::{Comparison, EarlierUse, comparisons, year_changes};
 use corroboration::Season;
 pub use days::DailyUse;
 pub use draft::Draft;

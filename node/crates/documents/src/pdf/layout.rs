@@ -2,6 +2,8 @@
 //!
 //! Positions are points from the top left corner.
 
+use protocol::api::admin::Issuer;
+
 use super::lines::{Line, Style};
 use crate::document::{Bar, Block, Chart, Document, Table};
 
@@ -16,7 +18,10 @@ const FOOTER: f32 = 281.0 * MM;
 const WINDOW_TOP: f32 = 62.7 * MM;
 const WINDOW: [f32; 2] = [80.0 * MM, 27.3 * MM];
 const FACTS: [f32; 2] = [113.0 * MM, 50.0 * MM];
+/// The least that the names of the facts get. A longer one widens their column.
 const FACT_NAME_WIDTH: f32 = 28.0 * MM;
+const LOGO: [f32; 2] = [50.0 * MM, 16.0 * MM];
+const INDENT: f32 = 5.0 * MM;
 const TITLE_TOP: f32 = 96.0 * MM;
 const GAP: f32 = 10.0;
 const PADDING: f32 = 2.5;
@@ -34,6 +39,8 @@ pub(super) enum Mark {
     Text([f32; 2], Line),
     /// Left, top, width and height, and how light it is.
     Box([f32; 4], f32),
+    /// Left, top, width and height of the document's logo.
+    Logo([f32; 4]),
 }
 
 /// Lines below one another.
@@ -158,18 +165,15 @@ impl Layout {
     fn head(&mut self, document: &Document) {
         let [facts_left, mut facts_top] = FACTS;
         let right = |left: f32| (left, LEFT + WIDTH - left, false);
+        let mut contact_top = TOP;
+        if let Some([width, height]) = document.logo().map(|logo| logo.size_within(LOGO)) {
+            self.marks.push(Mark::Logo([facts_left, TOP, width, height]));
+            contact_top += height + PADDING;
+        }
         if let Some(issuer) = &document.issuer {
-            let name = Cell::new(&format!("{}\n{}", issuer.name, issuer.address), HEADING);
-            self.put(name, (LEFT, WINDOW[0], false), TOP);
+            self.sender(issuer);
             let contact = Cell::new(&format!("\n{}", issuer.contact), SMALL);
-            facts_top = facts_top.max(self.put(contact, right(facts_left), TOP) + GAP);
-            let sender = format!("{} · {}", issuer.name, issuer.address.replace('\n', " · "));
-            let sender = Cell::new(&sender, Style { size: 6.0, ..SMALL }).within(WINDOW[0]);
-            // A longer one would run into the letterhead, which has it too.
-            if sender.0.len() <= 3 {
-                let top = WINDOW_TOP - sender.height() - PADDING;
-                self.put(sender, (LEFT, WINDOW[0], false), top);
-            }
+            facts_top = facts_top.max(self.put(contact, right(facts_left), contact_top) + GAP);
         }
         let addressee = |size: u8| {
             let lines = document.addressee.iter().map(|line| Line::new(line, Style { size: size.into(), ..BODY }));
@@ -177,13 +181,31 @@ impl Layout {
         };
         let fitting = (7..=10).rev().map(addressee).find(|cell| cell.height() <= WINDOW[1]);
         let below = self.put(fitting.unwrap_or_else(|| addressee(6)), (LEFT, WINDOW[0], false), WINDOW_TOP);
-        for [name, value] in &document.facts {
-            self.put(Cell::new(name, Style { colour: GREY, ..BODY }), right(facts_left), facts_top);
-            facts_top = self.put(Cell::new(value, BODY), right(facts_left + FACT_NAME_WIDTH), facts_top) + PADDING;
+        let names =
+            Vec::from_iter(document.facts.iter().map(|[name, _]| Cell::new(name, Style { colour: GREY, ..BODY })));
+        let names_width = names.iter().map(|name| name.width() + GAP / 2.0).fold(FACT_NAME_WIDTH, f32::max);
+        for (name, [_, value]) in names.into_iter().zip(&document.facts) {
+            self.put(name, right(facts_left), facts_top);
+            facts_top = self.put(Cell::new(value, BODY), right(facts_left + names_width), facts_top) + PADDING;
         }
         let top = TITLE_TOP.max(below.max(facts_top) + GAP);
         self.top = self.put(Cell::new(&document.title, Style { size: 16.0, ..HEADING }), right(LEFT), top);
         self.paragraph(&document.mark, Style { colour: RED, ..HEADING });
+    }
+
+    /// Puts the issuer's name and address at the top, and once more above the addressee if there is room.
+    fn sender(&mut self, issuer: &Issuer) {
+        let slot = (LEFT, WINDOW[0], false);
+        let tiny = Style { size: 6.0, ..SMALL };
+        let text = format!("{}\n{}", issuer.name, issuer.address);
+        let line = Cell::new(&text.replace('\n', " · "), tiny).within(WINDOW[0]);
+        let head = Cell::new(&text, HEADING).within(WINDOW[0]);
+        let line_top = WINDOW_TOP - line.height() - PADDING;
+        if TOP + head.height() > WINDOW_TOP {
+            self.put(line, slot, TOP);
+        } else if self.put(head, slot, TOP) <= line_top && line.0.len() <= 3 {
+            self.put(line, slot, line_top);
+        }
     }
 
     fn paragraph(&mut self, text: &str, style: Style) {
@@ -232,8 +254,14 @@ impl Layout {
             slots.push((left, width, column.is_number));
             left += width + GAP;
         }
-        let (headings, rows) =
-            (Row::new(&slots, headings), Vec::from_iter(cells.into_iter().map(|row| Row::new(&slots, row))));
+        let mut indented = slots.clone();
+        indented
+            .first_mut()
+            .into_iter()
+            .for_each(|(left, width, _)| (*left, *width) = (*left + INDENT, *width - INDENT));
+        let headings = Row::new(&slots, headings);
+        let rows = cells.into_iter().zip(lines);
+        let rows = Vec::from_iter(rows.map(|(row, line)| Row::new(if line.is_part { &indented } else { &slots }, row)));
         let all: f32 = rows.iter().map(Row::height).sum();
         let kept = if all < (BOTTOM - TOP) / 3.0 { all } else { rows.iter().take(2).map(Row::height).sum() };
         self.heading(title, headings.height() + kept);

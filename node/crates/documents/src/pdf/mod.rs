@@ -6,6 +6,8 @@
 mod fonts;
 mod layout;
 mod lines;
+#[cfg(test)]
+mod tests;
 
 use std::collections::BTreeMap;
 use std::io::Write as _;
@@ -21,6 +23,7 @@ use pdf_writer::{Chunk, Content, Filter, Name, Rect, Ref, Str, TextStr};
 use subsetter::GlyphRemapper;
 
 use crate::document::Document;
+use crate::logo::Logo;
 
 const HEADER: &[u8] = b"%PDF-1.7\n%\x80\x80\x80\x80\n";
 const CATALOG: Ref = Ref::new(1);
@@ -48,6 +51,8 @@ pub struct Pdf {
     offsets: Vec<usize>,
     pages: Vec<Ref>,
     subsets: BTreeMap<Font, Subset>,
+    /// The file of each logo that it has, and its object.
+    logos: BTreeMap<Vec<u8>, Ref>,
 }
 
 fn deflated(bytes: &[u8]) -> Vec<u8> {
@@ -60,6 +65,10 @@ fn rounded(points: f32) -> f32 {
     (points * 100.0).round() / 100.0
 }
 
+fn logo_name(object: Ref) -> String {
+    format!("Logo{}", object.get())
+}
+
 /// The file of one document, and the first of its characters that the fonts lack.
 pub fn file(document: &Document) -> (Vec<u8>, Option<char>) {
     let mut pdf = Pdf::new(&document.title, document.language);
@@ -70,7 +79,14 @@ pub fn file(document: &Document) -> (Vec<u8>, Option<char>) {
 impl Pdf {
     pub fn new(title: &str, language: crate::Language) -> Self {
         let offsets = vec![0; INFO.get() as usize];
-        let mut pdf = Self { bytes: HEADER.to_vec(), taken: 0, offsets, pages: Vec::new(), subsets: BTreeMap::new() };
+        let mut pdf = Self {
+            bytes: HEADER.to_vec(),
+            taken: 0,
+            offsets,
+            pages: Vec::new(),
+            subsets: BTreeMap::new(),
+            logos: BTreeMap::new(),
+        };
         pdf.write(CATALOG, |chunk, id| {
             chunk.indirect(id).start::<Catalog<'_>>().pages(PAGES).lang(TextStr(language.tag()));
         });
@@ -83,13 +99,14 @@ impl Pdf {
     /// It begins on the front of a sheet. Returns the first character that the fonts lack.
     pub fn add(&mut self, document: &Document) -> Option<char> {
         if self.pages.len() % 2 == 1 {
-            self.page(&[]);
+            self.page(&[], None);
         }
         let pages = layout::pages(document);
-        pages.iter().for_each(|marks| self.page(marks));
+        let logo = document.logo().and_then(|logo| self.logo(logo));
+        pages.iter().for_each(|marks| self.page(marks, logo));
         pages.iter().flatten().find_map(|mark| match mark {
             Mark::Text(_, line) => line.glyphs.iter().find_map(|glyph| glyph.replaces),
-            Mark::Box(..) => None,
+            Mark::Box(..) | Mark::Logo(_) => None,
         })
     }
 
@@ -102,14 +119,17 @@ impl Pdf {
     /// The rest of the file.
     pub fn finish(mut self) -> Vec<u8> {
         if self.pages.is_empty() {
-            self.page(&[]);
+            self.page(&[], None);
         }
         let subsets = std::mem::take(&mut self.subsets);
         let fonts = Vec::from_iter(
             subsets.iter().map(|(font, subset)| (Name(font.name().as_bytes()), self.font(*font, subset))),
         );
+        let logos = Vec::from_iter(self.logos.values().map(|logo| (logo_name(*logo), *logo)));
         self.write(RESOURCES, |chunk, id| {
-            chunk.indirect(id).start::<Resources<'_>>().fonts().pairs(fonts);
+            let mut resources = chunk.indirect(id).start::<Resources<'_>>();
+            resources.fonts().pairs(fonts);
+            resources.x_objects().pairs(logos.iter().map(|(name, logo)| (Name(name.as_bytes()), *logo)));
         });
         let pages = std::mem::take(&mut self.pages);
         self.write(PAGES, |chunk, id| {
@@ -139,7 +159,22 @@ impl Pdf {
         id
     }
 
-    fn page(&mut self, marks: &[Mark]) {
+    /// Returns the object of a logo, which is written when it is first used.
+    fn logo(&mut self, logo: Logo<'_>) -> Option<Ref> {
+        if let Some(known) = self.logos.get(logo.file) {
+            return Some(*known);
+        }
+        let pixels = deflated(&logo.pixels()?);
+        let object = self.object(|chunk, id| {
+            let mut image = chunk.image_xobject(id, &pixels);
+            image.width(logo.width as i32).height(logo.height as i32).bits_per_component(8).filter(Filter::FlateDecode);
+            image.color_space().device_rgb();
+        });
+        self.logos.insert(logo.file.to_vec(), object);
+        Some(object)
+    }
+
+    fn page(&mut self, marks: &[Mark], logo: Option<Ref>) {
         let mut content = Content::new();
         for mark in marks {
             match mark {
@@ -147,6 +182,11 @@ impl Pdf {
                 Mark::Box([left, top, width, height], lightness) => {
                     let [left, bottom, width, height] = [*left, PAGE[1] - top - height, *width, *height].map(rounded);
                     content.set_fill_gray(*lightness).rect(left, bottom, width, height).fill_nonzero();
+                }
+                Mark::Logo([left, top, width, height]) => {
+                    let Some(name) = logo.map(logo_name) else { continue };
+                    let place = [*width, 0.0, 0.0, *height, *left, PAGE[1] - top - height].map(rounded);
+                    content.save_state().transform(place).x_object(Name(name.as_bytes())).restore_state();
                 }
             }
         }

@@ -49,8 +49,10 @@ function Explained() {
       <Head title={w.title} answer={id ? run && `${billing.runName(id)} · ${period(run)} · ${stateName(run.state)}` : w.live(period(request))} />
       <div class="billing-top">{changes.note}</div>
       <Answered of={current(answer)} example={{ explanation: EXPLANATION }}>
-        {({ explanation: { statements, meters } }) => {
-          const ofStatements = statements.map((statement) => <StatementPanel key={statement.key} run={id} statement={statement} />);
+        {({ explanation: { statements, meters, yearChanges } }) => {
+          const ofStatements = statements.map((statement) => (
+            <StatementPanel key={statement.key} run={id} statement={statement} yearChange={yearChanges.find((change) => change.statement === statement.key)} />
+          ));
           const isOwn = ({ rows }: MeterExplanation) => Number(rows.some(({ row }) => statements.some(({ path }) => path === row?.path)));
           const ofMeters = meters
             .toSorted((a, b) => isOwn(b) - isOwn(a))

@@ -1,5 +1,5 @@
 // A statement: each charge with its calculation, and how the building's meter was shared.
-import type { Share, Statement } from "../../../api/generated/billing_pb";
+import type { Share, Statement, YearChange } from "../../../api/generated/billing_pb";
 import { counterName, remarksText } from "../../../codes/bills";
 import { capital } from "../../../codes/problems";
 import { period } from "../../../format/days";
@@ -14,7 +14,7 @@ import { BuildingCosts } from "./BuildingCosts";
 import { basis, calculation } from "./calculation";
 import { itemName, w } from "./words";
 
-export function StatementPanel({ run, statement }: { run: number; statement: Statement }) {
+export function StatementPanel({ run, statement, yearChange }: { run: number; statement: Statement; yearChange?: YearChange }) {
   const { key, path, account, name, area, days, charges, shares, problems, currency } = statement;
   const { button, line } = useDownloads(run);
   const sum = (text: string, amount: string, look = "") => (
@@ -77,6 +77,7 @@ export function StatementPanel({ run, statement }: { run: number; statement: Sta
           {statement.changed && sum(billing.difference, signed(statement.balanceDifference), "b")}
         </tbody>
       </table>
+      {yearChange && <AgainstLastYear change={yearChange} currency={currency} />}
       {statement.sharing && <BuildingCosts sharing={statement.sharing} currency={currency} />}
       {shares.length > 0 && <Shares shares={shares} />}
       <div class="row wrap">
@@ -85,6 +86,40 @@ export function StatementPanel({ run, statement }: { run: number; statement: Sta
         {line}
       </div>
     </article>
+  );
+}
+
+function AgainstLastYear({ change, currency }: { change: YearChange; currency: string }) {
+  const line = (text: string, amount: string, look = "") => (
+    <tr class={look}>
+      <td>{text}</td>
+      <td class="num nowrap">{signed(amount)}</td>
+    </tr>
+  );
+  return (
+    <table class="tbl">
+      <thead>
+        <tr>
+          <th>{w.againstLastYear}</th>
+          <th class="num">
+            {billing.amount} <span class="u">{currency}</span>
+          </th>
+        </tr>
+      </thead>
+      <tbody>
+        <tr>
+          <td>
+            {w.lastYear}
+            <span class="under">{period(change)}</span>
+          </td>
+          <td class="num nowrap">{decimal(change.earlierTotal)}</td>
+        </tr>
+        {line(w.changeOfUse, change.byUse)}
+        {line(w.changeOfPrices, change.byPrice)}
+        {line(w.changeOfRest, change.rest)}
+        {line(billing.difference, change.difference, "b")}
+      </tbody>
+    </table>
   );
 }
 

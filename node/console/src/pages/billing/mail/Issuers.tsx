@@ -14,6 +14,7 @@ import { Buttons, type Column, List } from "../List";
 import { w as setup } from "../setup/words";
 import { w as billing } from "../words";
 import { ISSUERS } from "./example";
+import { LogoField } from "./LogoField";
 import { w } from "./words";
 
 const { setIssuer, removeIssuer } = Delivery.method;
@@ -83,12 +84,14 @@ export function Issuers() {
 }
 
 function SetIssuer({ known, all, onClose }: { known?: Issuer; all: readonly Issuer[]; onClose: () => void }) {
-  const { name = "", selector = "", address = "", contact = "", note = "", language = "" } = known ?? {};
-  const [form, field] = useForm({ name, selector, address, contact, note, language: language || "en" });
+  const { name = "", selector = "", address = "", contact = "", note = "", creditNote = "", dueDays = 0, language = "" } = known ?? {};
+  const [form, field] = useForm({ name, selector, address, contact, note, creditNote, dueDays: String(dueDays || ""), language: language || "en" });
+  const [logo, setLogo] = useState(known?.logo ?? new Uint8Array());
   const save = async (reason: string) => {
     // The cluster would replace the other one.
     if (!known && all.some((other) => other.name === form.name.trim())) throw new Error(w.issuerTaken);
-    await api.delivery.setIssuer({ ...form, selector: form.selector.trim() }, because(reason));
+    if (!/^\d{0,9}$/.test(form.dueDays.trim())) throw new Error(w.dueDaysWrong);
+    await api.delivery.setIssuer({ ...form, selector: form.selector.trim(), dueDays: Number(form.dueDays), logo }, because(reason));
   };
   return (
     <Ask title={known?.name ?? w.issuerTitle} leave={billing.cancel} act={setup.save} onAct={save} onClose={onClose}>
@@ -99,6 +102,11 @@ function SetIssuer({ known, all, onClose }: { known?: Issuer; all: readonly Issu
         <Lines label={w.contact} {...field("contact")} />
       </div>
       <Lines label={w.note} class="ask" {...field("note")} />
+      <Lines label={w.creditNote} class="ask" {...field("creditNote")} />
+      <div class="fields ask">
+        <Input label={w.dueDays} {...field("dueDays")} />
+        <LogoField logo={logo} onLogo={setLogo} />
+      </div>
       <PlacePicker label={setup.whichHomes} class="ask" {...field("selector")} />
     </Ask>
   );

@@ -190,5 +190,12 @@ export const w = words({
   ],
   removeIssuer: (name: string) => [`Remove the issuer ${name}?`, `删除出账单位 ${name}？`, `Aussteller ${name} entfernen?`],
   contact: ["Telephone, e-mail, tax number", "电话、邮箱、税号", "Telefon, E-Mail, Steuernummer"],
+  creditNote: ["In its place, where money is paid back", "退款时改用的说明", "Stattdessen bei einem Guthaben"],
+  dueDays: ["Due after so many days", "缴费期限（天）", "Zahlungsziel in Tagen"],
+  dueDaysWrong: ["Give the days as a whole number, such as 30.", "请以整数填写天数，例如 30。", "Geben Sie die Tage als ganze Zahl an, etwa 30."],
+  logo: ["Logo", "标志", "Logo"],
+  logoHint: ["PNG or JPEG, up to 48 KiB", "PNG 或 JPEG，不超过 48 KiB", "PNG oder JPEG, bis 48 KiB"],
+  chooseLogo: ["Choose a logo…", "选择标志…", "Logo wählen…"],
+  removeLogo: ["Remove the logo", "移除标志", "Logo entfernen"],
   note: ["How and when to pay, and other notes", "缴费方式、期限及其他说明", "Zahlungsweise, Zahlungsziel und weitere Hinweise"],
 });
