@@ -2,13 +2,16 @@
 
 mod archive;
 mod buildings;
+mod case;
 mod charges;
 mod continuity;
 mod corroboration;
 mod delivery;
 mod doubts;
+mod entries;
 mod estimates;
 mod faults;
+mod finishing;
 mod galera;
 mod germany;
 mod golden;

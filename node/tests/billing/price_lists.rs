@@ -128,11 +128,13 @@ async fn monthly_runs_add_up_to_one_with_seasons_water_a_peak_and_a_bonus() {
     );
     assert_eq!(clerk.list("tariff import list.toml --dry-run", "homes", "paid difference"), ["6671.60|29.36"]);
 
-    // A new customer has the capacity that was entered, and water without temperatures is held.
+    // A new customer has the capacity that was entered, and water without temperatures stops the run that ends its term.
     let unknown = draft(clerk, FOUR_MONTHS, "c");
     assert_eq!(charges(clerk, &unknown)[3..], ["Capacity|424.00", "Return|0.00"]);
-    clerk.says(&format!("billing rows {unknown} --status held"), &["0 % of the water has temperatures"]);
-    clerk.is_refused(&format!("billing issue {unknown} --yes"), "held");
+    clerk.says(&format!("billing rows {unknown}"), &["0 % of the water has temperatures"]);
+    clerk.says(&format!("billing show {unknown}"), &["make it final"]);
+    clerk.run("household set community=Elm building=c household=1 --from 2025-05-01 --account D");
+    clerk.is_refused(&format!("billing issue {} --yes", draft(clerk, FOUR_MONTHS, "c")), "0 % of the water of Elm / c / 1");
 
     clerk.write(
         "list.toml",

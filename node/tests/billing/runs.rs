@@ -112,7 +112,7 @@ fn an_issued_run_never_changes(admin: &Clerk) {
     for change in ["draft 1", "settle 1 jump --amount 1 --reason again", "discard 1 --yes"] {
         admin.is_refused(&format!("billing {change}"), "is issued and cannot change");
     }
-    admin.run("billing draft --from 2025-11-20 --to 2025-12-05 --for community=Oak");
+    admin.run("billing draft --from 2025-11-20 --to 2025-11-25 --for community=Oak");
     admin.is_refused("billing issue 2 --yes", "billed already");
     admin.is_refused("billing correct 2", "not issued");
     assert_eq!(pick(&admin.json("billing discard 2 --yes"), "state"), "discarded");

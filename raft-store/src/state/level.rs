@@ -51,6 +51,8 @@ impl FeatureLevel {
     pub const READ_BY_HAND: Self = Self::SPOOL_LOSSES;
     /// An issuer's logo, due date and note for credits.
     pub const LETTERHEADS: Self = Self::SPOOL_LOSSES;
+    /// Runs that leave out issued days or carry a charge for a whole term, and homes with their own area for hot water.
+    pub const FINAL_BILLS: Self = Self::SPOOL_LOSSES;
     /// The highest level that this release reads.
     pub const NEWEST: Self = Self::SPOOL_LOSSES;
 

@@ -175,16 +175,25 @@ impl BillingStore {
 
     /// A meter or a home that both runs bill for the same day.
     pub async fn overlap(&mut self, run: u64, other: u64) -> Result<Option<String>, DatabaseError> {
-        for (table, name, key, days) in [
-            ("billing_row", "meter", "meter_id", ""),
-            ("billing_statement", "place", "statement_key", " AND a.days > 0 AND b.days > 0"),
-        ] {
-            let sql = format!(
-                "SELECT a.{name} FROM {table} a STRAIGHT_JOIN {table} b ON b.run_id = ? AND b.{key} = a.{key} \
-                 WHERE a.run_id = ? AND b.from_day < a.to_day AND a.from_day < b.to_day{days} LIMIT 1"
-            );
-            if let Some(found) = self.select(&sql, vec![other.into(), run.into()], only).await?.pop() {
-                return Ok(Some(found));
+        let sql = |table: &str, key: &str, column: &str, rest: &str| {
+            format!(
+                "SELECT a.{column} FROM {table} a STRAIGHT_JOIN {table} b ON b.run_id = {other} AND b.{key} = a.{key} \
+                 WHERE a.run_id = {run} AND b.from_day < a.to_day AND a.from_day < b.to_day {rest}"
+            )
+        };
+        let meters = sql("billing_row", "meter_id", "meter", "LIMIT 1");
+        if let Some(meter) = self.select(&meters, Vec::new(), only).await?.pop() {
+            return Ok(Some(meter));
+        }
+        // One statement may have left out the days of the other in its middle.
+        let keys = sql("billing_statement", "statement_key", "statement_key", "AND a.days > 0 AND b.days > 0");
+        let keys: Vec<String> = self.select(&keys, Vec::new(), only).await?;
+        for key in keys {
+            let both = self.statements_in_runs(&[run, other], &[key]).await?;
+            if let [(_, one), (_, second)] = both.as_slice()
+                && one.overlaps(second)
+            {
+                return Ok(Some(one.place.path()));
             }
         }
         Ok(None)

@@ -10,8 +10,11 @@ use rust_decimal::Decimal;
 use crate::accounts::Account;
 use crate::continuity::{Difference, Issued};
 use crate::days::Days;
+use crate::households::{Household, Households};
 use crate::input;
+use crate::left_out::is_among;
 use crate::place::Place;
+use crate::slice::Terms;
 use crate::statement::{Money, Statement};
 use crate::tariffs::{money, parse_money};
 
@@ -73,6 +76,11 @@ impl Advance {
         }
     }
 
+    /// Whether its account has the `household` of its home on its day.
+    pub fn is_in_tenancy(&self, household: Option<&Household>) -> bool {
+        household.and_then(|household| household.on(self.day)).is_some_and(|tenancy| tenancy.account == self.account)
+    }
+
     pub fn statement_key(&self) -> String {
         self.place.statement_key(&self.account)
     }
@@ -86,23 +94,28 @@ impl Advance {
             currency: self.currency.clone(),
             amount: self.amount.to_string(),
             months: 0,
+            changes: Vec::new(),
         }
     }
 }
 
-/// Deducts the advances of `period` from their statements. An advance that no statement can take is a problem: otherwise it would be lost
-/// when a move is entered late.
-pub(crate) fn deduct(advances: &[Advance], period: Days, has_whole_building: bool, statements: &mut [Statement]) {
-    for advance in advances.iter().filter(|advance| period.contains(advance.day)) {
+/// Deducts the advances of the period from their statements. An advance that no statement can take is a problem: otherwise it would be
+/// lost, or paid back, when a move is entered after it.
+pub(crate) fn deduct(terms: Terms<'_>, households: &Households, statements: &mut [Statement]) {
+    let is_own = |it: &&Advance| terms.period.contains(it.day) && !is_among(&terms.left_out.of(&it.place), it.day);
+    for advance in terms.advances.iter().filter(is_own) {
         let Advance { place, account, day, currency, amount } = advance;
         let key = advance.statement_key();
         let Some(own) = statements.iter_mut().find(|statement| statement.key == key) else {
             let of_home = statements.iter().position(|statement| statement.place == *place);
-            let holder = of_home.or(has_whole_building.then_some(0)).and_then(|nth| statements.get_mut(nth));
+            let holder = of_home.or(terms.has_whole_buildings.then_some(0)).and_then(|nth| statements.get_mut(nth));
             holder.into_iter().for_each(|it| it.problems.push(coded!(remark::AdvanceUnmatched { account, day })));
             continue;
         };
         match &own.amount {
+            _ if !advance.is_in_tenancy(households.get(place)) => {
+                own.problems.push(coded!(remark::AdvanceOutsideTenancy { account, day }));
+            }
             Some(priced) if priced.currency == *currency => {
                 own.advances = Some(money(own.advances.unwrap_or_default() + amount, currency));
             }
@@ -118,8 +131,13 @@ pub fn late_advances(advances: &[Advance], issued: &[Issued], draft: Option<Days
     let currency = &last.statement.amount.as_ref()?.currency;
     let from = issued.iter().map(|it| it.period.from).min()?;
     let billed = Days { from, to: draft.map_or(last.period.to, |draft| draft.from.max(last.period.to)) };
-    let is_due =
-        |advance: &&Advance| billed.contains(advance.day) && draft.is_none_or(|draft| !draft.contains(advance.day));
+    let is_issued = |day: Date| {
+        issued
+            .iter()
+            .any(|it| it.statement.days > 0 && it.period.contains(day) && !is_among(&it.statement.left_out, day))
+    };
+    let is_drafted = |day: Date| draft.is_some_and(|draft| draft.contains(day)) && !is_issued(day);
+    let is_due = |advance: &&Advance| billed.contains(advance.day) && !is_drafted(advance.day);
     let due: Decimal = advances.iter().filter(is_due).filter(|it| it.currency == *currency).map(|it| it.amount).sum();
     let in_currency =
         issued.iter().filter(|it| it.statement.amount.as_ref().is_some_and(|money| money.currency == *currency));
@@ -148,7 +166,7 @@ pub fn doubt_early_advances(advances: &[Advance], issued: &[Issued], draft: Days
     }
 }
 
-/// Returns what only a correction can deduct, because its account has ended before `period`.
+/// Returns what only a correction can deduct, because its account has ended before the end of `period`.
 pub fn deduct_late(late: Vec<LateAdvance>, period: Days, statements: &mut [Statement]) -> Vec<Difference> {
     let mut left = Vec::new();
     for LateAdvance { key, place, run, period: last, amount: Money { amount, currency } } in late {
@@ -157,8 +175,8 @@ pub fn deduct_late(late: Vec<LateAdvance>, period: Days, statements: &mut [State
         if let Some(own) = statements.iter_mut().find(can_deduct) {
             own.advances = Some(money(own.advances.unwrap_or_default() + amount, &currency));
             own.late_advances = Some(amount);
-        } else if last.to <= period.from {
-            left.push(Difference { run, key, place, stake: Some(Money::new(-amount, &currency)), charges: None });
+        } else if last.to < period.to {
+            left.push(Difference { run, key, place, stake: Some(Money::new(-amount, &currency)), carrying: None });
         }
     }
     left

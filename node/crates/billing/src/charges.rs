@@ -13,6 +13,7 @@ use crate::days::Days;
 use crate::households::Households;
 use crate::information;
 use crate::item::Item;
+use crate::left_out::is_among;
 use crate::place::Place;
 use crate::price_list::Band;
 use crate::prices::{Portion, Pricing, by_time, shown_periods};
@@ -21,7 +22,7 @@ use crate::slice::{Slice, Terms};
 use crate::statement::{AREA_UNIT, Balance, Charge, Correction, Money, Statement};
 use crate::tariffs::{Tariff, money};
 use crate::taxes::taxes;
-use crate::term_charges::TermLedger;
+use crate::term_ledger::TermLedger;
 use crate::units::Counter;
 use crate::usage::{by_place, usage};
 
@@ -40,20 +41,38 @@ pub fn statements(terms: Terms<'_>, rows: &[Row], households: &Households) -> (V
     }
     let mut statements: Vec<_> = by_account.values().filter_map(|slices| statement(terms, slices)).collect();
     information::add(terms, households, &Vec::from_iter(by_account.values().map(Vec::as_slice)), &mut statements);
-    deduct(terms.advances, terms.period, terms.has_whole_buildings, &mut statements);
+    deduct(terms, households, &mut statements);
     (statements, balances)
+}
+
+/// The statement of one account for one home, while it is being calculated.
+#[derive(Debug, Clone, Copy)]
+struct Billing<'a> {
+    ledger: TermLedger<'a>,
+    /// All its slices.
+    slices: &'a [Slice<'a>],
+    /// Its statements in other runs.
+    issued: &'a [&'a Statement],
 }
 
 fn statement(terms: Terms<'_>, slices: &[Slice<'_>]) -> Option<Statement> {
     let (first, last) = (slices.first()?, slices.last()?);
     let key = first.place.statement_key(first.account);
     let issued: Vec<_> = terms.issued.iter().filter(|other| other.key == key).collect();
-    let ledger = TermLedger { tariffs: terms.tariffs, slices, issued: &issued };
+    let left_out = terms.left_out.of(first.place);
+    // This calculation has its own days whole, so what other runs have carried for them does not count.
+    let amends_own_days = |line: &&Charge| {
+        line.item.is_difference() && terms.period.contains(line.days.from) && !is_among(&left_out, line.days.from)
+    };
+    let issued_lines = issued.iter().flat_map(|other| &other.charges).filter(|line| !amends_own_days(line));
+    let issued_lines = Vec::from_iter(issued_lines);
+    let ledger = TermLedger { tariffs: terms.tariffs, place: first.place, issued: &issued_lines };
+    let billing = Billing { ledger, slices, issued: &issued };
     let own_problems = |slice: &Slice<'_>| Vec::from_iter(slice.problems.iter().cloned().chain(problem(terms, slice)));
     let mut found = Vec::from_iter(slices.iter().flat_map(own_problems));
     let mut charges = Vec::new();
     for slices in slices.chunk_by(|one, next| one.tariff == next.tariff) {
-        let more = charges_under_one_tariff(terms, ledger, slices, &charges, &mut found);
+        let more = charges_under_one_tariff(terms, billing, slices, &charges, &mut found);
         charges.extend(more);
     }
     let mut problems: Vec<Message> = Vec::new();
@@ -65,6 +84,7 @@ fn statement(terms: Terms<'_>, slices: &[Slice<'_>]) -> Option<Statement> {
     let currencies: BTreeSet<&str> =
         slices.iter().filter_map(|slice| Some(slice.tariff?.message.currency.as_str())).collect();
     problems.extend((currencies.len() > 1).then(|| coded!(remark::CurrenciesDiffer)));
+    let doubts = ledger.sparse_terms(&charges, first.household, first.account);
     let kwh = |counter| slices.iter().map(|slice| slice.kwh(counter)).sum::<Decimal>().normalize();
     Some(Statement {
         key,
@@ -91,9 +111,10 @@ fn statement(terms: Terms<'_>, slices: &[Slice<'_>]) -> Option<Statement> {
         number: String::new(),
         advances: None,
         late_advances: None,
-        doubts: Vec::new(),
+        doubts,
         first_billed_meters: Vec::new(),
         information: None,
+        left_out,
     })
 }
 
@@ -114,7 +135,7 @@ fn sum(charges: &[Charge]) -> Decimal {
 /// Returns the charges of `slices`, which have one tariff. `earlier` are the statement's charges before `slices`.
 fn charges_under_one_tariff(
     terms: Terms<'_>,
-    ledger: TermLedger<'_>,
+    billing: Billing<'_>,
     slices: &[Slice<'_>],
     earlier: &[Charge],
     problems: &mut Vec<Message>,
@@ -128,8 +149,8 @@ fn charges_under_one_tariff(
     let portions =
         Vec::from_iter(slices.iter().map(|it| Portion { days: it.days, area: it.area, counted: &it.joules }));
     let mut charges = Pricing { tariff, household: first.household, power }.lines(&portions, problems);
-    charges.extend(ledger.lines(tariff, slices, earlier, problems));
-    charges.extend(reduction_to_cap(tariff, slices, sum(&charges), ledger.issued));
+    charges.extend(billing.ledger.lines(tariff, slices, billing.slices, earlier, problems));
+    charges.extend(reduction_to_cap(tariff, slices, sum(&charges), billing.issued));
     charges
 }
 

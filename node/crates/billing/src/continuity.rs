@@ -15,12 +15,15 @@ use vee::Status;
 use crate::days::Days;
 use crate::devices::rating_factor;
 use crate::item::Item;
+use crate::left_out::{IssuedDays, is_among};
 use crate::place::Place;
 use crate::row::Row;
 use crate::run::Run;
 use crate::statement::{Charge, Money, Statement};
 use crate::tariffs::{Tariffs, TaxRate, money};
 use crate::taxes::taxes;
+use crate::term_charges::Sums;
+use crate::term_ledger::TermLedger;
 use crate::units::{Counter, Unit};
 
 /// A statement of a run in force.
@@ -40,15 +43,42 @@ pub struct Difference {
     pub place: Place,
     /// The amount at stake, with tax. `None` where there is no price, or the building cannot be calculated any more.
     pub stake: Option<Money>,
-    /// The charges that carry it; `None` if only a correction can put it right.
-    pub charges: Option<Vec<Charge>>,
+    /// What carries it; `None` if only a correction can put it right.
+    pub carrying: Option<Carrying>,
 }
 
-/// The charges of `carriers` that amend days of `period` for the statement with `key`.
-fn carried<'a>(carriers: &'a [Issued], key: &'a str, period: Days) -> impl Iterator<Item = (&'a Issued, &'a Charge)> {
-    let own = carriers.iter().filter(move |carrier| carrier.statement.key == key);
+/// The lines by which a later statement carries a difference.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct Carrying {
+    /// The lines that have their amounts.
+    charges: Vec<Charge>,
+    /// The lines that add to a whole term. Their amounts depend on all its other lines.
+    of_terms: Vec<Charge>,
+}
+
+impl Difference {
+    /// Whether it is carried by a line of a charge for a whole term.
+    pub fn amends_a_term(&self) -> bool {
+        self.carrying.iter().flat_map(|it| it.charges.iter().chain(&it.of_terms)).any(|line| line.term.is_some())
+    }
+
+    /// Whether it changes only the sums of a term, and no money yet.
+    pub fn is_free(&self) -> bool {
+        self.amends_a_term() && self.stake.as_ref().is_some_and(|stake| stake.amount.is_zero())
+    }
+}
+
+/// The charges of `carriers` that amend days of `period` for the statement with `key`, which does not have the days that are `left_out`.
+fn carried<'a>(
+    carriers: &'a [Issued],
+    key: &str,
+    period: Days,
+    left_out: &[IssuedDays],
+) -> Vec<(&'a Issued, &'a Charge)> {
+    let own = carriers.iter().filter(|carrier| carrier.statement.key == key);
     let charges = own.flat_map(|carrier| carrier.statement.charges.iter().map(move |charge| (carrier, charge)));
-    charges.filter(move |(_, charge)| charge.item.is_difference() && period.contains(charge.days.from))
+    let is_own_day = |day: Date| period.contains(day) && !is_among(left_out, day);
+    charges.filter(|(_, charge)| charge.item.is_difference() && is_own_day(charge.days.from)).collect()
 }
 
 /// The places at which `now` has other amounts than the `issued` rows of the same meters with what was carried since. This is quick, and
@@ -68,7 +98,7 @@ pub fn changed_places(period: Days, issued: &[Row], now: &[Row], carriers: &[Iss
         open.keys().map(|(place, account, ..)| (place.clone(), account.clone())).collect();
     let mut named = BTreeSet::new();
     for (place, account) in accounts {
-        for (_, charge) in carried(carriers, &place.statement_key(&account), period) {
+        for (_, charge) in carried(carriers, &place.statement_key(&account), period, &[]) {
             let counter = if charge.item == Item::CoolingDifference { Counter::CoolingEnergy } else { Counter::Energy };
             // Several named charges may have carried the same heat, or none of them.
             if !charge.name.is_empty() {
@@ -94,18 +124,18 @@ pub fn differences(
     let find = |statements: &'_ [Statement], key: &str| statements.iter().find(|it| it.key == key).cloned();
     let places: BTreeMap<&str, &Place> = issued.iter().chain(now).map(|it| (it.key.as_str(), &it.place)).collect();
     let difference = |(key, place): (&str, &Place)| {
-        let pair = Pair {
-            run,
-            issued: find(issued, key),
-            now: find(now, key),
-            carried: carried(carriers, key, run.period).collect(),
-        };
-        pair.differs().then(|| Difference {
+        let issued = find(issued, key);
+        let now = find(now, key);
+        let left_out = issued.as_ref().or(now.as_ref()).map(|it| it.left_out.as_slice()).unwrap_or_default();
+        let pair = Pair { run, carried: carried(carriers, key, run.period, left_out), issued, now };
+        let carrying = || pair.reversals().or_else(|| pair.amendments(tariffs));
+        let differs = pair.differs() || pair.has_other_sums() && carrying().is_some();
+        differs.then(|| Difference {
             run: run.id,
             key: key.to_owned(),
             place: place.clone(),
             stake: pair.stake(),
-            charges: pair.reversals().or_else(|| pair.charges(tariffs)),
+            carrying: carrying(),
         })
     };
     places.into_iter().filter_map(difference).collect()
@@ -141,8 +171,37 @@ impl Pair<'_> {
         };
         match self.currency() {
             None => used(&self.issued) != used(&self.now),
+            // What a late reading changes of a term is taxed once, and does not move between the term's other lines.
+            Some(_) if self.has_same_terms() => apart(&self.charged()) != apart(&self.due()),
             Some(_) => gross(&self.charged()) != gross(&self.due()),
         }
+    }
+
+    /// Whether the statement has the same lines then and now, but for what its meters counted.
+    fn has_same_terms(&self) -> bool {
+        let terms = |(charge, tax): (&Charge, Option<TaxRate>)| {
+            let amount = charge.item.difference().is_none().then_some(charge.amount);
+            let price = charge.term.is_none().then_some(charge.price);
+            (charge.item, charge.name.clone(), charge.days, price, charge.unit.clone(), tax, amount)
+        };
+        let both = self.issued.as_ref().zip(self.now.as_ref());
+        both.is_some_and(|(issued, now)| issued.taxed_charges().map(terms).eq(now.taxed_charges().map(terms)))
+    }
+
+    /// Returns the issued and the carried lines for the days and the charge of `due`.
+    fn charged_for(&self, due: &Charge) -> Vec<&Charge> {
+        let lines = self.charged().into_iter().map(|(charge, _)| charge);
+        lines.filter(|it| it.days == due.days && it.name == due.name && it.item.amended() == due.item).collect()
+    }
+
+    /// Returns what `due` adds to its term beyond the lines so far; `None` if that is nothing.
+    fn missing_sums(&self, due: &Charge) -> Option<Sums> {
+        let missing = Sums::of_line(due)?.plus(Sums::of_lines(self.charged_for(due)).negated());
+        (!missing.is_zero()).then_some(missing)
+    }
+
+    fn has_other_sums(&self) -> bool {
+        self.due().into_iter().any(|(due, _)| self.missing_sums(due).is_some())
     }
 
     fn stake(&self) -> Option<Money> {
@@ -152,68 +211,77 @@ impl Pair<'_> {
     }
 
     /// Takes back what was carried, if the statement itself is right or has no days. A correction of the statement could not: it leaves that in place.
-    fn reversals(&self) -> Option<Vec<Charge>> {
+    fn reversals(&self) -> Option<Carrying> {
         let issued = self.issued.iter().flat_map(Statement::taxed_charges);
-        let amounts = |(charge, tax): (&Charge, Option<TaxRate>)| (charge.item, charge.days, charge.amount, tax);
+        let amounts = |(charge, tax): (&Charge, Option<TaxRate>)| {
+            (charge.item, charge.days, charge.amount, tax, charge.term.as_ref().map(|term| term.own.clone()))
+        };
         issued.map(amounts).eq(self.due().into_iter().map(amounts)).then_some(())?;
         let mut all = Vec::<Charge>::new();
         for (_, carried) in &self.carried {
             let is_alike = |it: &&mut Charge| {
-                it.item == carried.item
-                    && it.name == carried.name
-                    && it.days == carried.days
-                    && it.price == carried.price
+                let has_same_price = it.price == carried.price || it.term.is_some();
+                it.item == carried.item && it.name == carried.name && it.days == carried.days && has_same_price
             };
-            if let Some(reversal) = all.iter_mut().find(is_alike) {
-                reversal.quantity -= carried.quantity;
-                reversal.amount -= carried.amount;
-            } else {
-                let remarks = vec![coded!(remark::ReadingChanged { run: self.run.id })];
-                all.push(Charge {
-                    quantity: -carried.quantity,
-                    amount: -carried.amount,
-                    remarks,
-                    ..(*carried).clone()
-                });
+            let reversal = carried.reversed(coded!(remark::ReadingChanged { run: self.run.id }));
+            let Some(alike) = all.iter_mut().find(is_alike) else {
+                all.push(reversal);
+                continue;
+            };
+            alike.quantity += reversal.quantity;
+            alike.amount += reversal.amount;
+            if alike.term.is_some() {
+                *alike = alike.clone().with_sums(Sums::of_lines([&*alike, &reversal]));
             }
         }
-        all.retain(|reversal| !reversal.amount.is_zero());
-        (!all.is_empty()).then_some(all)
+        all.retain(|reversal| !reversal.amount.is_zero() || !Sums::of_lines([reversal]).is_zero());
+        (!all.is_empty()).then_some(Carrying { charges: all, of_terms: Vec::new() })
     }
 
-    /// Returns the charges that carry the difference. `None` unless the home's own meters, and nothing else, have counted another amount
+    /// Returns the lines that carry the difference. `None` unless the home's own meters, and nothing else, have counted another amount
     /// that needs no review.
-    fn charges(&self, tariffs: &Tariffs) -> Option<Vec<Charge>> {
+    fn amendments(&self, tariffs: &Tariffs) -> Option<Carrying> {
         let (issued, now) = self.issued.as_ref().zip(self.now.as_ref())?;
         let is_own = |it: &Statement| it.sharing.is_none() && it.shares.is_empty();
-        let has_cap = |charge: &Charge| tariffs.on(&now.place, charge.days.from).is_some_and(|it| it.cap.is_some());
-        let joins_runs = now.charges.iter().any(|charge| has_cap(charge) || charge.term.is_some());
         let is_sound = now.status != Status::Held && now.problems.is_empty() && now.amount.is_some();
-        let terms = |(charge, tax): (&Charge, Option<TaxRate>)| {
-            let amount = charge.item.difference().is_none().then_some(charge.amount);
-            (charge.item, charge.name.clone(), charge.days, charge.price, charge.unit.clone(), tax, amount)
-        };
-        let has_same_terms = issued.taxed_charges().map(terms).eq(now.taxed_charges().map(terms));
-        (is_own(issued) && is_own(now) && !joins_runs && is_sound && has_same_terms).then_some(())?;
+        let is_capped = now.charges.iter().any(|charge| is_capped(tariffs, &now.place, charge));
+        let is_explained = self.has_other_sums() || apart(&self.charged()).1 == apart(&self.due()).1;
+        (is_own(issued) && is_own(now) && !is_capped && is_sound && is_explained && self.has_same_terms())
+            .then_some(())?;
         let run = self.run.id;
         let reason = if issued.status == Status::Estimated {
             coded!(remark::EstimateReplaced { run })
         } else {
             coded!(remark::ReadingChanged { run })
         };
-        let charged = self.charged();
-        let amendment = |due: &Charge| {
-            let item = due.item.difference()?;
-            let before = charged
-                .iter()
-                .map(|(charge, _)| *charge)
-                .filter(|it| it.days == due.days && it.name == due.name && [item, due.item].contains(&it.item));
-            let quantity = (due.quantity - before.clone().map(|it| it.quantity).sum::<Decimal>()).normalize();
-            let amount = due.amount - before.map(|it| it.amount).sum::<Decimal>();
-            (!amount.is_zero()).then(|| Charge { item, quantity, amount, remarks: vec![reason.clone()], ..due.clone() })
-        };
-        Some(now.charges.iter().filter_map(amendment).collect())
+        let mut carrying = Carrying::default();
+        for due in &now.charges {
+            let Some(item) = due.item.difference() else { continue };
+            let before = self.charged_for(due);
+            let quantity = (due.quantity - before.iter().map(|it| it.quantity).sum::<Decimal>()).normalize();
+            let amount = due.amount - before.iter().map(|it| it.amount).sum::<Decimal>();
+            let line = Charge { item, quantity, amount, remarks: vec![reason.clone()], ..due.clone() };
+            if due.term.is_some() {
+                carrying.of_terms.extend(self.missing_sums(due).map(|sums| line.with_sums(sums)));
+            } else if !amount.is_zero() {
+                carrying.charges.push(line);
+            }
+        }
+        Some(carrying)
     }
+}
+
+/// Whether a cap has `charge` in its sum, or may have the later lines of its term.
+fn is_capped(tariffs: &Tariffs, place: &Place, charge: &Charge) -> bool {
+    let has_cap = |day: Date| tariffs.on(place, day).is_some_and(|tariff| tariff.cap.is_some());
+    let mut later_days = tariffs.dates().filter(|day| charge.term.is_some() && charge.days.from < *day);
+    has_cap(charge.days.from) || later_days.any(has_cap)
+}
+
+/// Returns the sum of the ordinary `charges` with their tax, and that of the charges for a whole term without it.
+fn apart(charges: &[(&Charge, Option<TaxRate>)]) -> (Decimal, Decimal) {
+    let (of_terms, ordinary): (Vec<_>, Vec<_>) = charges.iter().copied().partition(|(charge, _)| charge.term.is_some());
+    (gross(&ordinary), of_terms.iter().map(|(charge, _)| charge.amount).sum())
 }
 
 /// Adds up `charges` with their tax, without rounding.
@@ -228,23 +296,32 @@ fn gross(charges: &[(&Charge, Option<TaxRate>)]) -> Decimal {
 impl Statement {
     /// Takes back what other runs have carried for `period`, since its correction calculates these days whole.
     pub fn take_back_carried(&mut self, tariffs: &Tariffs, period: Days, carriers: &[Issued]) {
-        let reversed = |(carrier, charge): (&Issued, &Charge)| Charge {
-            quantity: -charge.quantity,
-            amount: -charge.amount,
-            remarks: vec![coded!(remark::BilledInOtherRun { run: carrier.run })],
-            ..charge.clone()
+        let reversed = |(carrier, charge): (&Issued, &Charge)| {
+            charge.reversed(coded!(remark::BilledInOtherRun { run: carrier.run }))
         };
-        let charges = carried(carriers, &self.key, period).map(reversed).collect();
-        self.add_charges(tariffs, charges);
+        let charges = carried(carriers, &self.key, period, &self.left_out).into_iter().map(reversed).collect();
+        self.add_carried(tariffs, Carrying { charges, of_terms: Vec::new() }, None);
     }
 
-    fn add_charges(&mut self, tariffs: &Tariffs, charges: Vec<Charge>) {
-        let Some(Money { amount, currency }) = self.amount.clone().filter(|_| !charges.is_empty()) else { return };
-        let added: Decimal = charges.iter().map(|charge| charge.amount).sum();
+    /// Adds the lines of `carrying`. With its `issued` statements, the charges for a whole term are settled again.
+    fn add_carried(&mut self, tariffs: &Tariffs, carrying: Carrying, issued: Option<&[Issued]>) {
+        let Some(Money { currency, .. }) = self.amount.clone().filter(|_| carrying != Carrying::default()) else {
+            return;
+        };
+        let Carrying { mut charges, mut of_terms } = carrying;
+        let amends_a_term = charges.iter().chain(&of_terms).any(|line| line.term.is_some());
+        charges.sort_by_key(|charge| charge.days);
+        of_terms.sort_by_key(|charge| charge.days);
         self.charges
             .extend(charges.into_iter().map(|charge| Charge { amount: money(charge.amount, &currency), ..charge }));
+        if let Some(issued) = issued.filter(|_| amends_a_term) {
+            let own = issued.iter().filter(|other| other.statement.key == self.key);
+            let lines = Vec::from_iter(own.flat_map(|other| &other.statement.charges));
+            let ledger = TermLedger { tariffs, place: &self.place, issued: &lines };
+            self.problems.extend(ledger.amend(&mut self.charges, of_terms).err());
+        }
         self.taxes = taxes(tariffs, &self.place, &self.charges, &currency);
-        self.amount = Some(Money::new(amount + added, &currency));
+        self.amount = Some(Money::new(self.charges.iter().map(|charge| charge.amount).sum(), &currency));
     }
 
     /// The first day of each charge that amends an issued one.
@@ -269,23 +346,27 @@ impl Statement {
     }
 }
 
-/// Adds to the statements of one building what they can carry. The rest becomes a doubt for each issued run.
-pub fn carry(tariffs: &Tariffs, differences: Vec<Difference>, statements: &mut [Statement]) {
-    let mut by_key = BTreeMap::<String, Vec<Charge>>::new();
+/// Adds to the statements of one building what they can carry. The rest becomes a doubt for each issued run. `issued` has the
+/// statements in force of each difference that [amends a term](Difference::amends_a_term).
+pub fn carry(tariffs: &Tariffs, differences: Vec<Difference>, issued: &[Issued], statements: &mut [Statement]) {
+    let mut by_key = BTreeMap::<String, Carrying>::new();
     let mut left = BTreeMap::<u64, Vec<Difference>>::new();
     for difference in differences {
         let currency = difference.stake.as_ref().map(|stake| &stake.currency);
         let can_carry =
             |it: &Statement| it.key == difference.key && it.amount.as_ref().map(|it| &it.currency) == currency;
-        match difference.charges.clone().filter(|_| statements.iter().any(can_carry)) {
-            Some(charges) => by_key.entry(difference.key).or_default().extend(charges),
+        match difference.carrying.clone().filter(|_| statements.iter().any(can_carry)) {
+            Some(Carrying { charges, of_terms }) => {
+                let all = by_key.entry(difference.key).or_default();
+                all.charges.extend(charges);
+                all.of_terms.extend(of_terms);
+            }
+            None if difference.is_free() => {}
             None => left.entry(difference.run).or_default().push(difference),
         }
     }
     for statement in statements.iter_mut() {
-        let mut charges = by_key.remove(&statement.key).unwrap_or_default();
-        charges.sort_by_key(|charge| charge.days);
-        statement.add_charges(tariffs, charges);
+        statement.add_carried(tariffs, by_key.remove(&statement.key).unwrap_or_default(), Some(issued));
     }
     for (run, differences) in left {
         let of_home = statements.iter().position(|statement| differences.iter().any(|it| it.place == statement.place));

@@ -62,6 +62,9 @@ const KIND_WORDS: [(CostKind, &[&str]); 4] = [
 ];
 /// The names of fuels that count only as whole words, since they are also parts of other words.
 const FUEL_NAMES: [&str; 6] = ["gas", "oil", "öl", "coal", "wood", "gasrechnung"];
+/// The parts of a name that tell a standing charge.
+const STANDING_WORDS: [&str; 8] =
+    ["standing", "capacity", "grundpreis", "grundgebühr", "leistungspreis", "messpreis", "基本", "容量"];
 
 impl CostKind {
     pub const ALL: [Self; 6] =
@@ -175,6 +178,21 @@ impl Cost {
         matches!(self.kind, CostKind::Fuel | CostKind::Stock)
             && self.details.is_storable()
             && self.amount >= Decimal::ZERO
+    }
+
+    /// Whether it is a charge for fuel that has no quantity of its own. Its name says so, or else invoices among `all` have the quantities
+    /// of its days, and at least twice its amount.
+    pub(crate) fn is_standing_charge(&self, all: &[Self]) -> bool {
+        if self.kind != CostKind::Fuel || self.details.quantity.is_some() {
+            return false;
+        }
+        let name = self.name.to_lowercase();
+        let is_measured = |cost: &&Self| cost.kind == CostKind::Fuel && cost.details.quantity.is_some();
+        let invoices = || all.iter().filter(is_measured).filter(|cost| cost.days.meets(self.days));
+        let parts = self.days.cut(invoices().flat_map(|cost| [cost.days.from, cost.days.to]));
+        let is_covered = parts.iter().all(|part| invoices().any(|cost| cost.days.meets(*part)));
+        let is_small = self.amount * Decimal::TWO <= invoices().map(|cost| cost.amount).sum();
+        STANDING_WORDS.iter().any(|word| name.contains(word)) || is_covered && is_small
     }
 
     /// Returns the part of it for `days`, which costs `amount`.

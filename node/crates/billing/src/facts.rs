@@ -39,6 +39,10 @@ pub(crate) const AVERAGE: &str = "average";
 pub(crate) const METERING: &str = "metering";
 pub(crate) const OTHER_USE: &str = "other";
 pub(crate) const OWNERS_USE: &str = "owners";
+/// The floor area by which a home shares hot water; 0 if it has none.
+pub const HOT_WATER_AREA: &str = "hot_water_area";
+/// The heat that a rated unit of a building stands for, until a run tells it.
+pub(crate) const KWH_PER_UNIT: &str = "kwh_per_unit";
 const TEXT_CHARACTERS_MAX: usize = 500;
 const TEXT_LINES_MAX: usize = 6;
 const DECIMALS: u32 = 8;
@@ -51,14 +55,19 @@ enum Form {
     Text,
 }
 
-const OF_HOMES: [(&str, Form); 2] = [(CAPACITY, Form::Number(10_000_000)), (FLOW_CAPACITY, Form::Number(100_000))];
-const OF_BUILDINGS: [(&str, Form); 6] = [
+const OF_HOMES: [(&str, Form); 3] = [
+    (HOT_WATER_AREA, Form::Number(10_000_000)),
+    (CAPACITY, Form::Number(10_000_000)),
+    (FLOW_CAPACITY, Form::Number(100_000)),
+];
+const OF_BUILDINGS: [(&str, Form); 7] = [
     (BUILDING_ADDRESS, Form::Text),
     (HEATED_BY, Form::Choice(&[DISTRICT_HEAT, GAS, GAS_NET, GAS_L, LPG, OIL, "pellets", "wood-chips", HEAT_PUMP])),
     (BUILDING_USE, Form::Choice(&["residential", OTHER_USE, OWNERS_USE])),
     (CO2_RESTRICTIONS, Form::Choice(&["0", "1", "2"])),
     (CO2_LANDLORD_PERCENT, Form::Number(100)),
     (CLIMATE_FACTOR, Form::Number(3)),
+    (KWH_PER_UNIT, Form::Number(1_000)),
 ];
 /// The information on statements. A tariff has it, and a building or a home may have its own.
 const INFORMATION: [(&str, Form); 13] = [

@@ -124,6 +124,27 @@ impl Household {
         self.dated_fact(name, day).map(|(_, value)| value)
     }
 
+    /// Gives it the account of `entry` until its next move, to see what a new entry would do to its tenancies.
+    pub fn set_account(&mut self, entry: &HouseholdEntry) {
+        let Some(account) = &entry.account else { return };
+        let position = self.tenancies.partition_point(|tenancy| tenancy.from <= entry.from);
+        let before = position.checked_sub(1).and_then(|last| self.tenancies.get(last)).cloned().unwrap_or_default();
+        let following = self.tenancies.iter_mut().skip(position).take_while(|it| it.account == before.account);
+        following.for_each(|tenancy| tenancy.account.clone_from(account));
+        self.tenancies.insert(position, Tenancy { from: entry.from, account: account.clone(), ..before });
+    }
+
+    /// Returns its values that begin with `from`, by name, without the empty ones.
+    pub(crate) fn values_from(&self, from: Option<Date>) -> BTreeMap<&str, String> {
+        let of_tenancy = |it: &Tenancy| {
+            let area = it.area.map(|area| area.to_string()).unwrap_or_default();
+            [("account", it.account.clone()), ("name", it.name.clone()), ("area", area)]
+        };
+        let tenancy = self.tenancies.iter().filter(|tenancy| tenancy.from == from).flat_map(of_tenancy);
+        let facts = self.facts.iter().filter_map(|(name, values)| Some((name.as_str(), values.get(&from)?.clone())));
+        tenancy.chain(facts).filter(|(_, value)| !value.is_empty()).collect()
+    }
+
     /// The days on which a fact changes.
     pub(crate) fn fact_dates(&self) -> impl Iterator<Item = Date> {
         self.facts.values().flat_map(BTreeMap::keys).flatten().copied()
@@ -213,7 +234,13 @@ impl Household {
                 value: value.clone(),
             }));
         }
-        api::Household { place: place.labels(), path: place.path(), tenancies: tenancies.collect(), facts }
+        api::Household {
+            place: place.labels(),
+            path: place.path(),
+            tenancies: tenancies.collect(),
+            facts,
+            ..Default::default()
+        }
     }
 }
 

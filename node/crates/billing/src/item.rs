@@ -17,4 +17,5 @@ pub enum Item {
     WaterDifference,
     Capacity,
     Temperature,
+    BonusDifference,
 }

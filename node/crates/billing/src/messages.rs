@@ -10,6 +10,7 @@ use vee::Status;
 use crate::days::Days;
 use crate::devices::rating_factor;
 use crate::item::Item;
+use crate::left_out::IssuedDays;
 use crate::place::Place;
 use crate::row::{Row, RunRow};
 use crate::run::Run;
@@ -173,6 +174,7 @@ impl Statement {
             late_advances: text(self.late_advances),
             first_billed_meters: self.first_billed_meters.clone(),
             information: self.information.as_deref().cloned(),
+            left_out: self.left_out.iter().map(|issued| issued.message()).collect(),
         }
     }
 
@@ -218,6 +220,7 @@ impl Statement {
             doubts: read_remarks(it.doubts),
             first_billed_meters: it.first_billed_meters,
             information: it.information.map(Box::new),
+            left_out: it.left_out.iter().map(IssuedDays::read).collect::<Option<_>>()?,
         })
     }
 }

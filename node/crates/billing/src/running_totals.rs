@@ -7,6 +7,7 @@ use protocol::coded;
 use protocol::codes::Message;
 use rust_decimal::Decimal;
 
+use crate::left_out::LeftOut;
 use crate::messages::remark;
 use crate::place::content_id;
 use crate::statement::Statement;
@@ -59,6 +60,17 @@ impl RunningTotals {
         self.count(statement, -1);
     }
 
+    /// Notes the runs whose days are left out in a building.
+    pub fn add_left_out(&mut self, left_out: &LeftOut) {
+        for (place, issued) in left_out.places() {
+            if self.totals.left_out.iter().all(|known| known.run != issued.run) {
+                self.totals.left_out.push(api::IssuedDays { path: place.path(), ..issued.message() });
+            }
+        }
+        self.totals.left_out.sort_by_key(|issued| issued.run);
+        self.totals.left_out.truncate(LISTED);
+    }
+
     fn count(&mut self, statement: &Statement, step: i64) {
         let totals = &mut self.totals;
         let counted = |count: u64, applies: bool| count.saturating_add_signed(if applies { step } else { 0 });
@@ -86,8 +98,16 @@ impl RunningTotals {
 
     /// Completes the totals that the tables give.
     pub fn complete(&self, of_tables: api::RunTotals) -> api::RunTotals {
-        let api::RunTotals { carried, first_bills, account_amounts, vacant_amounts, advances, mut doubts, .. } =
-            self.totals.clone();
+        let api::RunTotals {
+            carried,
+            first_bills,
+            account_amounts,
+            vacant_amounts,
+            advances,
+            mut doubts,
+            left_out,
+            ..
+        } = self.totals.clone();
         let further = new_doubt(&coded!(remark::DoubtsFurther { doubts: self.further }));
         doubts.push(api::Doubt { statements: self.further, ..further });
         doubts.retain(|doubt| doubt.statements > 0);
@@ -96,7 +116,16 @@ impl RunningTotals {
                 *doubt = api::Doubt { statements: doubt.statements, ..confirmed.clone() };
             }
         }
-        api::RunTotals { carried, first_bills, account_amounts, vacant_amounts, advances, doubts, ..of_tables }
+        api::RunTotals {
+            carried,
+            first_bills,
+            account_amounts,
+            vacant_amounts,
+            advances,
+            doubts,
+            left_out,
+            ..of_tables
+        }
     }
 }
 

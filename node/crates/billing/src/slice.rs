@@ -10,10 +10,12 @@ use vee::Status;
 
 use crate::advances::Advance;
 use crate::capacity::DailyPower;
+use crate::continuity::Issued;
 use crate::costs::Cost;
 use crate::days::Days;
 use crate::households::Household;
 use crate::item::Item;
+use crate::left_out::LeftOut;
 use crate::place::Place;
 use crate::row::Row;
 use crate::statement::{Balance, Charge, Share, Statement};
@@ -44,6 +46,10 @@ pub struct Terms<'a> {
     pub outdoor: &'a [(Date, i32)],
     /// Only heat is shared, for a month's information. What guards money holds nothing: single months vary too much.
     pub is_information: bool,
+    /// For a month's information: the building's statements of its last issued year. With them, a building without a main meter has
+    /// its heat calculated.
+    pub last_year: Option<&'a [Issued]>,
+    pub left_out: &'a LeftOut,
 }
 
 impl<'a> Terms<'a> {
@@ -60,6 +66,8 @@ impl<'a> Terms<'a> {
             power: &[],
             outdoor: &[],
             is_information: false,
+            last_year: None,
+            left_out: LeftOut::NONE,
         }
     }
 }

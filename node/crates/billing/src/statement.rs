@@ -10,6 +10,7 @@ use vee::Status;
 use crate::costs::CostPart;
 use crate::days::Days;
 use crate::item::Item;
+use crate::left_out::IssuedDays;
 use crate::place::Place;
 use crate::row::Row;
 use crate::tariffs::{Allocation, TaxRate, money};
@@ -57,6 +58,7 @@ pub struct Statement {
     pub first_billed_meters: Vec<String>,
     /// What it shows beside its charges.
     pub information: Option<Box<api::StatementInformation>>,
+    pub left_out: Vec<IssuedDays>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -169,7 +171,7 @@ impl Share {
 }
 
 impl Item {
-    pub const ALL: [Self; 15] = [
+    pub const ALL: [Self; 16] = [
         Self::Fixed,
         Self::Area,
         Self::Heat,
@@ -185,6 +187,7 @@ impl Item {
         Self::WaterDifference,
         Self::Capacity,
         Self::Temperature,
+        Self::BonusDifference,
     ];
 
     pub const fn name(self) -> &'static str {
@@ -204,6 +207,7 @@ impl Item {
             Self::WaterDifference => "water-difference",
             Self::Capacity => "capacity",
             Self::Temperature => "temperature",
+            Self::BonusDifference => "bonus-difference",
         }
     }
 
@@ -213,6 +217,7 @@ impl Item {
             Self::Heat => Some(Self::HeatDifference),
             Self::Cooling => Some(Self::CoolingDifference),
             Self::Water => Some(Self::WaterDifference),
+            Self::Temperature => Some(Self::BonusDifference),
             _ => None,
         }
     }
@@ -227,7 +232,12 @@ impl Item {
     }
 
     pub(crate) const fn is_difference(self) -> bool {
-        matches!(self, Self::HeatDifference | Self::CoolingDifference | Self::WaterDifference)
+        matches!(self, Self::HeatDifference | Self::CoolingDifference | Self::WaterDifference | Self::BonusDifference)
+    }
+
+    /// Returns the item that it amends, or else itself.
+    pub(crate) fn amended(self) -> Self {
+        Self::ALL.into_iter().find(|item| item.difference() == Some(self)).unwrap_or(self)
     }
 }
 

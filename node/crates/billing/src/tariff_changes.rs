@@ -3,9 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use protocol::api::admin as api;
+use protocol::coded;
+use protocol::codes::Message;
 
 use crate::input;
-use crate::tariffs::Tariffs;
+use crate::item::Item;
+use crate::price_list::ListedCharge;
+use crate::tariffs::{Tariff, Tariffs};
 
 impl Tariffs {
     /// The one that `new` replaces or follows: by its name, or else by its selector.
@@ -44,6 +48,50 @@ pub fn with_rest_of(given: api::Tariff, followed: &api::Tariff) -> api::Tariff {
     }
 }
 
+/// Refuses a change that gives one price in a new unit or for a new period, and would keep another with its old number.
+pub fn check_kept_units(given: &api::Tariff, followed: &api::Tariff) -> Result<(), Message> {
+    let by_unit = [
+        ("heat price", &given.heat_price, &followed.heat_price),
+        ("cooling price", &given.cooling_price, &followed.cooling_price),
+    ];
+    let by_time = [
+        ("fixed price", &given.fixed, &followed.fixed),
+        ("area price", &given.area_price, &followed.area_price),
+        ("cap", &given.cap, &followed.cap),
+    ];
+    for (prices, before, now) in [(&by_unit[..], &followed.unit, &given.unit), (&by_time, &followed.per, &given.per)] {
+        let is_changed = !now.is_empty() && !now.eq_ignore_ascii_case(before);
+        let has_new_price = prices.iter().any(|(_, given, _)| !given.is_empty());
+        let kept = prices.iter().find(|(_, given, kept)| given.is_empty() && !kept.is_empty());
+        if let Some((field, _, price)) = kept.filter(|_| is_changed && has_new_price) {
+            return Err(coded!(error::KeptPriceOtherUnit { field, price, before, now }));
+        }
+    }
+    Ok(())
+}
+
+impl Tariff {
+    /// Returns a named charge that it has kept from `before`, beside which it has a new plain price for the same thing.
+    pub(crate) fn doubled_charge(&self, before: &Self) -> Option<&ListedCharge> {
+        let has_plain =
+            |tariff: &Self, item: Item| tariff.charges.iter().any(|it| it.name.is_empty() && it.item() == item);
+        let is_kept = |charge: &ListedCharge| before.charges.iter().any(|it| it.name == charge.name);
+        let mut named = self.charges.iter().filter(|charge| !charge.name.is_empty() && is_kept(charge));
+        named.find(|charge| has_plain(self, charge.item()) && !has_plain(before, charge.item()))
+    }
+
+    /// Refuses a plain price that is added to the price list of the tariff that it follows. It is mostly meant to replace a named one.
+    pub fn check_follows(&self, followed: &api::Tariff) -> Result<(), Message> {
+        let before = Self::parse(followed).ok().filter(|before| before.name() == self.name());
+        before.and_then(|before| self.doubled_charge(&before)).map_or(Ok(()), |charge| {
+            Err(coded!(error::PriceBesideCharge {
+                field: format!("{} price", charge.item().name()),
+                charge: charge.name
+            }))
+        })
+    }
+}
+
 /// Returns the values of `tariff` by the names of the command line's options, without those that it does not have.
 fn values(tariff: &api::Tariff) -> BTreeMap<String, &str> {
     let fields = [
@@ -73,7 +121,13 @@ pub fn tariff_changes(followed: &api::Tariff, new: &api::Tariff) -> Vec<api::Tar
         let [before, now] = [&before, &now].map(|values| values.get(name).copied().unwrap_or_default().to_owned());
         (before != now).then(|| api::TariffChange { field: name.clone(), before, now })
     };
-    names.into_iter().filter_map(change).chain(charge_changes(followed, new)).collect()
+    let has_other_end = followed.from == new.from && followed.to != new.to;
+    let end = has_other_end.then(|| api::TariffChange {
+        field: "to".to_owned(),
+        before: followed.to.clone(),
+        now: new.to.clone(),
+    });
+    end.into_iter().chain(names.into_iter().filter_map(change)).chain(charge_changes(followed, new)).collect()
 }
 
 /// Lists what differs in the price lists, by charge and key. A charge that only one of them has is one change.

@@ -15,7 +15,7 @@ use crate::days::Days;
 use crate::households::Household;
 use crate::item::Item;
 use crate::place::{BUILDING, Place, UNIT};
-use crate::price_list::{Basis, ListedCharge, PRICE_DECIMALS, PRICE_MAX, named_charges};
+use crate::price_list::{Basis, ListedCharge, PRICE_DECIMALS, PRICE_MAX, named_charges, with_charge_prices};
 use crate::rules::{Preset, Rules};
 use crate::units::{Counter, Unit, rounded};
 use crate::{facts, input};
@@ -99,11 +99,11 @@ impl Tariff {
             (Basis::Cooling(unit), price("cooling price", &given.cooling_price)?),
         ];
         let plain = plain.into_iter().filter_map(|(basis, price)| Some(ListedCharge::plain(basis, price?, cycle)));
-        let price_list = given.price_list.trim();
+        let price_list = with_charge_prices(given.price_list.trim(), &given.charge_prices)?;
         let own_information = facts::checked_information(&given.information)?;
         let information = preset.information.into_iter().chain(own_information.clone()).collect::<BTreeMap<_, _>>();
         let tariff = Self {
-            charges: plain.chain(named_charges(price_list, cycle)?).collect(),
+            charges: plain.chain(named_charges(&price_list, cycle)?).collect(),
             information: information.into_iter().filter(|(_, value)| !value.is_empty()).collect(),
             cap: price("cap", &given.cap)?,
             allocation: input::choice("allocation", &given.allocation, &Allocation::ALL.map(|it| (it.name(), it)))?,
@@ -116,12 +116,13 @@ impl Tariff {
                 currency,
                 selector: selector.to_string(),
                 per: per.name().to_owned(),
-                price_list: price_list.to_owned(),
+                price_list,
                 information: own_information.into_iter().collect(),
                 unit: unit.name().to_owned(),
                 allocation: given.allocation.to_ascii_lowercase(),
                 homes: None,
                 changes: Vec::new(),
+                charge_prices: HashMap::new(),
                 ..given.clone()
             },
             days,
@@ -303,7 +304,12 @@ impl Tariffs {
             tariff.cap.is_some() && tariff.term_of(own.from).meets(other)
                 || by_term.any(|charge| terms(charge).meets(other))
         };
-        !period.meets(other) && self.0.iter().any(joins)
+        self.0.iter().any(joins)
+    }
+
+    /// Whether some tariff has a charge for a whole term in `period`.
+    pub fn have_term_charges(&self, period: Days) -> bool {
+        self.0.iter().any(|tariff| tariff.days.meets(period) && tariff.charges.iter().any(ListedCharge::is_by_term))
     }
 
     /// Returns the tariffs in force at the beginning of `period`, as if they had been in force in `earlier` too.

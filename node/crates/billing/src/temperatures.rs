@@ -143,12 +143,18 @@ impl Temperatures {
         }
     }
 
+    #[must_use]
+    pub(crate) fn negated(self) -> Self {
+        let negated = |it: WeightedSum| WeightedSum { m3: -it.m3, sum: -it.sum };
+        Self { supply: negated(self.supply), back: negated(self.back), ..self }
+    }
+
     pub(crate) fn message(self) -> api::MeanTemperatures {
         api::MeanTemperatures {
-            supply_m3: self.supply.m3.to_string(),
-            supply_sum: self.supply.sum.to_string(),
-            return_m3: self.back.m3.to_string(),
-            return_sum: self.back.sum.to_string(),
+            supply_m3: self.supply.m3.normalize().to_string(),
+            supply_sum: self.supply.sum.normalize().to_string(),
+            return_m3: self.back.m3.normalize().to_string(),
+            return_sum: self.back.sum.normalize().to_string(),
             basis: self.basis.name().to_owned(),
         }
     }

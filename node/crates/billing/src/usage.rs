@@ -11,6 +11,7 @@ use crate::allocation::allocate;
 use crate::days::Days;
 use crate::households::Households;
 use crate::item::Item;
+use crate::left_out;
 use crate::place::{BUILDING, Place, UNIT};
 use crate::reconciliation;
 use crate::row::Row;
@@ -54,6 +55,7 @@ pub(crate) fn usage<'a>(
         }
     }
     sharing::share(terms, households, &mut slices);
+    left_out::check_shared(terms, &mut slices);
     reconciliation::check_payers(terms, &mut slices);
     for slice in slices.iter_mut().filter(|slice| slice.is_charged() && !slice.is_shared && slice.meters.is_empty()) {
         let metered = slice.tariff.filter(|tariff| tariff.charges.iter().any(|it| it.metered_unit().is_some()));
@@ -103,7 +105,8 @@ fn slices<'a>(terms: Terms<'a>, place: &'a Place, rows: &[&'a Row], households: 
             rows,
         })
     };
-    terms.tariffs.slices(terms.period, place, household).into_iter().filter_map(slice).collect()
+    let parts = terms.tariffs.slices(terms.period, place, household);
+    parts.into_iter().flat_map(|days| terms.left_out.open_days(place, days)).filter_map(slice).collect()
 }
 
 impl Slice<'_> {

@@ -122,9 +122,11 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
                 currency,
                 amount,
                 months,
+                changes: Vec::new(),
             };
             let advance = session.billing().set_advance(advance).await.map_err(Failure::of_change)?.into_inner();
             out.show(|| json::message(&advance), || advances_table(std::slice::from_ref(&advance)))?;
+            super::billing::text::print_replaced(&advance.changes);
             eprintln!("{}", edits::NEXT);
             Ok(())
         }

@@ -9,7 +9,7 @@ use client::session::{PAGE_ROWS, Session, all_offsets};
 use jiff::civil::Date;
 use protocol::api::admin as api;
 
-use super::billing::text::{sparse_table, with_unit};
+use super::billing::text::{print_replaced, sparse_table, with_unit};
 use super::billing::{args, edits};
 
 const SET_HELP: &str = "\
@@ -135,6 +135,10 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
                 .await;
             let cost = cost.map_err(Failure::of_change)?.into_inner();
             out.show(|| json::message(&cost), || costs_table(std::slice::from_ref(&cost)))?;
+            print_replaced(&cost.changes);
+            if !cost.changes.is_empty() {
+                eprintln!("to have both costs, set the former one again, and give this one another name");
+            }
         }
         Command::List { search, selector } => {
             let request = api::ListCostsRequest { selector, search, offset: 0, limit: PAGE_ROWS, ..Default::default() };

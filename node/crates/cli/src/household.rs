@@ -81,11 +81,26 @@ pub struct Set {
     /// Accept a building that has neither a meter nor a household yet
     #[arg(long)]
     new_building: bool,
+    /// Also remove the advances for days on which their accounts then do not have the home
+    #[arg(long)]
+    remove_advances: bool,
 }
 
 pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Failure> {
     match command {
-        Command::Set(Set { place, from, account, name, area, capacity, heated_by, facts, cancel, new_building }) => {
+        Command::Set(Set {
+            place,
+            from,
+            account,
+            name,
+            area,
+            capacity,
+            heated_by,
+            facts,
+            cancel,
+            new_building,
+            remove_advances,
+        }) => {
             let with_option = [("capacity", capacity), ("heated_by", heated_by)];
             let with_option = with_option.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?)));
             let request = api::SetHouseholdRequest {
@@ -97,10 +112,13 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
                 area,
                 cancel,
                 new_building,
+                remove_advances,
                 ..Default::default()
             };
             let household = session.billing().set_household(request).await.map_err(Failure::of_change)?.into_inner();
             out.show(|| json::message(&household), || households_table(std::slice::from_ref(&household)))?;
+            super::billing::text::print_replaced(&household.changes);
+            print_stray_advances(&household.stray_advances, remove_advances);
             eprintln!("{}", edits::NEXT);
             Ok(())
         }
@@ -116,6 +134,16 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             let blank = tenancy_json(&Default::default(), &Default::default());
             out.list(&List { blank, ..List::of("tenancies", &tenancies) }, String::new)
         }
+    }
+}
+
+fn print_stray_advances(advances: &[api::Advance], are_removed: bool) {
+    let what = if are_removed { "removed" } else { "hearth: warning: outside its tenancy" };
+    for api::Advance { account, day, amount, currency, .. } in advances {
+        eprintln!("{what}: the advance of {amount} {currency} of account {account} for {day}");
+    }
+    if !are_removed && !advances.is_empty() {
+        eprintln!("no run can deduct these advances: to remove them, repeat this command with --remove-advances");
     }
 }
 

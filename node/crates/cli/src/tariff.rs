@@ -23,6 +23,7 @@ the tariffs that cover a day and select a home, the one with the most terms in i
 Examples:
   hearth tariff set standard --from 2026-01-01 --currency EUR --fixed 8.50 --heat-price 0.12
   hearth tariff set standard --from 2026-11-01 --heat-price 0.13 --keep
+  hearth tariff set town --from 2026-07-01 --price Energy=98.5 --keep
   hearth tariff set winter --from 2026-11-15 --to 2027-03-16 --currency CNY --per term --area-price 12 --heat-price 0.16 --cap 24
   hearth tariff set shared --from 2026-01-01 --for community=Elm --currency EUR --heat-price 0.12 --allocation area
   hearth tariff set shared --from 2026-01-01 --currency EUR --heat-price 0.15 --preset germany-2023 --rule heating_use_percent=60
@@ -122,6 +123,9 @@ pub struct Set {
     /// For its statements, such as energy_sources='Gas 60 %, wood 40 %'. docs/guide/germany.md lists the names
     #[arg(long, value_name = "NAME=VALUE", value_parser = args::named_value)]
     information: Vec<(String, String)>,
+    /// A new price for a named charge of the price list, such as Energy=98.5
+    #[arg(long = "price", value_name = "CHARGE=PRICE", value_parser = args::named_value, requires = "keep")]
+    charge_prices: Vec<(String, String)>,
     /// Tax that is added to the charges; for a new rate, set the tariff again from its first day
     #[arg(long, value_name = "PERCENT")]
     tax: Option<String>,
@@ -152,6 +156,7 @@ impl From<Set> for api::Tariff {
             allocation: set.allocation.unwrap_or_default(),
             homes: None,
             changes: Vec::new(),
+            charge_prices: set.charge_prices.into_iter().collect(),
             preset: set.preset.unwrap_or_default(),
             rules: set.rules.into_iter().collect(),
             tax_percent: set.tax.unwrap_or_default(),

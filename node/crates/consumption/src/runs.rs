@@ -168,7 +168,10 @@ pub async fn check_issue(
     } else if let Some(first) = open.first() {
         coded!(error::RunDoubted { run: run.id, doubts: open.len(), first: first.text })
     } else if totals.rows + totals.statements == 0 {
-        coded!(error::RunEmpty { run: run.id })
+        match totals.left_out.first() {
+            Some(issued) => coded!(error::RunOverlaps { what: issued.path, other: issued.run }),
+            None => coded!(error::RunEmpty { run: run.id }),
+        }
     } else {
         return Ok(());
     }))

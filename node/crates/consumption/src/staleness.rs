@@ -77,7 +77,8 @@ async fn depends_on(
     }
     let amends = |it: &Run| it.totals.carried > 0 || it.corrects != 0;
     let has_doubts = run.totals.doubts.iter().any(|doubt| doubt.confirmed_by.is_empty());
-    if amends(run) || amends(other) || has_doubts || calculator.tariffs().share_a_term(run.period, other.period) {
+    let shares_term = !run.period.meets(other.period) && calculator.tariffs().share_a_term(run.period, other.period);
+    if amends(run) || amends(other) || has_doubts || shares_term {
         return Ok(true);
     }
     if store.share_fuel(run, other).await? {

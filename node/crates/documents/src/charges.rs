@@ -1,7 +1,7 @@
 //! One charge in words: its name, how it is calculated, and what it rests on.
 
 use billing::Decimal;
-use protocol::api::admin::{BillRemark, Charge, TermCharge};
+use protocol::api::admin::{BillRemark, Charge, TermCharge, TermPart};
 
 use crate::language::{Language, Words};
 use crate::words::{ITEMS, ONE_PERIOD, PERIODS, REMARKS};
@@ -45,6 +45,11 @@ pub(crate) fn name(charge: &Charge, language: Language) -> String {
 
 /// `90 m² × 12 EUR/m² × 0.5 terms`; of a pool, `2,160.00 EUR × 70 m² × 450/1000 ÷ 200 m²`. Further lines are remarks.
 pub(crate) fn calculation(charge: &Charge, currency: &str, language: Language) -> String {
+    match &charge.term {
+        Some(term) if term.due.is_empty() => return String::new(),
+        Some(term) if !term.parts.is_empty() => return by_parts(term, currency, language),
+        _ => {}
+    }
     let unit =
         if charge.unit == "units" { language.pick(["unit", "单位", "Einh."]) } else { language.unit(&charge.unit) };
     let per_unit = format!("{}{}{unit}", language.unit(currency), if unit.is_empty() { "" } else { "/" });
@@ -80,6 +85,18 @@ pub(crate) fn calculation(charge: &Charge, currency: &str, language: Language) -
             format!("{product} × {periods} {}", language.word(if is_one { ONE_PERIOD } else { PERIODS }, &charge.per));
     }
     if charge.item == "cap" { language.fill(["at most #", "上限 #", "höchstens #"], &product) } else { product }
+}
+
+/// Returns the calculation of a term whose price has changed: one product for the days of each price.
+fn by_parts(term: &TermCharge, currency: &str, language: Language) -> String {
+    let product = |part: &TermPart| {
+        let TermPart { from, to, quantity, unit, price, band_amount, degrees, heat_charge, is_limited } = part.clone();
+        let own = TermCharge { quantity, degrees, heat_charge, is_limited, parts: Vec::new(), ..term.clone() };
+        let own = TermCharge { billed: Decimal::ZERO.to_string(), ..own };
+        let charge = Charge { unit, price, band_amount, term: Some(own), ..Charge::default() };
+        format!("{} ({})", calculation(&charge, currency, language), language.days(&from, &to))
+    };
+    with_billed(Vec::from_iter(term.parts.iter().map(product)).join("\n+ "), term, currency, language)
 }
 
 fn fraction(fraction: &str, language: Language) -> String {
@@ -136,7 +153,7 @@ pub fn explanation(charge: &Charge, language: Language) -> Vec<String> {
     if !charge.band_amount.is_empty() && charge.price == "0" {
         lines.push(language.fill(["for #", "按 # 计", "für #"], &language.quantity(&charge.quantity, &charge.unit)));
     }
-    let Some(term) = &charge.term else { return lines };
+    let Some(term) = charge.term.as_ref().filter(|term| !term.due.is_empty()) else { return lines };
     if term.from != charge.from || term.to != charge.to {
         lines.push(
             language.fill(["calculated for #", "按#计算", "berechnet für #"], &language.days(&term.from, &term.to)),

@@ -59,7 +59,12 @@ pub(crate) fn division(sharing: &CostSharing, language: Language) -> Vec<Step> {
         if has_hot_water && !is_further_group {
             let [own, all] = [&part.kwh, whole].map(|kwh| language.quantity(kwh, "kWh"));
             let more = if is_zero(&part.own) { String::new() } else { format!(" + {}", language.number(&part.own)) };
-            let calculation = format!("{} × {own} ÷ {all}{more}", language.number(&part.joint));
+            // Without joint costs, a building needs no figure for its heat.
+            let calculation = if whole.is_empty() {
+                String::new()
+            } else {
+                format!("{} × {own} ÷ {all}{more}", language.number(&part.joint))
+            };
             steps.push(whole_step([
                 language.word(PARTS, &part.part).to_owned(),
                 calculation,

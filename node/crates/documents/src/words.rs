@@ -50,6 +50,14 @@ pub const ITEMS: &Words = &[
         ],
     ),
     (
+        "bonus-difference",
+        [
+            "Bonus or surcharge, difference to an earlier statement",
+            "以往账单的奖惩差额",
+            "Bonus oder Zuschlag, Differenz zu einer früheren Abrechnung",
+        ],
+    ),
+    (
         "water-difference",
         [
             "Water, difference to an earlier statement",

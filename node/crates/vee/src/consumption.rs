@@ -8,6 +8,8 @@ use crate::{DAY, HOUR};
 const AT_BOUNDARY: u64 = HOUR;
 /// A meter that has been silent for longer is held for review.
 const SILENT_MAX: u64 = 31 * DAY;
+/// The least multiple of the following step that a catch-up has.
+const CATCH_UP_FACTOR: f64 = 1.8;
 
 /// The worse ones last.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -221,9 +223,15 @@ impl Walk<'_> {
         let (span, (from, to)) = ((point.reading.at, next.reading.at), self.period);
         let (before, after) = span;
         let mut amount = next.step;
+        let mut event = next.event;
         if !next.is_known {
             let estimate = self.estimator.carry_on(self.history, place, span);
-            amount = amount.max(estimate.map_or(0, |(amount, _)| amount));
+            let estimated = estimate.map_or(0, |(amount, _)| amount);
+            if event == Some(Event::Frozen) && self.is_catch_up(place + 1, estimated) {
+                event = None;
+            } else {
+                amount = amount.max(estimated);
+            }
             self.part.note(Remark::Unmeasured { before, after, method: estimate.map(|(_, method)| method) });
         }
         if self.history.unconfirmed.contains(&before) {
@@ -241,11 +249,19 @@ impl Walk<'_> {
         });
         let shown = |(at, share): (u64, i64)| Boundary { at, value: point.reading.value.saturating_add(share) };
         self.part.extend(shown(begin), shown(end), end.1 - begin.1);
-        match next.event {
+        match event {
             Some(event) => self.event(event, after),
             None if amount < 0 => self.part.note(Remark::WentBack { at: after }),
             None => {}
         }
+    }
+
+    /// Whether the step to the point at `place`, which ends a standstill, has all that was used meanwhile: it has half of what is
+    /// `estimated` for that time, and far more than the step after it.
+    fn is_catch_up(&self, place: usize, estimated: i64) -> bool {
+        let Some([point, next]) = self.history.points.get(place..place + 2) else { return false };
+        let is_above_next = next.is_known && point.step as f64 > next.step as f64 * CATCH_UP_FACTOR;
+        point.step > 0 && point.step >= estimated / 2 && is_above_next
     }
 
     fn event(&mut self, event: Event, at: u64) {

@@ -201,9 +201,18 @@ impl Validator {
             self.push(first, Some(Event::UnitChange), 0, false);
         } else if first.value < earlier.value && first.value <= self.plausible.likely(earlier, first) {
             self.push(first, Some(Event::Reset), first.value, is_brief);
+        } else if self.may_catch_up(earlier, first) {
+            self.push(first, None, self.rise(earlier, first), true);
         } else {
             self.push(first, Some(Event::Jump), 0, is_brief);
         }
+    }
+
+    /// Whether the rise to `later` ends a standstill with an error, and is likely for all that time.
+    fn may_catch_up(&self, earlier: &Reading, later: &Reading) -> bool {
+        let before = self.history.points.last().filter(|_| self.history.tail == Some(Tail::Frozen));
+        let rise = later.value.saturating_sub(earlier.value);
+        before.is_some_and(|before| (1..=self.plausible.likely(&before.reading, later)).contains(&rise))
     }
 
     /// The power of ten by which `later` continues `earlier`, at the usual rate or not much more.

@@ -29,6 +29,8 @@ pub struct Work<'a> {
     ends: Vec<i64>,
     /// By the day on which each is entered.
     entries: BTreeMap<i64, Vec<Entry>>,
+    /// The homes that are billed up to a move, before the run that has its day.
+    final_bills: Vec<(usize, i64)>,
 }
 
 impl<'a> Work<'a> {
@@ -39,7 +41,7 @@ impl<'a> Work<'a> {
             ends.push(ends.last().unwrap_or(&0) + random.random_range(18..50));
         }
         ends.push(END);
-        let mut work = Self { clerk, random, ends, entries: BTreeMap::new() };
+        let mut work = Self { clerk, random, ends, entries: BTreeMap::new(), final_bills: Vec::new() };
         work.plan_prices(truth);
         (0..truth.homes.len()).for_each(|home| work.plan_accounts(truth, home));
         (0..truth.homes.len()).for_each(|home| work.plan_readings(truth, home));
@@ -67,7 +69,8 @@ impl<'a> Work<'a> {
                 );
                 let plain = format!("per = 'year'\nfixed = 365\nheat_price = 0.{}", price.cents_per_kwh);
                 let file = format!("list-{}.toml", price.from);
-                self.clerk.write(&file, &format!("{head}\n{plain}{NAMED_CHARGES}"));
+                let named = NAMED_CHARGES.replace("NETWORK", &price.network_cents().to_string());
+                self.clerk.write(&file, &format!("{head}\n{plain}{named}"));
                 self.enter(known, Entry::Command(format!("tariff import {file} --yes")));
                 continue;
             }
@@ -88,11 +91,17 @@ impl<'a> Work<'a> {
         let mut known_moves = vec![(0, 0)];
         for day in &truth.homes[home].moves {
             let known = self.perhaps_late(*day, 0.3).max(known_moves.last().map_or(0, |(_, known)| *known));
+            let leaver_known = known_moves.last().map_or(0, |(_, known)| *known);
             known_moves.push((*day, known));
-            self.enter(
-                known,
-                Entry::Command(format!("{place} --from {} --account {}", date(*day), truth.account(home, *day))),
-            );
+            // The leaver's standing order has an advance beyond the move.
+            let leaver = truth.account(home, day - 1);
+            let advance = format!("account advance {leaver} --day {} --amount 77 --currency EUR", date(day + 3));
+            self.enter(leaver_known, Entry::Command(advance));
+            let account = truth.account(home, *day);
+            self.enter(known, Entry::Command(format!("{place} --from {} --account {account} --remove-advances", date(*day))));
+            if known == *day {
+                self.final_bills.push((home, *day));
+            }
         }
         for advance in truth.advances.iter().filter(|advance| advance.home == home) {
             let account_known = known_moves.iter().rfind(|(day, _)| *day <= advance.day).map_or(0, |(_, known)| *known);
@@ -167,6 +176,9 @@ impl<'a> Work<'a> {
             self.enter_until(to);
             if self.random.random_bool(0.4) {
                 self.correct_any()?;
+            }
+            for (home, moved) in self.final_bills.iter().filter(|(_, moved)| (from + 1..to).contains(moved)) {
+                self.finish(&format!("billing draft --from {} --to {} --for household={home}", date(from), date(*moved)))?;
             }
             let slip = if issued.is_empty() { 0 } else { [-1, 1, 0, 0, 0][self.random.random_range(0..5)] };
             let draft =

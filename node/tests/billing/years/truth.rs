@@ -12,7 +12,8 @@ pub const END: i64 = 300;
 /// The fixed charge is 365 a year.
 const FIXED_CENTS_A_DAY: i64 = 100;
 
-/// Years from this seed on have a price list: a capacity, water, a further price in winter, and a bonus or surcharge for cooling.
+/// Years from this seed on have a price list: a capacity, water, a further price in winter, a bonus or surcharge for cooling, and bands
+/// whose price changes within their year.
 const PRICE_LIST_SEED: u64 = 100;
 pub const NAMED_CHARGES: &str = "
 [[charge]]
@@ -39,6 +40,12 @@ constant = 0.86
 reference = 30
 bonus = { price = 0.001 }
 surcharge = { price = 0.002 }
+[[charge]]
+name = 'network'
+basis = 'heat'
+unit = 'kWh'
+per = 'year'
+bands = [{ up_to = 100000, price = 0.0NETWORK }, { price = 0 }]
 ";
 pub const CAPACITY_KW: i64 = 6;
 const WINTER_DAYS: i64 = 59;
@@ -120,6 +127,13 @@ impl Home {
     }
 }
 
+impl Price {
+    /// Returns the price of a kWh in the first band.
+    pub const fn network_cents(self) -> i64 {
+        self.cents_per_kwh / 4
+    }
+}
+
 impl Truth {
     pub fn of(seed: u64) -> Self {
         let mut random = random(seed);
@@ -165,7 +179,7 @@ impl Truth {
                 due.total += net * (100 + price.tax_percent);
                 if self.has_price_list {
                     let winter = if day < WINTER_DAYS { 2 * home.used(day, day + 1) } else { 0 };
-                    let listed = 10 * CAPACITY_KW + home.litres(day, day + 1) / 10 + winter;
+                    let listed = 10 * CAPACITY_KW + home.litres(day, day + 1) / 10 + winter + home.used(day, day + 1) * price.network_cents();
                     due.total += listed * (100 + price.tax_percent);
                     // Each price's days are taxed on what they add to the account's year.
                     let moved_in = home.moves.iter().copied().rfind(|moved| *moved <= day).unwrap_or(0);

@@ -4,7 +4,10 @@ import { api } from "../../api/client";
 import type { Balance, Run, RunTotals } from "../../api/generated/billing_pb";
 import { at } from "../../browser/places";
 import { counterName } from "../../codes/bills";
+import { dayText } from "../../format/calendar";
+import { dayBefore } from "../../format/days";
 import { decimal, price, total } from "../../format/number";
+import { words } from "../../language/words";
 import { Answered } from "../../parts/Answered";
 import { type Kind, Mark } from "../../parts/Mark";
 import { AMOUNTS } from "./Balances";
@@ -15,6 +18,10 @@ import { StatementTable } from "./Statements";
 import { w } from "./words";
 
 const MOST_CHANGED = 8;
+const notes = words({
+  leftOut: ["Days that another run has billed are left out, first:", "已由其他批次出账的日期已略去，首个为：", "Tage, die ein anderer Lauf abgerechnet hat, sind ausgelassen, zuerst:"],
+  toRun: ["That run", "查看该批次", "Zu diesem Lauf"],
+});
 
 export function Overview({ run, isRefused, onChange }: { run: Run; isRefused: boolean; onChange: () => void }) {
   const balances = run.totals?.balances ?? [];
@@ -77,6 +84,9 @@ function ToDo({ run, isRefused }: { run: Run; isRefused: boolean }) {
         {doubts > 0 && step("late", w.doubtsLeft(doubts))}
         {isRefused && step("late", w.refusedAbove)}
         {held + problems + doubts === 0 && !isRefused && step("sure", w.nothingLeft)}
+        {run.totals?.leftOut.map((issued) =>
+          step("open", `${notes.leftOut} ${dayText(issued.from)} – ${dayText(dayBefore(issued.to))}, ${issued.path}`, notes.toRun, at.run(issued.run)),
+        )}
         {carried > 0 && step("open", w.carried(carried))}
         {firstBills > 0 && step("open", w.firstBills(firstBills), w.statements, at.run(run.id, { show: "statements" }))}
         {Object.keys(amounts).length === 0 && step("open", w.noMoney, w.tariffs, at.billing("tariffs"))}

@@ -10,6 +10,7 @@ use protocol::coded;
 use protocol::codes::Message;
 use tonic::Status;
 
+use super::replacements;
 use super::shared::{PAGE_MAX, Store, failed, page};
 use crate::Admin;
 use crate::sorting::order;
@@ -149,9 +150,13 @@ impl Admin {
     pub(super) async fn add_advance(&self, request: api::Advance) -> Result<api::Advance, Status> {
         let (mut store, account) = self.account_to_change(&request.account).await?;
         let advances = Advance::parse_series(&request, &account).map_err(Message::invalid_argument)?;
+        let changes = replacements::changes(replacements::of_advances(&mut store, &advances).await?);
         store.add_advances(&advances, &self.author()).await.map_err(failed)?;
-        let first =
-            api::Advance { months: request.months, ..advances.first().map(Advance::message).unwrap_or_default() };
+        let first = api::Advance {
+            months: request.months,
+            changes,
+            ..advances.first().map(Advance::message).unwrap_or_default()
+        };
         let api::Advance { account, path, day, currency, amount, months, .. } = &first;
         let act = match months {
             0 | 1 => coded!(act::AdvanceSet { account, path, day, amount, currency }),

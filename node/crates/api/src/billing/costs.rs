@@ -10,6 +10,7 @@ use protocol::codes::Message;
 use raft_store::state::level::FeatureLevel;
 use tonic::Status;
 
+use super::replacements;
 use super::shared::{failed, page};
 use crate::Admin;
 use crate::sorting::order;
@@ -35,7 +36,8 @@ impl Admin {
         if let Some(fault) = self.place_fault(&cost.building, Some(&self.known_buildings(&mut store).await?)) {
             return Err(fault.not_found());
         }
-        self.enter_cost(&mut store, cost, false, act).await
+        let changes = replacements::changes(replacements::of_costs(&mut store, std::slice::from_ref(&cost)).await?);
+        Ok(api::Cost { changes, ..self.enter_cost(&mut store, cost, false, act).await? })
     }
 
     pub(super) async fn drop_cost(&self, request: api::RemoveCostRequest) -> Result<api::Cost, Status> {

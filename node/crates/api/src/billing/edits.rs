@@ -7,7 +7,7 @@ use consumption::bills::{MeterBill, Registers};
 use mysql::MeterPlace;
 use protocol::api::{Caller as Needed, admin as api};
 use protocol::coded;
-use protocol::codes::Message;
+use protocol::codes::{Message, remark};
 use raft_store::state::UnixMillis;
 use tonic::Status;
 
@@ -46,17 +46,39 @@ impl Admin {
         let mut store = self.billing_store().await?;
         let meter = stored_meter(&mut store, id, &request.meter).await?;
         let (change, act) = self.change(&mut store, &meter, counter, &request).await?;
+        let replaced = replaced_edit(&mut store, id, counter, &change).await?;
         store.begin().await.map_err(failed)?;
         let edit = store.add_edit(id, Some(counter), &change, &act, &author).await.map_err(failed)?;
         store.request_analysis_of_edit(edit.id, id, &change, &self.zone()).await.map_err(failed)?;
-        let warnings = match change {
+        let mut warnings = match change {
             Change::Reading { at, .. } | Change::Correction { at, .. } => {
                 self.warnings(&mut store, id, counter, at).await?
             }
+            Change::Exchange { at, .. } => self.unrecorded_registers(&mut store, id, counter, at).await?,
             _ => Vec::new(),
         };
+        warnings.extend(replaced.map(billing::remark));
         self.record_and_commit(&mut store, act).await?;
         Ok(api::EditReadingsReply { edit: Some(edit), warnings })
+    }
+
+    /// Returns a remark for each further register of energy whose values an exchange of `recorded` at this time still lacks.
+    async fn unrecorded_registers(
+        &self,
+        store: &mut BillingStore,
+        meter: u64,
+        recorded: Counter,
+        at: u64,
+    ) -> Result<Vec<api::BillRemark>, Status> {
+        let day = self.zone().day_of(UnixMillis(at));
+        let days = Days { from: day, to: day.tomorrow().unwrap_or(day) };
+        let mut remarks = Vec::new();
+        for counter in billing::CHARGED.into_iter().filter(|counter| *counter != recorded) {
+            let rows = self.bill(store, meter, counter, days).await?.into_iter().flat_map(|bill| bill.rows);
+            let mut all = rows.flat_map(|(row, _)| row.remarks);
+            remarks.extend(all.find(|it| it.code == remark::ExchangeIncomplete::CODE).map(billing::remark));
+        }
+        Ok(remarks)
     }
 
     /// Why the value of this time may be a typing error: it does not continue the others, or what was used up to it is out of range.
@@ -254,6 +276,26 @@ impl Admin {
             self.billing_store().await?.edits(meters.as_deref(), before, (order, page)).await.map_err(failed)?;
         Ok(api::ListEditsReply { edits })
     }
+}
+
+/// Returns a remark if `change` takes the place of another value that was entered for the same time.
+async fn replaced_edit(
+    store: &mut BillingStore,
+    meter: u64,
+    counter: Counter,
+    change: &Change,
+) -> Result<Option<Message>, Status> {
+    let entered = |change: &Change| match *change {
+        Change::Reading { at, value } | Change::Correction { at, value } => Some((at, value)),
+        _ => None,
+    };
+    let Some((at, value)) = entered(change) else { return Ok(None) };
+    let edits = store.edits_in_effect(&[meter]).await.map_err(failed)?;
+    let of_register = edits.iter().filter(|edit| edit.message.counter == counter.name());
+    let mut values = of_register.filter_map(|edit| Some((edit.message.id, entered(&edit.change)?)));
+    let replaced = values.rfind(|(_, (time, _))| *time == at).filter(|(_, (_, before))| *before != value);
+    let unit = Unit::KWH.showing(counter);
+    Ok(replaced.map(|(edit, (_, before))| coded!(remark::ReadingReplaced { before: shown(before, unit), edit })))
 }
 
 /// As the database has it. The leader copies a new meter there within moments.

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use base::clock::cluster_now;
-use billing::{Days, HouseholdEntry, Labels, Place, PlaceKey};
+use billing::{Advance, Days, Decimal, HouseholdEntry, Households, Labels, Place, PlaceKey};
 use billing_store::{BillingStore, Change, HouseholdFilter};
 use consumption::bills::Meter;
 use jiff::civil::{Date, date};
@@ -13,11 +13,13 @@ use protocol::coded;
 use protocol::codes::Message;
 use protocol::meter::MeterId;
 use raft_store::state::Entry;
+use raft_store::state::level::FeatureLevel;
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::{MeterSpec, MeterUpdate};
 use tonic::Status;
 
 use super::edits::stored_meter;
+use super::replacements;
 use super::shared::{everything, failed, page};
 use crate::Admin;
 use crate::errors::not_found;
@@ -160,6 +162,10 @@ impl Admin {
     }
 
     fn facts_fault(&self, entry: &HouseholdEntry) -> Option<Message> {
+        if entry.facts.contains_key(billing::HOT_WATER_AREA) {
+            let required = self.cluster.state().state.level.require(FeatureLevel::FINAL_BILLS, "an area for hot water");
+            return required.err().map(|refused| refused.message());
+        }
         if entry.facts.is_empty() { None } else { self.price_list_fault("a capacity or another fact") }
     }
 
@@ -194,9 +200,14 @@ impl Admin {
         }
         let facts = entry.facts.iter().map(|(name, value)| (name.as_str(), Some(value.as_str())));
         let values = listed(
-            [("account", entry.account.as_deref()), ("name", entry.name.as_deref()), ("area", request.area.as_deref())]
-                .into_iter()
-                .chain(facts),
+            [
+                ("account", entry.account.as_deref()),
+                ("stray advances", request.remove_advances.then_some("removed")),
+                ("name", entry.name.as_deref()),
+                ("area", request.area.as_deref()),
+            ]
+            .into_iter()
+            .chain(facts),
         );
         let act = if request.remove {
             coded!(act::HouseholdRemoved { path })
@@ -223,14 +234,22 @@ impl Admin {
         {
             return Err(coded!(error::HouseholdBilled { path, run }).failed_precondition());
         }
+        let before = Households::from_iter(stored.clone().map(|household| (place.clone(), household)));
+        let changes = replacements::changes(billing::replaced_household_values(&before, std::slice::from_ref(&entry)));
         let removal = stored.filter(|_| request.remove).map(|household| household.cancellations(&place));
         let entries = removal.unwrap_or_else(|| vec![entry]);
         self.begin_household_change(&mut store).await?;
         self.check_accounts_of(&mut store, &entries, &act).await?;
         store.add_household_entries(&entries, &self.author()).await.map_err(failed)?;
-        let household = store.households_at(&[place.key()]).await.map_err(failed)?.remove(&place);
+        let mut households = store.households_at(&[place.key()]).await.map_err(failed)?;
+        let stray = replacements::stray_advances(&mut store, &entries, &households).await?;
+        if request.remove_advances && !stray.is_empty() {
+            let removed = |advance: &Advance| Advance { amount: Decimal::ZERO, ..advance.clone() };
+            store.add_advances(&Vec::from_iter(stray.iter().map(removed)), &self.author()).await.map_err(failed)?;
+        }
         self.record_and_commit(&mut store, act).await?;
-        Ok(household.unwrap_or_default().message(&place))
+        let stray_advances = stray.iter().map(Advance::message).collect();
+        Ok(api::Household { changes, stray_advances, ..households.remove(&place).unwrap_or_default().message(&place) })
     }
 
     pub(super) async fn households(

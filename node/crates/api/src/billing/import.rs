@@ -22,6 +22,7 @@ use tokio::runtime::Handle;
 use tokio::sync::SemaphorePermit;
 use tonic::{Code, Status};
 
+use super::replacements;
 use super::shared::failed;
 use crate::errors::node_stopping;
 use crate::lists::{READER, choices};
@@ -210,7 +211,10 @@ impl Admin {
             failure.into_inner().map_or(Ok(import), Err)
         };
         let (Import { items, report }, _permit) = upload.read(read).await?;
-        let reply = report.reply(items.len());
+        let mut reply = report.reply(items.len());
+        if reply.error_count == 0 {
+            replacements::note_households(&mut *self.billing_store().await?, &items, &mut reply).await?;
+        }
         if request.dry_run || reply.error_count > 0 {
             return Ok(reply);
         }
@@ -245,7 +249,10 @@ impl Admin {
             move |cost: &Cost| admin.place_fault(&cost.building, Some(&metered)).or_else(|| admin.kind_fault(cost));
         let (Import { items, report }, _permit) =
             upload.read(move |bytes, options| Ok(costs::read(bytes, options, &fault))).await?;
-        let reply = report.reply(items.len());
+        let mut reply = report.reply(items.len());
+        if reply.error_count == 0 {
+            replacements::note(&mut reply, &replacements::of_costs(&mut *self.billing_store().await?, &items).await?);
+        }
         if request.dry_run || reply.error_count > 0 {
             return Ok(reply);
         }
@@ -310,7 +317,8 @@ impl Admin {
         request: &api::ImportFileRequest,
     ) -> Result<api::ImportFileReply, Status> {
         let (Import { items, report }, _permit) = self.read_of_accounts(upload, advances::read).await?;
-        let reply = report.reply(items.len());
+        let mut reply = report.reply(items.len());
+        replacements::note(&mut reply, &replacements::of_advances(&mut *self.delivery_store().await?, &items).await?);
         if request.dry_run || reply.error_count > 0 {
             return Ok(reply);
         }

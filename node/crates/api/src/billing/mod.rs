@@ -20,6 +20,7 @@ mod import;
 mod issuers;
 mod mailings;
 mod named;
+mod replacements;
 mod review;
 mod runs;
 mod shared;

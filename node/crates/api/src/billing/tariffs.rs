@@ -53,6 +53,7 @@ impl Admin {
             allocation,
             homes: _,
             changes: _,
+            charge_prices: _,
             preset,
             rules,
             tax_percent,
@@ -105,10 +106,9 @@ impl Admin {
     async fn changes_by(&self, store: &mut BillingStore, tariff: &Tariff) -> Result<Vec<api::TariffChange>, Status> {
         let mut tariffs = self.visible_tariffs(store).await?;
         keep_own_versions(&mut tariffs, tariff);
-        Ok(tariffs
-            .followed_by(&tariff.message)
-            .map(|followed| billing::tariff_changes(followed, &tariff.message))
-            .unwrap_or_default())
+        let Some(followed) = tariffs.followed_by(&tariff.message) else { return Ok(Vec::new()) };
+        tariff.check_follows(followed).map_err(Message::invalid_argument)?;
+        Ok(billing::tariff_changes(followed, &tariff.message))
     }
 
     pub(super) async fn trial_of_tariff(&self, request: api::TryTariffRequest) -> Result<api::TariffTrial, Status> {
@@ -155,6 +155,7 @@ impl Admin {
         let name = request.name.trim();
         let followed = tariffs.followed_by(&request).filter(|followed| followed.name == name);
         let followed = followed.ok_or_else(|| coded!(error::TariffNotInForce { name, from }).not_found())?;
+        billing::check_kept_units(&request, followed).map_err(Message::invalid_argument)?;
         self.add_tariff(billing::with_rest_of(request, followed)).await
     }
 

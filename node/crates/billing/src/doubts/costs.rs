@@ -5,7 +5,7 @@ use protocol::coded;
 use protocol::codes::Message;
 use rust_decimal::Decimal;
 
-use super::differ;
+use super::{differ, invoices};
 use crate::continuity::Issued;
 use crate::costs::{Cost, CostKind};
 use crate::days::Days;
@@ -25,6 +25,7 @@ pub(super) fn check(terms: Terms<'_>, statements: &[Statement], before: &[Issued
     let building = statement.place.top(BUILDING).path();
     let has_stock = sharing.costs.iter().any(|cost| cost.kind == CostKind::Stock.name());
     let mut doubts = if has_stock { Vec::new() } else { fuel(terms, &building) };
+    doubts.extend(invoices::check(statement, sharing));
     let remainders = sharing.groups.iter().filter(|group| group.is_remainder);
     doubts.extend(remainders.map(|_| coded!(remark::GroupByRemainder { building })));
     let earlier = before.iter().find_map(|it| Some((it.period, it.statement.sharing.as_ref()?)));
@@ -57,11 +58,13 @@ fn sum(sharing: &api::CostSharing, kind: CostKind) -> Decimal {
     costs.map(|cost| number(&cost.amount)).sum()
 }
 
-/// Returns a doubt for each span of the period that has no invoice for fuel, or two. A credit does not count as an invoice.
+/// Returns a doubt for each span of the period that has no invoice for fuel, or two. A credit and a standing charge do not count as
+/// invoices.
 fn fuel(terms: Terms<'_>, building: &str) -> Vec<Message> {
     let is_invoice =
         |cost: &&Cost| cost.kind == CostKind::Fuel && cost.amount > Decimal::ZERO && cost.days.meets(terms.period);
     let mut invoices: Vec<&Cost> = terms.costs.iter().filter(is_invoice).collect();
+    invoices.retain(|cost| !cost.is_standing_charge(terms.costs));
     invoices.sort_by_key(|cost| cost.days);
     let gap = |days: Days| coded!(remark::FuelMissing { building, from: days.from, to: days.to });
     let mut doubts = Vec::new();

@@ -4,10 +4,12 @@
 
 mod costs;
 mod devices;
+mod invoices;
 mod price_lists;
 mod prices;
 mod shares;
 
+pub(crate) use invoices::unusual_co2_information;
 use protocol::coded;
 use protocol::codes::Message;
 use rust_decimal::Decimal;
@@ -58,7 +60,11 @@ pub fn add_doubts(terms: Terms<'_>, rows: &[Row], baseline: Baseline<'_>, statem
         statement.doubts.extend(doubts);
     }
     let of_building = costs::check(terms, statements, baseline.before).into_iter().map(|doubt| (None, doubt));
-    let of_homes = devices::check(rows).into_iter().chain(shares::check(terms, rows, baseline.earlier_rows));
+    let of_homes = devices::check(rows, baseline.earlier_rows).into_iter().chain(shares::check(
+        terms,
+        rows,
+        baseline.earlier_rows,
+    ));
     for (place, doubt) in of_building.chain(of_homes.map(|(row, doubt)| (Some(row.place()), doubt))) {
         let of_home = statements.iter().position(|statement| Some(&statement.place) == place.as_ref());
         statements.get_mut(of_home.unwrap_or(0)).into_iter().for_each(|statement| statement.doubts.push(doubt.clone()));

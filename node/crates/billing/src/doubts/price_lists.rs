@@ -2,6 +2,7 @@
 //! winter is on no statement of the summer.
 
 use jiff::ToSpan as _;
+use jiff::civil::Date;
 use protocol::coded;
 use protocol::codes::Message;
 use rust_decimal::Decimal;
@@ -13,7 +14,7 @@ use crate::item::Item;
 use crate::price_list::{Basis, ListedCharge, Side};
 use crate::statement::Statement;
 use crate::tariffs::{Tariff, Tariffs};
-use crate::units::rounded;
+use crate::units::{Unit, rounded};
 
 const CAPACITY_CHANGE: Decimal = Decimal::TWO;
 const DECIMALS: u32 = 4;
@@ -70,7 +71,29 @@ fn changes(last: &Tariff, now: &Tariff, factor: Decimal) -> Vec<Message> {
         let [before, price] = [before, price].map(|price| rounded(price, DECIMALS).normalize());
         Some(coded!(remark::NamedPriceChanged { tariff: now.name(), charge: charge.name, before, now: price }))
     };
-    named(now).filter_map(changed).collect()
+    let mut doubts = Vec::from_iter(named(now).filter_map(changed));
+    let doubled = now.doubled_charge(last);
+    doubts.extend(doubled.map(|charge| coded!(remark::ChargeAdded { tariff: now.name(), item: charge.item().name() })));
+    if doubts.is_empty() {
+        doubts.extend(changed_sum(last, now, factor));
+    }
+    doubts
+}
+
+/// Returns a doubt if all prices for a kWh of heat together have changed by `factor`, in a month that both tariffs charge. Of bands,
+/// the first counts. Tariffs with only a plain price are compared by their lines.
+fn changed_sum(last: &Tariff, now: &Tariff, factor: Decimal) -> Option<Message> {
+    let currency = &now.message.currency;
+    let has_named = [last, now].into_iter().flat_map(named).any(|charge| charge.item() == Item::Heat);
+    let sum = |tariff: &Tariff, day: Date| {
+        let charges = tariff.heat_charges(&[]).filter(|charge| charge.applies_on(day));
+        let sum: Decimal = charges.filter_map(|charge| prices(charge).first().copied()).sum();
+        Some(rounded(sum, DECIMALS).normalize()).filter(|sum| !sum.is_zero())
+    };
+    let months = now.days.from.series(1.month()).take(12).filter(|_| has_named && last.message.currency == *currency);
+    let mut sums = months.filter_map(|day| sum(last, day).zip(sum(now, day)));
+    let (before, price) = sums.find(|(before, price)| differ(*before, *price, factor))?;
+    Some(coded!(remark::PriceChanged { tariff: now.name(), before, now: price, currency, per: Unit::KWH.name() }))
 }
 
 fn kinds(last: &Tariff, now: &Tariff) -> Vec<Message> {

@@ -12,6 +12,7 @@ use rust_decimal::Decimal;
 use crate::averages::hides_each_home;
 use crate::costs::{CostKind, CostPart};
 use crate::days::Days;
+use crate::doubts::unusual_co2_information;
 use crate::facts::{
     AREA_FEE, AVERAGE, AVERAGE_KWH_PER_M2, BASE_LOAD_PERCENT, BUILDING_ADDRESS, HEATED_BY, WEATHER, information_names,
 };
@@ -113,7 +114,8 @@ pub(crate) fn add(terms: Terms<'_>, households: &Households, slices: &[&[Slice<'
         if tariff.requires(WEATHER) {
             add_weather(&mut it, terms, profile, *usage);
         }
-        let doubts = required::doubts(profile, terms.period, statement, &it);
+        let doubts = required::doubts(profile, terms, statement, &it);
+        statement.doubts.extend(unusual_co2_information(profile));
         statement.doubts.extend(doubts);
         statement.information = Some(Box::new(it)).filter(|it| **it != api::StatementInformation::default());
     }

@@ -5,14 +5,14 @@ use protocol::coded;
 use protocol::codes::Message;
 
 use super::weather::YEAR_DAYS_MIN;
-use crate::costs::CostKind;
-use crate::days::Days;
+use crate::costs::{Cost, CostKind};
 use crate::facts::{
     AVERAGE, AVERAGE_KWH_PER_M2, DISTRICT_HEAT, ENERGY_SOURCES, GAS, GAS_L, GAS_NET, GREENHOUSE_GASES, HEATED_BY,
     LEVIES, LPG, METERING, OIL, PRIMARY_ENERGY_FACTOR, WEATHER, information_names,
 };
 use crate::place::BUILDING;
 use crate::profile::Profile;
+use crate::slice::Terms;
 use crate::statement::Statement;
 
 /// What has a price for its CO2.
@@ -22,11 +22,12 @@ const CO2_RULES_END_YEAR: i16 = 2028;
 
 pub(super) fn doubts(
     profile: Profile<'_>,
-    period: Days,
+    terms: Terms<'_>,
     statement: &Statement,
     it: &api::StatementInformation,
 ) -> Vec<Message> {
     let tariff = profile.tariff;
+    let period = terms.period;
     let from = period.from;
     let is_known = |name: &str| match name {
         ENERGY_SOURCES | GREENHOUSE_GASES | PRIMARY_ENERGY_FACTOR if profile.boiler().is_some() => true,
@@ -55,7 +56,7 @@ pub(super) fn doubts(
     }
     if rules.co2.as_ref().is_some_and(|rule| rule.from <= from)
         && FOSSIL.contains(&it.heated_by.as_str())
-        && lacks_co2(sharing)
+        && lacks_co2(sharing, terms.costs)
     {
         doubts.push(coded!(remark::Co2Missing { building, from }));
     }
@@ -78,12 +79,14 @@ pub(super) fn doubts(
     doubts
 }
 
-fn lacks_co2(sharing: &api::CostSharing) -> bool {
+fn lacks_co2(sharing: &api::CostSharing, costs: &[Cost]) -> bool {
     let is_fuel = |cost: &&api::Cost| [CostKind::Fuel, CostKind::Stock].iter().any(|kind| kind.name() == cost.kind);
     let is_bought = |cost: &&api::Cost| {
         super::number(&cost.amount).is_some_and(|amount| amount.is_sign_positive() && !amount.is_zero())
     };
-    sharing.co2.is_none() || sharing.costs.iter().filter(is_fuel).filter(is_bought).any(|cost| cost.co2_kg.is_empty())
+    let is_standing = |cost: &api::Cost| costs.iter().any(|it| it.name == cost.name && it.is_standing_charge(costs));
+    let mut invoices = sharing.costs.iter().filter(is_fuel).filter(is_bought).filter(|cost| !is_standing(cost));
+    sharing.co2.is_none() || invoices.any(|cost| cost.co2_kg.is_empty())
 }
 
 fn outlasts_co2_rules(period: Days) -> bool {

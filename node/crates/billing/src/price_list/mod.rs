@@ -5,6 +5,7 @@
 //! ```
 
 mod file;
+mod new_prices;
 mod syntax;
 mod temperature_rule;
 #[cfg(test)]
@@ -13,6 +14,7 @@ mod written;
 
 pub use file::{read_price_list, write_price_list};
 use jiff::civil::Date;
+pub(crate) use new_prices::with_charge_prices;
 use rust_decimal::Decimal;
 pub(crate) use temperature_rule::{Measure, Side, TemperatureRule};
 pub(crate) use written::named_charges;

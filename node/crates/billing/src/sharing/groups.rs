@@ -19,7 +19,7 @@ use crate::units::{Counter, Unit, rounded};
 #[derive(Debug)]
 pub(super) struct Group<'a> {
     devices: &'static str,
-    counter: Counter,
+    pub counter: Counter,
     pub stays: Vec<Stay<'a>>,
     pub uses: Uses,
 }
@@ -50,7 +50,7 @@ pub(super) fn of_building<'a>(building: Building<'a>) -> Result<Vec<Group<'a>>, 
 
 impl Group<'_> {
     /// Returns its heat: by the homes' own heat meters, or by those of the group among `outer` rows.
-    fn metered_kwh(&self, outer: &[&Row]) -> Option<Decimal> {
+    pub fn metered_kwh(&self, outer: &[&Row]) -> Option<Decimal> {
         if self.counter == Counter::Energy {
             return self.uses.measured_sum();
         }

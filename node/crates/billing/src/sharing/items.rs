@@ -49,12 +49,12 @@ pub(super) fn of_period(terms: Terms<'_>, rules: &Rules, building: Profile<'_>) 
     Ok(items)
 }
 
-/// The energy of all fuel among `items`. A credit needs no quantity.
+/// The energy of all fuel among `items`. A credit and a standing charge need no quantity.
 pub(super) fn fuel_kwh(items: &[Cost], building: Profile<'_>) -> Result<Decimal, Message> {
     let mut sum = Decimal::ZERO;
     for item in items.iter().filter(|item| is_fuel(item, building)) {
         let is_credit = item.amount <= Decimal::ZERO && item.details.quantity.is_none();
-        let kwh = item.details.kwh().or(is_credit.then_some(Decimal::ZERO));
+        let kwh = item.details.kwh().or((is_credit || item.is_standing_charge(items)).then_some(Decimal::ZERO));
         sum += kwh.ok_or_else(|| coded!(remark::FuelQuantityMissing { name: item.name }))?;
     }
     if sum > Decimal::ZERO { Ok(sum.round_dp(3).normalize()) } else { Err(coded!(remark::FuelUnknown)) }

@@ -8,6 +8,7 @@
 //!
 //! A building is shared whole or not at all: with any problem, none of its statements has a charge.
 
+mod calculated_heat;
 mod co2;
 mod groups;
 mod items;
@@ -27,7 +28,7 @@ use vee::Status;
 
 use self::parts::{Building, Costs};
 use self::pools::{Pools, Shared};
-use self::stays::{Stay, stays};
+use self::stays::{Stay, stays, with_hot_water_areas};
 use self::uses::{Meters, Uses};
 use crate::costs::CostPart;
 use crate::days::Days;
@@ -105,24 +106,34 @@ fn calculate(
     let building = Building { terms, profile, rules, stays, mains: mains.as_deref() };
     let groups = groups::of_building(building)?;
     let hot_water = match rules.hot_water {
-        Some(_) => Some(Uses::of(terms, stays, Meters::HOT_WATER, rules)?),
+        Some(_) => {
+            let supplied = uses::supplied_with_hot_water(with_hot_water_areas(stays, households))?;
+            Some((Uses::of(terms, &supplied, Meters::HOT_WATER, rules)?, supplied))
+        }
         None => uses::refuse_hot_water(slices, tariff).map(|()| None)?,
     };
     let outer = Vec::from_iter(outside_homes());
     let water_heat = Vec::from_iter(outside_homes().filter(|row| row.branch() == Some(Device::HotWater)));
     let mut costs = Costs::new(building, &tariffs)?;
-    if let Some((rule, uses)) = rules.hot_water.zip(hot_water.as_ref()) {
-        costs.divide(rule, &water_heat, uses.measured_sum())?;
+    let calculated = calculated_heat::of_month(building, &groups, &outer)?;
+    if let Some(heat) = calculated {
+        costs.set_calculated_heating(heat.kwh);
+    }
+    if let Some((rule, (uses, supplied))) = rules.hot_water.zip(hot_water.as_ref()) {
+        costs.divide(rule, &water_heat, uses.measured_sum(), supplied)?;
     }
     let mut pools = Pools::new(terms, tariff, rules);
     let (of_groups, division) = groups::divide(building, costs.pool(CostPart::Heating), &groups, &outer)?;
     for (pool, group) in of_groups.into_iter().zip(&groups) {
         pools.share(pool, &group.stays, &group.uses)?;
     }
-    if let Some(uses) = &hot_water {
-        pools.share(costs.pool(CostPart::HotWater), stays, uses)?;
+    if let Some((uses, supplied)) = &hot_water {
+        pools.share(costs.pool(CostPart::HotWater), supplied, uses)?;
     }
-    let (parts, shares) = pools.finish();
+    let (parts, mut shares) = pools.finish();
+    if calculated.is_some_and(|heat| !heat.is_metered) {
+        shares.values_mut().for_each(|shared| shared.is_estimated = true);
+    }
     Ok((api::CostSharing { parts, groups: division, ..costs.message }, shares))
 }
 

@@ -12,9 +12,9 @@ use super::items;
 use super::pools::Pool;
 use super::stays::Stay;
 use crate::allocation::allocate_in;
-use crate::costs::{Cost, CostPart};
+use crate::costs::{Cost, CostKind, CostPart};
 use crate::days::Days;
-use crate::facts::{HEAT_PUMP, HEATED_BY};
+use crate::facts::{DISTRICT_HEAT, HEAT_PUMP, HEATED_BY};
 use crate::item::Item;
 use crate::prices::{Portion, Pricing};
 use crate::profile::Profile;
@@ -58,6 +58,10 @@ pub(super) struct Costs<'a> {
     /// That which divides joint costs, and its part for hot water.
     whole_kwh: Decimal,
     hot_water_kwh: Decimal,
+    /// The heating of a month without a main meter, where it is calculated.
+    calculated_heating: Option<Decimal>,
+    /// Whether the heat divides nothing, since no cost is joint.
+    is_apart: bool,
 }
 
 pub(super) fn joules<'a>(rows: impl IntoIterator<Item = &'a &'a Row>) -> Decimal {
@@ -137,21 +141,41 @@ impl<'a> Costs<'a> {
             heat_kwh: main_kwh.map(|kwh| kwh.to_string()).unwrap_or_default(),
             ..Default::default()
         };
+        let has_invoice = items.iter().any(|cost| cost.kind == CostKind::Fuel);
+        // The supplier's invoice stands for the main meter of a building that buys its heat.
+        let goes_by_invoice = main_kwh.is_none() && has_invoice && profile.text(HEATED_BY) == Some(DISTRICT_HEAT);
+        let goes_by_fuel = (profile.boiler().is_some() || goes_by_invoice) && !terms.is_information;
+        let has_joint = !charges.is_empty() || items.iter().any(|cost| cost.part == CostPart::Joint);
+        let lacks_fuel = profile.boiler().is_some() && !has_invoice;
         let mut costs = Self {
             building,
             message,
             amounts,
             heat_charge: charges.iter().filter(|charge| charge.item == Item::Heat).map(|charge| charge.amount).sum(),
             main_kwh,
-            fuel_kwh: profile.boiler().filter(|_| !terms.is_information).map(|_| items::fuel_kwh(&items, profile)),
+            fuel_kwh: goes_by_fuel.then(|| items::fuel_kwh(&items, profile)),
             whole_kwh: main_kwh.unwrap_or_default(),
             hot_water_kwh: Decimal::ZERO,
+            calculated_heating: None,
+            is_apart: !has_joint && !lacks_fuel && !terms.is_information,
         };
         if let (None, Some(Ok(fuel_kwh))) = (main_kwh, &costs.fuel_kwh) {
             costs.divide_by_fuel(*fuel_kwh);
         }
         costs.take_off_co2(&items, tariffs);
         Ok(costs)
+    }
+
+    /// Takes `kwh` for the heating of a month that no main meter counted. [Dividing](Self::divide) adds hot water to it.
+    pub fn set_calculated_heating(&mut self, kwh: Decimal) {
+        self.calculated_heating = Some(kwh);
+        self.set_heat(kwh);
+    }
+
+    fn set_heat(&mut self, kwh: Decimal) {
+        self.whole_kwh = shown(kwh);
+        self.main_kwh = Some(self.whole_kwh);
+        self.message.heat_kwh = self.whole_kwh.to_string();
     }
 
     fn divide_by_fuel(&mut self, kwh: Decimal) {
@@ -203,8 +227,15 @@ impl<'a> Costs<'a> {
         }
     }
 
-    /// The heat of hot water is that of its `meters`; or it follows from its `volume` in m3, or else from the floor area.
-    pub fn divide(&mut self, rule: HotWater, meters: &[&Row], volume: Option<Decimal>) -> Result<(), Message> {
+    /// Divides the heat between heating and hot water. That of hot water is what its `meters` counted; or it follows from its `volume`
+    /// in m3, or else from the area that is `supplied`.
+    pub fn divide(
+        &mut self,
+        rule: HotWater,
+        meters: &[&Row],
+        volume: Option<Decimal>,
+        supplied: &[Stay<'_>],
+    ) -> Result<(), Message> {
         let is_metered = meters.iter().any(|row| row.used.is_some());
         // Heat cannot be set against the electricity of a heat pump.
         let needs_main = is_metered && (self.main_kwh.is_some() || self.building.profile.boiler() == Some(HEAT_PUMP));
@@ -217,8 +248,7 @@ impl<'a> Costs<'a> {
                 kwh_per_m3_kelvin * volume * kelvin,
             ),
             None => {
-                let area =
-                    shown(self.building.stays.iter().map(Stay::area_days).sum::<Decimal>() / Decimal::from(YEAR_DAYS));
+                let area = shown(supplied.iter().map(Stay::area_days).sum::<Decimal>() / Decimal::from(YEAR_DAYS));
                 ("area", format!("{kwh_per_m2} × {area} m²"), kwh_per_m2 * area)
             }
         };
@@ -227,9 +257,15 @@ impl<'a> Costs<'a> {
             Some(Conversion::Over(divisor)) => (format!("{formula} ÷ {divisor}"), kwh / divisor),
             None => (formula, kwh),
         };
-        match self.fuel_kwh.clone().filter(|_| !needs_main) {
-            Some(fuel_kwh) => self.divide_by_fuel(fuel_kwh?),
-            None => self.whole_kwh = self.main_kwh.ok_or_else(|| self.building.meter_missing())?,
+        if let Some(heating) = self.calculated_heating {
+            self.set_heat(heating + kwh);
+        }
+        match (self.fuel_kwh.clone().filter(|_| !needs_main), self.main_kwh) {
+            (Some(Ok(fuel_kwh)), _) => self.divide_by_fuel(fuel_kwh),
+            (None, Some(main_kwh)) => self.whole_kwh = main_kwh,
+            (_, None) if self.is_apart => return Ok(()),
+            (Some(Err(unknown)), _) => return Err(unknown),
+            (None, None) => return Err(self.building.meter_missing()),
         }
         // In summer all heat is for hot water, and the formula may give more.
         self.hot_water_kwh =

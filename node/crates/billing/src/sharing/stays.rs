@@ -3,9 +3,14 @@
 use rust_decimal::Decimal;
 
 use crate::days::Days;
+use crate::facts::HOT_WATER_AREA;
+use crate::households::{Household, Households};
 use crate::place::Place;
 use crate::row::Row;
 use crate::slice::Slice;
+use crate::units::rounded;
+
+const AREA_DECIMALS: u32 = 2;
 
 /// The days on which a home has one account, or none, and one area.
 #[derive(Debug, Clone)]
@@ -41,6 +46,18 @@ pub(super) fn stays<'a>(slices: &[Slice<'a>]) -> Vec<Stay<'a>> {
         })
     };
     homes.chunk_by(goes_on).filter_map(stay).collect()
+}
+
+/// Returns `stays` with their areas for hot water, which are 0 in a home without any. A change within a stay counts by its days.
+pub(super) fn with_hot_water_areas<'a>(stays: &[Stay<'a>], households: &Households) -> Vec<Stay<'a>> {
+    let with_area = |stay: &Stay<'a>| {
+        let household = households.get(stay.place);
+        let area_on = |day| household.and_then(|it| it.fact(HOT_WATER_AREA, day)?.parse().ok()).unwrap_or(stay.area);
+        let parts = stay.days.split(household.into_iter().flat_map(Household::fact_dates), area_on);
+        let area_days: Decimal = parts.iter().map(|(days, area)| area * Decimal::from(days.count())).sum();
+        Stay { area: rounded(area_days / Decimal::from(stay.days.count()), AREA_DECIMALS).normalize(), ..stay.clone() }
+    };
+    stays.iter().map(with_area).collect()
 }
 
 /// The stays of each home.

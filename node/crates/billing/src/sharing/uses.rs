@@ -76,6 +76,18 @@ pub(super) fn refuse_hot_water(slices: &[Slice<'_>], tariff: &Tariff) -> Result<
     if meters.is_empty() { Ok(()) } else { Err(coded!(remark::HotWaterUnshared { meters, tariff: tariff.name() })) }
 }
 
+/// Returns those of `stays` that have an area for hot water. The others must not have used any.
+pub(super) fn supplied_with_hot_water(stays: Vec<Stay<'_>>) -> Result<Vec<Stay<'_>>, Message> {
+    let (others, supplied): (Vec<_>, Vec<_>) = stays.into_iter().partition(|stay| stay.area.is_zero());
+    for stay in &others {
+        let meters = names(Meters::HOT_WATER.rows(stay).filter(|row| row.used.is_some_and(|used| used > 0)));
+        if !meters.is_empty() {
+            return Err(coded!(remark::HotWaterWithoutArea { home: stay.place.path(), meters }));
+        }
+    }
+    if supplied.is_empty() && !others.is_empty() { Err(coded!(remark::NothingToShareBy)) } else { Ok(supplied) }
+}
+
 /// The use of one stay.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Use {

@@ -298,11 +298,15 @@ fn run_text(run: &api::Run, zone: &Zone) -> String {
     let of_statements = |number: u64, what: &str| {
         if number == 0 { String::new() } else { format!("{} {what}", counted(number, "statement")) }
     };
+    let left_out = |api::IssuedDays { run, from, to, path }: &api::IssuedDays| {
+        format!("{from} to {to} where run {run} has billed these days, first at {path}")
+    };
     let lines = [
         ("run", format!("{} (version {})", run.id, run.version)),
         ("state", state(run)),
         ("period", format!("{} to {}", run.from, run.to)),
         ("for", run.selector.clone()),
+        ("left out", Vec::from_iter(totals.left_out.iter().map(left_out)).join("\n           ")),
         ("drafted", by(&run.drafted_by, run.drafted_at)),
         ("issued", by(&run.issued_by, run.issued_at)),
         ("rows", format!("{rows}: {measured} measured, {manual} manual, {estimated} estimated, {held} held")),

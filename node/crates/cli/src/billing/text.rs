@@ -31,6 +31,14 @@ pub fn with_unit(number: &str, unit: &str) -> String {
     if number.is_empty() { String::new() } else { format!("{number} {unit}").trim_end().to_owned() }
 }
 
+/// Says on stderr which stored values an entry has replaced.
+pub fn print_replaced(changes: &[api::TariffChange]) {
+    for api::TariffChange { field, before, now } in changes {
+        let [before, now] = [before, now].map(|value| if value.is_empty() { "none" } else { value });
+        eprintln!("replaces {before} by {now} ({field})");
+    }
+}
+
 /// A difference, with its sign also where it is positive.
 pub fn signed(number: &str) -> String {
     let is_positive = !number.starts_with('-') && number.contains(|digit| ('1'..='9').contains(&digit));

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use billing::{
-    BUILDING, Balance, Cost, CostKind, Counter, DailyPower, Days, Decimal, Households, Place, PlaceKey, Row, Run,
-    Statement, Terms,
+    BUILDING, Balance, Cost, CostKind, Counter, DailyPower, Days, Decimal, Households, LeftOut, Place, PlaceKey, Row,
+    Run, Statement, Terms,
 };
 use billing_store::BillingStore;
 use mysql::DatabaseError;
@@ -23,17 +23,24 @@ pub(super) struct Building {
     /// Its statements of the runs that share a term.
     pub capped: Vec<Statement>,
     pub power: Vec<(Place, DailyPower)>,
+    pub left_out: LeftOut,
 }
 
 impl Building {
+    /// Returns the days of the calculator's period that are left to be billed in it.
+    fn period(&self, calculator: &Calculator) -> Days {
+        self.left_out.remaining(calculator.period).unwrap_or(calculator.period)
+    }
+
     pub fn terms<'a>(&'a self, calculator: &'a Calculator, below: &'a [Balance]) -> Terms<'a> {
-        let terms = Terms::new(calculator.period, &calculator.tariffs, calculator.has_whole_buildings());
+        let terms = Terms::new(self.period(calculator), &calculator.tariffs, calculator.has_whole_buildings());
         Terms {
             below,
             issued: &self.capped,
             costs: &self.costs,
             power: &self.power,
             outdoor: &calculator.outdoor,
+            left_out: &self.left_out,
             ..terms
         }
     }
@@ -73,7 +80,16 @@ impl Calculator {
                 all.entry(place.building_key()).or_default().households.insert(place, household);
             }
         }
-        for run in others.iter().filter(|other| self.tariffs.share_a_term(self.period, other.period)) {
+        for (key, left_out) in self.left_out(store, buildings).await? {
+            all.entry(key).or_default().left_out = left_out;
+        }
+        // A run of the next term may have carried a late reading of this one.
+        let may_amend = |other: &Run| {
+            other.totals.carried > 0 && self.period.to < other.period.to && self.tariffs.have_term_charges(self.period)
+        };
+        for run in
+            others.iter().filter(|other| self.tariffs.share_a_term(self.period, other.period) || may_amend(other))
+        {
             for statement in store.statements_of_buildings(run.id, buildings).await? {
                 all.get_mut(&statement.place.building_key())
                     .into_iter()
@@ -82,13 +98,14 @@ impl Calculator {
         }
         for (key, costs) in by_key(store.costs_of(buildings).await?, |cost| cost.building.building_key()) {
             let Some(building) = all.get_mut(&key) else { continue };
+            let period = building.period(self);
             let has_stock = costs.iter().any(|cost| cost.kind == CostKind::Stock);
             let is_stored = |cost: &Cost| has_stock && cost.is_stored();
-            for cost in costs.into_iter().filter(|cost| cost.days.meets(self.period) || is_stored(cost)) {
-                let has_other_days = cost.days.cut([self.period.from, self.period.to]).len() > 1;
+            for cost in costs.into_iter().filter(|cost| cost.days.meets(period) || is_stored(cost)) {
+                let has_other_days = cost.days.cut([period.from, period.to]).len() > 1;
                 let is_divided = cost.kind == CostKind::Fuel && has_other_days && !is_stored(&cost);
                 building.costs.push(if is_divided {
-                    self.part_of_fuel(store, &cost, &building.rows, others).await?
+                    Self { period, ..self.clone() }.part_of_fuel(store, &cost, &building.rows, others).await?
                 } else {
                     cost
                 });

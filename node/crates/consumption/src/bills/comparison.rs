@@ -99,7 +99,7 @@ async fn shares_a_year_earlier(
         let calculator =
             Calculator { period, tariffs: tariffs.clone(), selector: place.building_selector(), ..calculator.clone() };
         let meters = calculator.meter_ids(store).await?;
-        for used in calculator.monthly_uses(store, &[key], &meters).await? {
+        for used in calculator.monthly_uses(store, &[key], &meters, None).await? {
             let kwh = used.heating_kwh.map(|heating| heating + used.hot_water_kwh.unwrap_or_default());
             shares.extend(
                 kwh.map(|kwh| (used.key(), EarlierUse { days: used.days, kwh, hot_water_kwh: used.hot_water_kwh })),

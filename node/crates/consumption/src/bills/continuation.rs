@@ -61,7 +61,7 @@ impl<'a> RunsOfBuildings<'a> {
         if self.issued_runs.is_correcting() {
             self.take_back_carried(store, calculator, &mut statements).await?;
         }
-        let earlier = self.in_force().into_iter().filter(|run| run.period.to <= period.from).collect();
+        let earlier = self.in_force().into_iter().filter(|run| calculator.follows(run)).collect();
         let later = self.in_force().into_iter().rev().filter(|run| period.to <= run.period.from).collect();
         let before = self.nearest(store, earlier, &statements).await?;
         let after = self.nearest(store, later, &statements).await?;
@@ -72,11 +72,14 @@ impl<'a> RunsOfBuildings<'a> {
         if !calculator.has_whole_buildings() {
             differences.retain(|difference| statements.iter().any(|it| it.place == difference.place));
         }
+        let of_terms = differences.iter().filter(|difference| difference.amends_a_term());
+        let keys: BTreeSet<String> = of_terms.map(|difference| difference.key.clone()).collect();
+        let issued = self.issued_runs.statements(store, &Vec::from_iter(keys), false).await?;
         let mut differences = by_key(differences, |difference| difference.place.building_key());
 
         let mut followed = Vec::new();
         for (key, mut own) in by_key(statements, |statement| statement.place.building_key()) {
-            billing::carry(&calculator.tariffs, differences.remove(&key).unwrap_or_default(), &mut own);
+            billing::carry(&calculator.tariffs, differences.remove(&key).unwrap_or_default(), &issued, &mut own);
             if let Some(building) = buildings.get(&key) {
                 let baseline = Baseline {
                     before: before.get(&key).map_or(&[], Vec::as_slice),
@@ -127,8 +130,13 @@ impl<'a> RunsOfBuildings<'a> {
         if Bug::DifferenceDropped.is_planted() {
             differences.clear();
         }
-        if calculator.state.level < FeatureLevel::CARRIED_CHARGES {
-            differences.iter_mut().for_each(|difference| difference.charges = None);
+        let needed = |difference: &Difference| {
+            if difference.amends_a_term() { FeatureLevel::FINAL_BILLS } else { FeatureLevel::CARRIED_CHARGES }
+        };
+        let is_readable = |difference: &Difference| calculator.state.level >= needed(difference);
+        differences.retain(|difference| is_readable(difference) || !difference.is_free());
+        for difference in differences.iter_mut().filter(|difference| !is_readable(difference)) {
+            difference.carrying = None;
         }
         Ok(differences)
     }
@@ -205,8 +213,8 @@ impl<'a> RunsOfBuildings<'a> {
         corrected: &[Statement],
     ) -> Result<Vec<Difference>, DatabaseError> {
         let mut differences = Vec::new();
-        for run in self.in_force().into_iter().filter(|run| run.period.to <= calculator.period.from) {
-            let calculator = calculator.of_run(run);
+        for run in self.in_force().into_iter().filter(|run| calculator.follows(run)) {
+            let calculator = calculator.of_run(run, self.issued_runs.issued());
             let known = self.issued_runs.candidates(store, &calculator, run).await?;
             let mut own = Candidates::new();
             for building in self.of(run) {

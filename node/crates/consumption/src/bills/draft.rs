@@ -85,7 +85,7 @@ impl Draft {
             Mutex::new(RunningTotals::new(&run.totals, issued_runs.issued().iter().map(|issued| &issued.totals)));
         let last_serial = Some(run.totals.last_serial).filter(|last| *last > 0 || run.state == RunState::Drafting);
         Ok(Self {
-            calculator,
+            calculator: calculator.of_run(run, issued_runs.issued()),
             run: run.id,
             corrects: run.corrects,
             issued_runs,
@@ -136,13 +136,13 @@ impl Draft {
             let duplicate = self.devices.add(row);
             row.remarks.extend(duplicate);
         }
-        let before: Vec<&Run> =
-            self.issued_runs.in_force().filter(|run| run.period.to == self.calculator.period.from).collect();
+        let adjoins = |run: &&Run| self.calculator.period.contains(run.period.to) && self.calculator.follows(run);
+        let before: Vec<&Run> = self.issued_runs.in_force().filter(adjoins).collect();
         for run in before {
             let ends: BTreeMap<_, _> = store.end_values(run, ids).await?.into_iter().collect();
-            for row in
-                rows.iter_mut().map(|row| &mut row.row).filter(|row| row.part == 1 && row.days.from == run.period.to)
-            {
+            let mut seen = BTreeSet::new();
+            let is_first = |row: &&mut Row| row.days.from == run.period.to && seen.insert((row.meter_id, row.counter));
+            for row in rows.iter_mut().map(|row| &mut row.row).filter(is_first) {
                 let unit = Unit::KWH.showing(row.counter);
                 let restarts = row.counter == Counter::AllocatorUnits;
                 let differs = |(begin, end): (i64, &i64)| {
@@ -193,6 +193,7 @@ impl Draft {
             let terms =
                 Terms { advances: advances.get(key).map_or(&[], Vec::as_slice), ..building.terms(calculator, below) };
             let (statements, balances) = billing::statements(terms, &building.rows, &building.households);
+            self.running().add_left_out(&building.left_out);
             charged.statements.extend(statements);
             charged.balances.extend(balances);
         }

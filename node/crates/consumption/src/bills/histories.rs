@@ -30,6 +30,9 @@ use super::meters::{Meter, by_key, edits_of};
 /// The source of a reading that the meter has sent.
 pub(super) const POLLED: &str = "polled";
 const KILOWATT_HOUR: i64 = 3_600_000;
+/// The least rise, and the least multiple of the following one, that may be the catch-up after a standstill.
+const CATCH_UP_MIN: i64 = 100 * KILOWATT_HOUR;
+const CATCH_UP_FACTOR: i64 = 3;
 const CUBIC_METRE: i64 = 1_000_000;
 const UNIT: i64 = 1_000;
 /// The most seconds that a valve counts in an hour, by a clock that is fast.
@@ -345,6 +348,17 @@ impl<'a> Loader<'a> {
         if near.ends().is_none_or(|(_, last)| last.at < to) {
             days.to = far.to;
         }
+        // All periods of a standstill have to see its catch-up, and that period all of the standstill, or their amounts do not add up.
+        if self.counter.is_energy() {
+            let is_settled =
+                |edit: &StoredEdit| matches!(edit.change, Change::Settlement { days, .. } if days.meets(period));
+            if stands_still(near, to, edits_of(loaded.edits, self.counter).any(is_settled)) {
+                days.to = far.to;
+            }
+            if catches_up_first(near, from) {
+                days.from = far.from;
+            }
+        }
         // Every later period is in the wrong unit, too.
         let rescaled = corroboration::rescaled_at(near, &loaded.months).map(|at| self.zone.day_of(UnixMillis(at)));
         let changed = meter.facts.unit_changed.into_iter().chain(rescaled).min();
@@ -411,6 +425,22 @@ impl<'a> Loader<'a> {
         readings.dedup_by_key(|reading| (reading.at, reading.source));
         Registers { readings, edits, origins, slots, ..Registers::default() }
     }
+}
+
+/// Whether the register shows the same from `end` to its last reading. One that has never moved counts only if its row `is_settled`.
+fn stands_still(history: &History, end: u64, is_settled: bool) -> bool {
+    let Some((first, last)) = history.ends() else { return false };
+    let at_end = history.readings_from(end).next();
+    at_end.is_some_and(|reading| reading.value == last.value) && (is_settled || first.value != last.value)
+}
+
+/// Whether the register shows the same from its first reading until `begin`, and then rises far more than in its next step.
+fn catches_up_first(history: &History, begin: u64) -> bool {
+    let mut steps = history.measured_steps().skip_while(|(.., rise)| *rise == 0);
+    steps
+        .next()
+        .zip(steps.next())
+        .is_some_and(|((_, end, rise), (.., next))| begin < end && rise > CATCH_UP_MIN && rise / CATCH_UP_FACTOR > next)
 }
 
 fn add(all: &mut BTreeMap<u64, Loaded<'_>>, registers: Vec<Register>) {

@@ -212,11 +212,6 @@ fn other_begins(run: &Run, issued: &[Row], now: &[Row]) -> Candidates {
 }
 
 impl Calculator {
-    /// The same for the period and the meters of `run`.
-    pub(super) fn of_run(&self, run: &Run) -> Self {
-        Self { period: run.period, selector: run.selector(), ..self.clone() }
-    }
-
     /// Returns the rows of `meters` as a run would have them.
     pub(super) async fn rows_of(
         &self,

@@ -1,6 +1,6 @@
 //! The meters of a bill, each with its edits, and with its labels and accounts over the period.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use billing::{Assignments, Counter, Days, Device, Labels, Place, Tariff};
 use billing_store::{BillingStore, Change, MeterFacts, StoredEdit};
@@ -179,14 +179,26 @@ impl Calculator {
         Ok(meters)
     }
 
+    /// Cuts the stretches where the household or the tariff changes. Days that issued runs have billed are not selected.
     async fn cut_by_households(&self, store: &mut BillingStore, meters: &mut [Meter]) -> Result<(), DatabaseError> {
         let places = meters.iter().flat_map(|meter| &meter.stretches).map(|stretch| Place::of(&stretch.labels).key());
         let households = store.households_at(&places.collect::<Vec<_>>()).await?;
+        let stretches = meters.iter().flat_map(|meter| &meter.stretches).filter(|_| !self.issued_before.is_empty());
+        let buildings = BTreeSet::from_iter(stretches.map(|stretch| Place::of(&stretch.labels).building_key()));
+        let left_out = self.left_out(store, &Vec::from_iter(buildings)).await?;
         for meter in meters {
             for stretch in std::mem::take(&mut meter.stretches) {
                 let place = Place::of(&stretch.labels);
                 let household = households.get(&place);
-                meter.stretches.extend(self.tariffs.slices(stretch.days, &place, household).into_iter().map(|days| {
+                let mut slices = self.tariffs.slices(stretch.days, &place, household);
+                let open = (!left_out.is_empty()).then(|| left_out.get(&place.building_key())).flatten();
+                let open = open.map(|left_out| left_out.open_days(&place, stretch.days));
+                if let Some(open) = &open {
+                    let ends = || open.iter().flat_map(|days| [days.from, days.to]);
+                    slices = slices.into_iter().flat_map(|days| days.cut(ends())).collect();
+                }
+                meter.stretches.extend(slices.into_iter().map(|days| {
+                    let is_open = open.as_ref().is_none_or(|open| open.iter().any(|open| open.meets(days)));
                     let tenancy = household.and_then(|household| household.on(days.from));
                     let occupancy = Occupancy {
                         area: household.and_then(|household| household.area_on(days.from)?.try_into().ok()),
@@ -194,7 +206,7 @@ impl Calculator {
                         tenancy: household.map(|household| household.tenancy_of(days.from)).unwrap_or_default(),
                     };
                     let account = tenancy.map(|tenancy| tenancy.account.clone()).unwrap_or_default();
-                    Stretch { days, account, occupancy, ..stretch.clone() }
+                    Stretch { days, account, occupancy, is_selected: stretch.is_selected && is_open, ..stretch.clone() }
                 }));
             }
         }

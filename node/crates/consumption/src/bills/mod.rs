@@ -6,6 +6,7 @@
 //!   neighbours  the histories of meters near it, where it has a gap -----------------+
 //!   references  what `corroboration` compares each row with -------------------------+
 //!   temperatures, peaks   the mean temperatures of its water, and its highest days, where a tariff charges by them
+//!   left_out    the days that issued runs have billed already
 //!   charging    from rows to statements      issued_runs, continuation, outdated   what issued runs mean for a draft, and for themselves
 //! ```
 
@@ -16,9 +17,11 @@ mod days;
 mod draft;
 mod due_dates;
 mod duplicate_devices;
+mod exchanges;
 mod histories;
 mod hours;
 mod issued_runs;
+mod left_out;
 mod meters;
 mod monthly;
 mod neighbours;
@@ -34,7 +37,7 @@ mod trial;
 use std::sync::Arc;
 
 use base::config::Sanity;
-use billing::{Counter, Days, Row, Tariffs};
+use billing::{Counter, Days, IssuedDays, Row, Tariffs};
 use billing_store::BillingStore;
 pub use comparison::{Comparison, EarlierUse, comparisons, year_changes};
 use corroboration::Season;
@@ -75,6 +78,8 @@ pub struct Calculator {
     season: Season,
     peer_samples: PeerSamples,
     peer_groups: PeerGroups,
+    /// The runs whose days it leaves out, for the places that they have billed.
+    issued_before: Vec<IssuedDays>,
 }
 
 /// The rows of one register of one meter in the period.
@@ -121,6 +126,7 @@ impl Calculator {
             season,
             peer_samples: PeerSamples::default(),
             peer_groups,
+            issued_before: Vec::new(),
             zone,
         })
     }

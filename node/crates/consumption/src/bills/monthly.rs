@@ -1,8 +1,9 @@
 //! Calculates what every account used in a month, some buildings at a time. The rows are those of a run, and are not kept.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use billing::{Households, Mailing, MonthlyUse, PlaceKey, Row, Tallies, Terms};
+use billing::{Households, Issued, Mailing, MonthlyUse, PlaceKey, Row, Run, Tallies, Terms};
 use billing_store::{BillingStore, MailingRow};
 use mysql::DatabaseError;
 use protocol::coded;
@@ -24,6 +25,7 @@ impl Calculator {
         store.update_mailing(mailing, MailingRow { version, ..row }).await?;
         store.commit().await?;
         let (buildings, mut tallies) = (self.meters_by_building(store).await?, Tallies::default());
+        let runs = store.runs().await?;
         let (total, mut done) = (buildings.values().map(BTreeSet::len).sum(), 0);
         let mut buildings = buildings.into_iter().peekable();
         while buildings.peek().is_some() {
@@ -33,7 +35,7 @@ impl Calculator {
                 keys.push(key);
                 meters.extend(own);
             }
-            let uses = self.monthly_uses(store, &keys, &Vec::from_iter(meters)).await?;
+            let uses = self.monthly_uses(store, &keys, &Vec::from_iter(meters), Some(&runs)).await?;
             uses.iter().for_each(|used| tallies.add(used));
             go_on(store, mailing, version).await?;
             store.add_monthly_uses(&uses, version).await?;
@@ -62,11 +64,13 @@ impl Calculator {
         Ok(buildings)
     }
 
+    /// Calculates the uses of `buildings` from their `meters`. With all `runs`, those without a main meter have their heat calculated.
     pub(super) async fn monthly_uses(
         &self,
         store: &mut BillingStore,
         buildings: &[PlaceKey],
         meters: &[u64],
+        runs: Option<&[Run]>,
     ) -> Result<Vec<MonthlyUse>, DatabaseError> {
         let mut by_building: BTreeMap<PlaceKey, (Vec<Row>, Households)> =
             buildings.iter().map(|key| (*key, Default::default())).collect();
@@ -82,9 +86,44 @@ impl Calculator {
         for (place, household) in store.households_in(buildings).await? {
             by_building.entry(place.building_key()).or_default().1.insert(place, household);
         }
-        let terms = Terms::new(self.period, &self.tariffs, true);
-        Ok(by_building.values().flat_map(|(rows, households)| billing::monthly_uses(terms, rows, households)).collect())
+        let lacks_main =
+            |rows: &[Row]| rows.iter().any(|row| row.takes_share) && billing::main_rows(rows).next().is_none();
+        let unmetered = by_building.iter().filter(|(_, (rows, _))| lacks_main(rows)).map(|(key, _)| *key);
+        let last_years = last_years(store, runs.unwrap_or_default(), &Vec::from_iter(unmetered)).await?;
+        let mut uses = Vec::new();
+        for (key, (rows, households)) in &by_building {
+            let last_year = runs.map(|_| last_years.get(key).map_or(&[][..], Vec::as_slice));
+            let terms = Terms { last_year, ..Terms::new(self.period, &self.tariffs, true) };
+            uses.extend(billing::monthly_uses(terms, rows, households));
+        }
+        Ok(uses)
     }
+}
+
+/// Loads the statements of the last issued year of each of `buildings`.
+async fn last_years(
+    store: &mut BillingStore,
+    runs: &[Run],
+    buildings: &[PlaceKey],
+) -> Result<BTreeMap<PlaceKey, Vec<Issued>>, DatabaseError> {
+    let mut runs = Vec::from_iter(runs.iter().filter(|run| run.is_in_force() && !buildings.is_empty()));
+    runs.sort_by_key(|run| Reverse(run.period.to));
+    let mut all = BTreeMap::<PlaceKey, Vec<Issued>>::new();
+    for run in runs {
+        let is_of_last_year = |building: &PlaceKey| {
+            let newest = all.get(building).and_then(|issued| issued.first());
+            newest.is_none_or(|newest| newest.period.a_year_earlier().to < run.period.to)
+        };
+        let wanted = Vec::from_iter(buildings.iter().copied().filter(is_of_last_year));
+        if wanted.is_empty() {
+            break;
+        }
+        for statement in store.statements_of_buildings(run.id, &wanted).await? {
+            let building = statement.place.building_key();
+            all.entry(building).or_default().push(Issued { run: run.id, period: run.period, statement });
+        }
+    }
+    Ok(all)
 }
 
 /// Begins a transaction, unless somebody else has begun to calculate the month.

@@ -23,7 +23,7 @@ impl IssuedRuns {
         calculator: &Calculator,
         run: &Run,
     ) -> Result<Option<api::Outdated>, DatabaseError> {
-        let calculator = calculator.of_run(run);
+        let calculator = calculator.of_run(run, self.issued());
         let candidates = self.candidates(store, &calculator, run).await?;
         let examined: Vec<_> = candidates.iter().take(BUILDINGS_MAX).collect();
         let mut stakes = Vec::<(String, Option<Money>)>::new();
@@ -31,8 +31,9 @@ impl IssuedRuns {
         for page in examined.chunks(PAGE_BUILDINGS) {
             let page: Candidates =
                 page.iter().map(|(building, candidate)| (**building, (*candidate).clone())).collect();
-            for difference in self.examine(store, &calculator, run, &page).await?.differences {
-                needs_correction |= difference.charges.is_none();
+            let differences = self.examine(store, &calculator, run, &page).await?.differences;
+            for difference in differences.into_iter().filter(|difference| !difference.is_free()) {
+                needs_correction |= difference.carrying.is_none();
                 stakes.push((difference.key, difference.stake));
             }
         }

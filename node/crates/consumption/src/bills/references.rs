@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use billing::{Counter, Days, Place};
+use billing::{Counter, Days, Device, Place};
 use billing_store::MeterFault;
 use billing_store::{BillingStore, Change};
 use corroboration::{KWH, Peer, Premises, Row, Season, Verdict, Water, check};
@@ -49,11 +49,14 @@ pub(super) struct Checked {
     pub faults: Vec<MeterFault>,
     /// Why the year of an allocator is not known.
     pub due_date: Option<Message>,
+    /// Why its values at an exchange are not known.
+    pub exchange: Option<Message>,
 }
 
 impl Checked {
     pub fn holds(&self) -> bool {
-        !self.faults.is_empty() || self.due_date.is_some() || self.verdict.is_some_and(|verdict| verdict.holds())
+        let is_unknown = self.due_date.is_some() || self.exchange.is_some();
+        !self.faults.is_empty() || is_unknown || self.verdict.is_some_and(|verdict| verdict.holds())
     }
 }
 
@@ -64,7 +67,7 @@ fn station(meter: &Meter) -> &str {
 impl Calculator {
     /// The calculator of the same period for meters that its selector may leave out.
     pub(super) fn of_all_meters(&self) -> Self {
-        Self { selector: Selector::from_iter([]), ..self.clone() }
+        Self { selector: Selector::from_iter([]), issued_before: Vec::new(), ..self.clone() }
     }
 
     /// Loads the references of one register; `None` for what is no energy. `rows` are the days of the meters' rows.
@@ -189,18 +192,20 @@ impl Calculator {
                 tenancy: (moved_in.map_or(0, midnight), moved_out.map_or(u64::MAX, midnight)),
                 confirmed: settled.max_by_key(|(span, _)| *span),
             };
-            let peer_group = references.peer_groups.get(station(meter));
+            // A water heater draws alike in all seasons.
+            let follows_weather = meter.device() != Some(Device::HotWater);
+            let peer_group = references.peer_groups.get(station(meter)).filter(|_| follows_weather);
             let (from, to) = self.span(days);
             let is_whole = span.0.abs_diff(from).max(span.1.abs_diff(to)) <= PART_MIN_MS;
             let references = corroboration::References {
                 own: &registers.series,
                 peers: peer_group.map(|peer_group| peer_group.without_member.get(&id).unwrap_or(&peer_group.season)),
-                weather: (references.counter == Counter::Energy).then_some(&self.season),
+                weather: (references.counter == Counter::Energy && follows_weather).then_some(&self.season),
                 water: references.water.get(&(days, id)).copied().filter(|_| is_whole),
             };
             check(&row, &references)
         });
-        Checked { verdict, faults, due_date: None }
+        Checked { verdict, faults, ..Checked::default() }
     }
 
     /// Returns those of `all` of which a row in the period is held, or would be if nobody had settled it.

@@ -46,6 +46,7 @@ impl Calculator {
                 .map(|fault| coded!(remark::FindingOpen { kind: fault.kind.name(), day: fault.since })),
         );
         messages.extend(checked.due_date.clone());
+        messages.extend(checked.exchange.clone());
         if let Some(verdict) = checked.verdict {
             let day = |at| self.zone.day_of(UnixMillis(at));
             let is_row =

@@ -82,6 +82,7 @@ impl Calculator {
             if counter == Counter::AllocatorUnits {
                 checked.due_date = registers.due_date_doubt(meter.labels(), self.span(piece.days));
             }
+            checked.exchange = self.incomplete_exchange(meter, counter, &registers.history, &piece.part);
             let is_held = piece.part.status() == Status::Held || checked.holds();
             let row = self.row((meter, registers), counter, &piece, &checked, is_held);
             (Row { part: number, register_unit: unit, ..row }, Calculated { part: piece.part, is_held })

@@ -1,10 +1,9 @@
-//! Gives the volume rows of heat meters the mean temperatures that their tariff charges by, and holds those with too little behind them.
+//! Gives the volume rows of heat meters the mean temperatures that their tariff charges by, and a remark where too little is behind them.
 
 use billing::{COVERAGE_MIN_PERCENT, NeededMeans, Row, Tariff, TemperatureBasis, Temperatures, WaterSample};
 use billing_store::BillingStore;
 use mysql::DatabaseError;
 use protocol::coded;
-use vee::Status;
 
 use super::histories::{FAR_DAYS, Registers, widened};
 use super::{Calculator, MeterBill};
@@ -42,7 +41,7 @@ impl Calculator {
             let polled = self.span(widened(self.period, NEAR_DAYS));
             let samples = store.water_samples(&meters, polled, self.span(widened(self.period, FAR_DAYS))).await?;
             for MeterBill { meter, registers, rows, .. } in bills.iter_mut().map(|bill| &mut **bill) {
-                for (row, calculated) in rows {
+                for (row, _) in rows {
                     let Some(needed) = self.needed_means(row) else { continue };
                     let of_basis = |basis: TemperatureBasis| {
                         let series = samples.get(&(*meter, basis)).into_iter().flat_map(|series| series.values());
@@ -56,22 +55,13 @@ impl Calculator {
                     let percent = coverage(&best);
                     row.temperatures = Some(best);
                     if percent < COVERAGE_MIN_PERCENT {
-                        calculated.is_held = true;
-                        hold(row, percent);
+                        row.remarks.push(coded!(remark::TemperaturesSparse { percent, least: COVERAGE_MIN_PERCENT }));
                     }
                 }
             }
         }
         Ok(())
     }
-}
-
-fn hold(row: &mut Row, percent: i64) {
-    if row.status != Status::Held && !row.is_settled() {
-        row.status = Status::Held;
-        row.remarks.insert(0, coded!(remark::Held));
-    }
-    row.remarks.push(coded!(remark::TemperaturesSparse { percent, least: COVERAGE_MIN_PERCENT }));
 }
 
 /// Returns the samples that lie on the way of the register from the begin of `row` to its end, with one on each side. That leaves out false

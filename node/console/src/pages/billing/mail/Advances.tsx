@@ -4,6 +4,7 @@ import { api, because } from "../../../api/client";
 import { type Advance, Billing } from "../../../api/generated/billing_pb";
 import { dayText } from "../../../format/calendar";
 import { price } from "../../../format/number";
+import { words } from "../../../language/words";
 import { AccountLink } from "../../../parts/AccountLinks";
 import { Act } from "../../../parts/Act";
 import { Answered } from "../../../parts/Answered";
@@ -24,6 +25,8 @@ import { w } from "./words";
 
 const { setAdvance } = Billing.method;
 const MONTHS = Array.from({ length: 12 }, (_, index) => index + 1);
+const notes = words({ replaces: ["This replaces:", "将取代：", "Das ersetzt:"] });
+const monthNumber = (day: string) => Number(day.slice(0, 4)) * 12 + Number(day.slice(5, 7));
 
 export function Advances() {
   const request = wanted();
@@ -112,6 +115,11 @@ function SetAdvance({ given, onClose }: { given: Partial<Advance>; onClose: () =
   const history = current(useAnswer(async (options) => (typed ? api.delivery.getAccount({ account: typed }, options) : undefined), [typed])).value;
   const known = history?.account?.account === form.account.trim() ? history : undefined;
   const homes = given.place ? [] : (known?.households ?? []);
+  const isInSeries = (other: Advance) => {
+    const months = monthNumber(other.day) - monthNumber(form.day);
+    return other.day.slice(8) === form.day.slice(8) && months >= 0 && months < Number(form.months) && ["", other.path].includes(form.home);
+  };
+  const replaced = day ? [] : (known?.advances ?? []).filter(isInSeries);
   const save = (reason: string) => {
     const place = given.place ?? homes.find(({ path }) => path === form.home)?.place;
     const advance = { account: form.account.trim(), place, day: form.day, amount: form.amount, currency: form.currency.trim() };
@@ -126,6 +134,11 @@ function SetAdvance({ given, onClose }: { given: Partial<Advance>; onClose: () =
         <Input label={setup.currency} required placeholder="EUR, CNY" {...field("currency")} />
         {!day && <Select label={w.months} among={MONTHS.map((months) => [String(months), w.monthsText(months)])} {...field("months")} />}
       </div>
+      {replaced.length > 0 && (
+        <p class="note ask">
+          {notes.replaces} {replaced.map((other) => `${price(other.amount)} ${other.currency} (${dayText(other.day)})`).join(", ")}
+        </p>
+      )}
       {homes.length > 1 && <Select label={billing.home} class="ask" among={[["", "–"], ...homes.map(({ path }) => path)]} {...field("home")} />}
     </Ask>
   );

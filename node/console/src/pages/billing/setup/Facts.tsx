@@ -11,6 +11,8 @@ const w = words({ more: ["Capacity and heating", "容量与热源", "Leistung un
 const factName = named({
   capacity: ["Capacity (kW)", "容量（kW）", "Leistung (kW)"],
   flow_capacity: ["Contracted flow (m³/h)", "合同流量（m³/h）", "Vertragsdurchfluss (m³/h)"],
+  hot_water_area: ["Area for hot water (m²); 0 for none", "热水分摊面积（m²），无热水填 0", "Fläche für Warmwasser (m²); 0 ohne"],
+  kwh_per_unit: ["kWh per allocator unit", "热分配计每单位 kWh", "kWh je Verteilereinheit"],
   heated_by: ["Heated by", "热源", "Beheizt mit"],
   building_address: ["Address of the building", "楼栋地址", "Anschrift des Gebäudes"],
   building_use: ["Use of the building", "楼栋用途", "Nutzung des Gebäudes"],
@@ -59,6 +61,7 @@ export function FactFields({ values, isBuilding, onValue }: Props) {
           ))}
         {isBuilding && <ValueInput kind="decimal" {...field("climate_factor")} />}
         {isBuilding && <Input {...field("building_address")} />}
+        <ValueInput kind="decimal" {...field(isBuilding ? "kwh_per_unit" : "hot_water_area")} />
       </div>
     </details>
   );

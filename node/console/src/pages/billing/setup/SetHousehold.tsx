@@ -1,9 +1,11 @@
 import { useState } from "preact/hooks";
 import { api, because } from "../../../api/client";
-import type { Household } from "../../../api/generated/billing_pb";
+import type { Advance, Household } from "../../../api/generated/billing_pb";
 import { dayText } from "../../../format/calendar";
 import { dayBefore } from "../../../format/days";
-import { Ask } from "../../../parts/Ask";
+import { price } from "../../../format/number";
+import { words } from "../../../language/words";
+import { Ask, STAY } from "../../../parts/Ask";
 import type { Fact } from "../../../parts/Facts";
 import { Input, useForm } from "../../../parts/Field";
 import { tenancyText } from "../../../parts/household";
@@ -13,6 +15,17 @@ import { ValueInput } from "../../../parts/ValueInput";
 import { w as billing } from "../words";
 import { FactFields } from "./Facts";
 import { w } from "./words";
+
+const stray = words({
+  title: ["Advances outside a tenancy", "居住期以外的预付款", "Vorauszahlungen außerhalb der Nutzung"],
+  text: [
+    "The change is saved. These advances are for days on which their account does not have the home, so no run can deduct them.",
+    "修改已保存。以下预付款的日期不在该用户的居住期内，任何批次都无法抵扣。",
+    "Die Änderung ist gespeichert. Diese Vorauszahlungen gelten für Tage, an denen ihr Konto die Nutzeinheit nicht hat; kein Lauf kann sie verrechnen.",
+  ],
+  keep: ["Keep them", "保留", "Behalten"],
+  remove: ["Remove them", "删除", "Entfernen"],
+});
 
 type Value = "account" | "name" | "area";
 
@@ -42,13 +55,23 @@ export function SetHousehold({ household, from, onClose }: Props) {
   const [facts, setFacts] = useState<Record<string, string>>({});
   const storedFacts = Object.fromEntries((household?.facts ?? []).filter((fact) => fact.from <= day).map((fact) => [fact.name, fact.value]));
   const isBuilding = !("household" in (household?.place ?? trimmed(picked)));
+  const [strayAdvances, setStrayAdvances] = useState<readonly Advance[]>([]);
   const save = async (reason: string) => {
     const place = household?.place ?? trimmed(picked);
     if (Object.keys(place).length === 0) throw new Error(w.pickPlace);
     if (Object.keys({ ...typed, ...facts }).length === 0) throw new Error(w.nothingChanged);
     // The picker has said so if no meter is there.
-    await api.billing.setHousehold({ place, newBuilding: true, from: day, facts, ...typed, area: typed.area?.trim() }, because(reason));
+    const removeAdvances = strayAdvances.length > 0;
+    const request = { place, newBuilding: true, from: day, facts, ...typed, area: typed.area?.trim(), removeAdvances };
+    const saved = await api.billing.setHousehold(request, because(reason));
+    if (removeAdvances || saved.strayAdvances.length === 0) return undefined;
+    setStrayAdvances(saved.strayAdvances);
+    return STAY;
   };
+  if (strayAdvances.length > 0) {
+    const listed = strayAdvances.map(({ account, day, amount, currency }): Fact => [`${account}, ${dayText(day)}`, `${price(amount)} ${currency}`]);
+    return <Ask title={stray.title} sub={stray.text} facts={listed} leave={stray.keep} act={stray.remove} onAct={save} onClose={onClose} />;
+  }
   // On the first day of an entry, that entry is replaced.
   const isReplaced = Boolean(day) && present?.from === day;
   const moveFacts: (Fact | undefined)[] = [
