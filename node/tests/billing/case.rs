@@ -20,7 +20,8 @@ pub fn import_months(clerk: &Clerk, headings: &str, meters: &[&str], cells: impl
     let mut text = format!("meter,day,{headings}\n");
     for meter in meters {
         for month in 0..=25 {
-            let _ = writeln!(text, "{meter},{},{}", jiff::civil::date(2024, 1, 1) + (month as i64).months(), cells(month));
+            let _ =
+                writeln!(text, "{meter},{},{}", jiff::civil::date(2024, 1, 1) + (month as i64).months(), cells(month));
         }
     }
     clerk.write("file.csv", &text);
@@ -92,7 +93,8 @@ impl Case<'_> {
 
     /// Sets a cost of 2025.
     pub fn set_cost(self, name: &str, values: &str) -> String {
-        self.clerk.run(&format!("cost set '{name}' community=Elm building={} {YEAR} --currency EUR {values}", self.building))
+        self.clerk
+            .run(&format!("cost set '{name}' community=Elm building={} {YEAR} --currency EUR {values}", self.building))
     }
 }
 

@@ -47,14 +47,17 @@ fn one_named_price_is_changed(case: Case<'_>) {
     let energy = "[[charge]]\nname = 'Energy' # as published\nbasis = 'heat'\nunit = 'kWh'\nprice = 0.10\n";
     case.set_list("2025-01-01", energy);
     case.issue("--month 2025-01");
-    case.clerk.is_refused(&case.tariff_command("--from 2025-02-01 --heat-price 0.11 --keep"), "--price \"Energy=PRICE\"");
+    case.clerk
+        .is_refused(&case.tariff_command("--from 2025-02-01 --heat-price 0.11 --keep"), "--price \"Energy=PRICE\"");
     case.clerk.is_refused(&case.tariff_command("--from 2025-02-01 --price Heat=0.11 --keep"), "it has: Energy");
     assert!(case.set_tariff("--from 2025-02-01 --price Energy=0.11 --keep").contains("price of Energy was 0.1"));
     case.clerk.says("tariff export keep", &["# as published", "price = 0.11"]);
     assert_eq!(case.statements(&case.issue("--month 2025-02"), "amount"), ["198.00"]);
 
     // Neither price rises by 1.75, but their sum does where both apply.
-    let levy = |price: &str, months: &str| format!("{}months = {months}\n", energy.replace("Energy", "Levy").replace("0.10", price));
+    let levy = |price: &str, months: &str| {
+        format!("{}months = {months}\n", energy.replace("Energy", "Levy").replace("0.10", price))
+    };
     case.set_list("2025-03-01", &(energy.to_owned() + &levy("0.09", "[7]")));
     let march = case.draft("--month 2025-03");
     case.clerk.run(&format!("billing confirm {march} --all --reason 'a new levy'"));
@@ -63,7 +66,10 @@ fn one_named_price_is_changed(case: Case<'_>) {
     assert_eq!(case.doubts(&case.draft("--month 2025-04")), ["tariff keep charges 0.19 EUR per kWh, after 0.1"]);
 
     case.set_tariff("--from 2025-06-01 --currency EUR --fixed 8 --area-price 0.4");
-    case.clerk.is_refused(&case.tariff_command("--from 2025-07-01 --per year --fixed 100 --keep"), "area price 0.4 is per month");
+    case.clerk.is_refused(
+        &case.tariff_command("--from 2025-07-01 --per year --fixed 100 --keep"),
+        "area price 0.4 is per month",
+    );
 }
 
 fn advances_end_with_their_tenancy(case: Case<'_>) {
@@ -73,7 +79,10 @@ fn advances_end_with_their_tenancy(case: Case<'_>) {
     case.clerk.says("billing import households file.csv --dry-run", &["leave 8 advances outside a tenancy"]);
     let move_out = "household=1 --from 2025-05-01 --account A-2";
     let said = case.set(move_out);
-    assert!(said.contains("100.00 EUR of account advances for 2025-12-01") && said.contains("--remove-advances"), "{said}");
+    assert!(
+        said.contains("100.00 EUR of account advances for 2025-12-01") && said.contains("--remove-advances"),
+        "{said}"
+    );
     let year = case.draft(YEAR);
     assert!(case.statements(&year, "problems").concat().starts_with("advance-outside-tenancy"));
     case.clerk.is_refused(&format!("billing issue {year} --yes"), "problem");
@@ -84,14 +93,18 @@ fn advances_end_with_their_tenancy(case: Case<'_>) {
 
 fn a_second_entry_names_the_first(case: Case<'_>) {
     let clerk = case.clerk;
-    let advance = |amount: u32| clerk.run(&format!("account advance A-2 --day 2026-01-01 --amount {amount} --currency EUR"));
+    let advance =
+        |amount: u32| clerk.run(&format!("account advance A-2 --day 2026-01-01 --amount {amount} --currency EUR"));
     assert!(!advance(100).contains("replaces") && !advance(100).contains("replaces"));
     assert!(advance(40).contains("replaces 100.00 EUR by 40.00 EUR"));
     clerk.write("file.csv", "account,day,amount,currency\nA-2,2026-01-01,70,EUR\nA-2,2026-02-01,70,EUR\n");
     clerk.says("billing import advances file.csv --dry-run", &["replaced for 1 row", "40.00 EUR becomes 70.00 EUR"]);
     case.set_cost("Wartung", "--amount 300");
     assert!(case.set_cost("Wartung", "--amount 180").contains("replaces 300.00 EUR by 180.00 EUR"));
-    clerk.write("file.csv", "community,building,name,from,last day,amount,currency\nElm,advances,Wartung,2025-01-01,2025-12-31,90,EUR\n");
+    clerk.write(
+        "file.csv",
+        "community,building,name,from,last day,amount,currency\nElm,advances,Wartung,2025-01-01,2025-12-31,90,EUR\n",
+    );
     assert_eq!(clerk.json("billing import costs file.csv")["replaced"], 1);
     assert!(case.set("household=1 --from 2025-05-01 --account A-3").contains("replaces A-2 by A-3"));
     let enter = |value: u32| clerk.run(&format!("reading enter advances {value} --time 2026-01-15 --reason card"));
@@ -103,15 +116,22 @@ fn a_second_entry_names_the_first(case: Case<'_>) {
 async fn the_figures_of_a_building_are_held_against_each_other() {
     let flats = ["1", "2", "3", "4"];
     let factors = ["1.1", "2.6", "1.3", "0.9"];
-    let meters = flats.into_iter().zip(factors).map(|(flat, factor)| format!("a{flat},Elm,gas,{flat},rating_factor={factor};due_date=none"));
+    let meters = flats
+        .into_iter()
+        .zip(factors)
+        .map(|(flat, factor)| format!("a{flat},Elm,gas,{flat},rating_factor={factor};due_date=none"));
     let Some(office) = Office::open(&Vec::from_iter(meters)).await else { return };
     let case = Case { clerk: &office.admin, building: "gas" };
-    import_months(case.clerk, "allocator units", &["a1", "a2", "a3", "a4"], |month| (500 + used(month) / 10).to_string());
+    import_months(case.clerk, "allocator units", &["a1", "a2", "a3", "a4"], |month| {
+        (500 + used(month) / 10).to_string()
+    });
     for flat in flats {
         case.set(&format!("household={flat} --account G-{flat} --area 150"));
     }
     case.set("--heated-by gas");
-    case.set_tariff("--from 2025-01-01 --currency EUR --preset germany-2023 --rule hot_water_use_percent= --information required=");
+    case.set_tariff(
+        "--from 2025-01-01 --currency EUR --preset germany-2023 --rule hot_water_use_percent= --information required=",
+    );
     let doubts_with = |values: &str| {
         case.set_cost("Gas", &format!("--amount 11000 {values}"));
         case.doubts(&case.draft(YEAR)).join("; ")
@@ -129,7 +149,9 @@ async fn the_figures_of_a_building_are_held_against_each_other() {
     assert_eq!(doubts_with("--quantity 100000 --unit kWh --co2-kg 18139 --co2-cost 1295.12"), "");
     assert_eq!(case.statements(&case.draft(YEAR), "sharing/co2/landlord")[0], "518.05");
 
-    for (label, doubt) in [("rating_factor=0.26", "a2 has the rating factor 0.26"), ("rating_factor=", "give a2 the label")] {
+    for (label, doubt) in
+        [("rating_factor=0.26", "a2 has the rating factor 0.26"), ("rating_factor=", "give a2 the label")]
+    {
         case.clerk.run(&format!("meter assign a2 {label} --reason slip"));
         let doubts = case.doubts(&case.draft(YEAR)).join("; ");
         assert!(doubts.contains(doubt), "{label}: {doubts}");
@@ -164,7 +186,8 @@ async fn a_register_that_breaks_off_or_catches_up_is_billed_for_what_was_used() 
     let register = |day: i64| 20_000 + if day < 49 { 40 * day.min(10) } else { 400 + 39 * (day - 10) };
     for (building, flag) in [("error", Quality::METER_ERROR), ("still", Quality::default())] {
         let case = case(building);
-        let flagged = |it: Reading| Reading { quality: if (11..49).contains(&it.day) { flag } else { it.quality }, ..it };
+        let flagged =
+            |it: Reading| Reading { quality: if (11..49).contains(&it.day) { flag } else { it.quality }, ..it };
         let store = |days| office.store(&[(building, daily(days, register).into_iter().map(flagged).collect())]);
         store(-90..=31);
         let november = case.draft("--month 2025-11");

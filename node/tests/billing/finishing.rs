@@ -16,7 +16,8 @@ async fn a_run_leaves_out_the_days_that_are_issued() {
     import_heat(clerk, &Vec::from_iter(names.iter().map(String::as_str).filter(|name| *name != "shared-m")));
     import_months(clerk, "energy [kWh]", &["shared-m"], |month| (90_000 + 2 * used(month)).to_string());
     let case = |building| Case { clerk, building };
-    for (building, home) in places.iter().filter_map(|place| place.split_once(',')).filter(|(_, home)| !home.is_empty()) {
+    for (building, home) in places.iter().filter_map(|place| place.split_once(',')).filter(|(_, home)| !home.is_empty())
+    {
         case(building).set(&format!("household={home} --account {building}-{home} --area 90"));
     }
     after_a_final_bill(case("final"));
@@ -60,7 +61,9 @@ fn around_an_interim_bill(case: Case<'_>) {
 }
 
 fn after_a_bill_of_a_shared_building(case: Case<'_>) {
-    case.set_tariff("--from 2025-01-01 --currency EUR --heat-price 0.10 --preset germany --rule hot_water_use_percent=");
+    case.set_tariff(
+        "--from 2025-01-01 --currency EUR --heat-price 0.10 --preset germany --rule hot_water_use_percent=",
+    );
     case.set_cost("Wartung", "--amount 730");
     assert_eq!(case.statements(&case.issue(FOUR_MONTHS), "amount"), ["756.00"; 2]);
     assert_eq!(case.statements(&case.draft(YEAR), "from amount"), ["2025-05-01|809.00"; 2]);
@@ -128,7 +131,9 @@ async fn a_building_without_a_main_meter_is_billed_and_informed() {
     case.set_cost("Gas Grundpreis", "--amount 300");
     let informed = || {
         clerk.run("mail calculate 2026-01");
-        office.sql("SELECT ROUND(heating_kwh), ROUND(hot_water_kwh), is_estimated, problem FROM monthly_use ORDER BY sort_key")
+        office.sql(
+            "SELECT ROUND(heating_kwh), ROUND(hot_water_kwh), is_estimated, problem FROM monthly_use ORDER BY sort_key",
+        )
     };
     assert!(informed().contains("give the building the fact kwh_per_unit"));
     case.set("--fact kwh_per_unit=10");

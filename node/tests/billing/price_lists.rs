@@ -134,7 +134,10 @@ async fn monthly_runs_add_up_to_one_with_seasons_water_a_peak_and_a_bonus() {
     clerk.says(&format!("billing rows {unknown}"), &["0 % of the water has temperatures"]);
     clerk.says(&format!("billing show {unknown}"), &["make it final"]);
     clerk.run("household set community=Elm building=c household=1 --from 2025-05-01 --account D");
-    clerk.is_refused(&format!("billing issue {} --yes", draft(clerk, FOUR_MONTHS, "c")), "0 % of the water of Elm / c / 1");
+    clerk.is_refused(
+        &format!("billing issue {} --yes", draft(clerk, FOUR_MONTHS, "c")),
+        "0 % of the water of Elm / c / 1",
+    );
 
     clerk.write(
         "list.toml",

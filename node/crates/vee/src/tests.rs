@@ -158,7 +158,10 @@ fn each_device_has_its_part_and_a_gap_between_them_is_estimated() {
 fn a_frozen_register_that_catches_up_is_billed_by_its_rise() {
     for daily in [60, 80, 100] {
         let register = |nth: i64| if nth < 25 { 80 * nth.min(10) } else { 800 + daily * (nth - 10) };
-        let reading = |nth: i64| Reading { has_error: (11..25).contains(&nth), ..read(nth as f64, (5_000 + register(nth)) as f64, "A") };
+        let reading = |nth: i64| Reading {
+            has_error: (11..25).contains(&nth),
+            ..read(nth as f64, (5_000 + register(nth)) as f64, "A")
+        };
         let history = History::validate((0..=35).map(reading).collect(), LIMITS);
         let parts = consumption(&history, (day(0.0), day(30.0)), true, Estimator::default());
         assert_eq!((total(&parts), parts[0].status()), (register(30) * KWH, Status::Estimated));

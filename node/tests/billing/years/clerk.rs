@@ -98,7 +98,10 @@ impl<'a> Work<'a> {
             let advance = format!("account advance {leaver} --day {} --amount 77 --currency EUR", date(day + 3));
             self.enter(leaver_known, Entry::Command(advance));
             let account = truth.account(home, *day);
-            self.enter(known, Entry::Command(format!("{place} --from {} --account {account} --remove-advances", date(*day))));
+            self.enter(
+                known,
+                Entry::Command(format!("{place} --from {} --account {account} --remove-advances", date(*day))),
+            );
             if known == *day {
                 self.final_bills.push((home, *day));
             }
@@ -178,7 +181,11 @@ impl<'a> Work<'a> {
                 self.correct_any()?;
             }
             for (home, moved) in self.final_bills.iter().filter(|(_, moved)| (from + 1..to).contains(moved)) {
-                self.finish(&format!("billing draft --from {} --to {} --for household={home}", date(from), date(*moved)))?;
+                self.finish(&format!(
+                    "billing draft --from {} --to {} --for household={home}",
+                    date(from),
+                    date(*moved)
+                ))?;
             }
             let slip = if issued.is_empty() { 0 } else { [-1, 1, 0, 0, 0][self.random.random_range(0..5)] };
             let draft =

@@ -179,7 +179,10 @@ impl Truth {
                 due.total += net * (100 + price.tax_percent);
                 if self.has_price_list {
                     let winter = if day < WINTER_DAYS { 2 * home.used(day, day + 1) } else { 0 };
-                    let listed = 10 * CAPACITY_KW + home.litres(day, day + 1) / 10 + winter + home.used(day, day + 1) * price.network_cents();
+                    let listed = 10 * CAPACITY_KW
+                        + home.litres(day, day + 1) / 10
+                        + winter
+                        + home.used(day, day + 1) * price.network_cents();
                     due.total += listed * (100 + price.tax_percent);
                     // Each price's days are taxed on what they add to the account's year.
                     let moved_in = home.moves.iter().copied().rfind(|moved| *moved <= day).unwrap_or(0);

@@ -6,6 +6,7 @@ use protocol::codes::Message;
 
 use super::weather::YEAR_DAYS_MIN;
 use crate::costs::{Cost, CostKind};
+use crate::days::Days;
 use crate::facts::{
     AVERAGE, AVERAGE_KWH_PER_M2, DISTRICT_HEAT, ENERGY_SOURCES, GAS, GAS_L, GAS_NET, GREENHOUSE_GASES, HEATED_BY,
     LEVIES, LPG, METERING, OIL, PRIMARY_ENERGY_FACTOR, WEATHER, information_names,
