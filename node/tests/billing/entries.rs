@@ -25,7 +25,7 @@ async fn prices_and_advances_mean_what_was_entered() {
     }
     let year = case("bands").draft(YEAR);
     assert_eq!(case("bands").statements(&year, "amount"), ["1300.80"]);
-    clerk.says(&format!("billing explain --account bands --run {year}"), &["6.96 MWh", "5.04 MWh", "1,300.80"]);
+    clerk.says(&format!("billing explain --account bands --run {year}"), &["6.96 MWh", "5.04 MWh", "1300.80"]);
     let halves = [FIRST_HALF, SECOND_HALF].map(|half| case("halves").statements(&case("halves").issue(half), "amount"));
     assert_eq!(halves.concat(), ["696.00", "604.80"]);
     // The year's 12 MWh choose the second band, which comes to 1,160 before July and to 1,392 after: 58 % and 42 % of these.

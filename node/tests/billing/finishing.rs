@@ -132,7 +132,7 @@ async fn a_building_without_a_main_meter_is_billed_and_informed() {
     let informed = || {
         clerk.run("mail calculate 2026-01");
         office.sql(
-            "SELECT ROUND(heating_kwh), ROUND(hot_water_kwh), is_estimated, problem FROM monthly_use ORDER BY sort_key",
+            "SELECT ROUND(heating_kwh), ROUND(hot_water_kwh), is_estimated, problem FROM monthly_use WHERE month = '2026-01-01' ORDER BY sort_key",
         )
     };
     assert!(informed().contains("give the building the fact kwh_per_unit"));

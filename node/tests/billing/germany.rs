@@ -64,7 +64,7 @@ fn doubts(clerk: &Clerk) -> Vec<String> {
 }
 
 fn has_printed(clerk: &Clerk, account: &str, texts: &[&str]) {
-    clerk.run(&format!("billing export 1 {account}.pdf --account {account} --language de"));
+    clerk.run(&format!("billing export 1 {account}.pdf --account {account} --language de --force"));
     let text = Vec::from_iter(pdf_text(clerk, &format!("{account}.pdf")).split_whitespace()).join(" ");
     for expected in texts {
         assert!(text.contains(expected), "{expected} is not in {text}");
@@ -110,7 +110,7 @@ async fn an_oil_boiler_is_billed_by_its_stocks_with_the_landlords_part_of_co2_ta
     building("--from 2025-01-01 --fact climate_factor=1.1");
     clerk.run("tariff set house --from 2025-01-01 --keep --information average_kwh_per_m2=130 --information dispute_resolution=Kehl");
     assert_eq!(doubts(clerk), ["hot-water-by-formula"]);
-    building("--fact building_address='Ulmenweg 3'");
+    building("--fact 'building_address=Ulmenweg 3'");
     clerk.run("billing draft 1");
     has_printed(
         clerk,

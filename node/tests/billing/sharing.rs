@@ -129,6 +129,10 @@ async fn a_buildings_costs_are_shared_to_the_cent() {
     office.node.flush().await;
     clerk.is_refused("billing issue 1 --yes", "draft it again");
     clerk.run("billing draft 1");
+    clerk.is_refused("billing issue 1 --yes", "give a-1 the label rating_factor");
+    clerk.run("meter set a-1 labels.rating_factor=1");
+    office.node.flush().await;
+    clerk.run("billing draft 1");
     clerk.run("billing issue 1 --yes");
     assert_eq!(pick(&clerk.json("billing show 1"), "totals/amounts/EUR totals/heat_kwh"), "9600.00|60000");
     clerk.run("billing export 1 b.html --account B1");

@@ -8,6 +8,7 @@ mod labels;
 mod names;
 mod now;
 mod rooms;
+mod suspension;
 mod town;
 
 use futures::TryStreamExt as _;

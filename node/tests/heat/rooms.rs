@@ -16,7 +16,7 @@ const SENSORS: [(&str, &str, &str); 6] = [
     ("cellar", "N,1,", r#"{"room_temp":9000}"#),
 ];
 
-async fn add_sensors(town: &Town) {
+pub(super) async fn add_sensors(town: &Town) {
     let row = |(address, (name, place, _))| format!("{name},{place},nowhere,mbus,{address},daily 00:00\n");
     let rows: String = (20..).zip(SENSORS).map(row).collect();
     town.import("meter import", &format!("name,station,building,household,line,dialect,address,schedule\n{rows}"));
@@ -32,12 +32,12 @@ async fn add_sensors(town: &Town) {
     town.server.sql(&SENSORS.map(of_sensor).concat()).expect("the readings are written");
 }
 
-async fn findings(town: &Town, state: &str, sort: &str) -> api::ListFindingsReply {
+pub(super) async fn findings(town: &Town, state: &str, sort: &str) -> api::ListFindingsReply {
     let request = api::ListFindingsRequest { state: state.to_owned(), sort: sort.to_owned(), ..Default::default() };
     town.heat().list_findings(request).await.expect("findings").into_inner()
 }
 
-fn meters(reply: &api::ListFindingsReply) -> String {
+pub(super) fn meters(reply: &api::ListFindingsReply) -> String {
     Vec::from_iter(reply.findings.iter().map(|it| format!("{} {}", it.meter, it.kind))).join(", ")
 }
 

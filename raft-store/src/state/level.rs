@@ -53,6 +53,8 @@ impl FeatureLevel {
     pub const LETTERHEADS: Self = Self::SPOOL_LOSSES;
     /// Runs that leave out issued days or carry a charge for a whole term, and homes with their own area for hot water.
     pub const FINAL_BILLS: Self = Self::SPOOL_LOSSES;
+    /// Classes of homes; tariffs with zones, rebates, prices per day or for hot water; costs per home or device.
+    pub const CLASSES: Self = Self::SPOOL_LOSSES;
     /// The highest level that this release reads.
     pub const NEWEST: Self = Self::SPOOL_LOSSES;
 

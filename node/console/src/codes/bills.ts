@@ -22,6 +22,13 @@ export const partName = named({
   "hot-water": ["Hot water", "热水", "Warmwasser"],
 });
 
+/** What a cost is shared by. */
+export const sharedByName = named({
+  "": ["By use and area", "按用量和面积", "Nach Verbrauch und Fläche"],
+  home: ["Per home", "按户", "Je Nutzeinheit"],
+  device: ["Per device", "按设备", "Je Gerät"],
+});
+
 /** Of a statement or of many rows, where the cluster counts checked ones as manual. */
 export const statusName = named(STATUSES);
 
@@ -31,7 +38,7 @@ export function rowStatusName({ status, remarks }: Pick<BillRow, "status" | "rem
   return said(remarks.some(({ code }) => code === "settled") ? ["checked", "已核定", "geprüft"] : ["manual", "人工", "manuell"]);
 }
 
-export const unitName = named(UNIT_NAMES);
+export const unitName = named({ ...UNIT_NAMES, homes: ["home(s)", "户", "Nutzeinh."], devices: ["device(s)", "台", "Ger."] });
 
 const UNITS: Readonly<Record<string, readonly string[]>> = { volume: ["m3", "L"], allocator_units: ["units"], open_time: ["h"] };
 

@@ -101,7 +101,7 @@ impl HeatAnalyser {
         }
         store.require_checkpoint(state.database.checkpoint.number).await?;
         self.alarms_seen = None;
-        Analysis::begin(store, state, &self.config.sanity, end, now).await?.run().await
+        Analysis::begin(store, state, &self.config.sanity, end, now).await?.run(&self.cluster).await
     }
 
     /// The day after the last one to analyse: today, once the readings of yesterday have come in.

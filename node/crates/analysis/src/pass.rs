@@ -11,6 +11,7 @@ use std::sync::Arc;
 
 use base::config::Sanity;
 use billing::{BUILDING, Days};
+use cluster::Cluster;
 use heat_store::{AnalysedDays, HeatStore, Requests};
 use jiff::ToSpan as _;
 use jiff::civil::Date;
@@ -73,30 +74,31 @@ impl<'a> Analysis<'a> {
         Ok(Self { store, state, sanity, zone, days, now, peer_samples: PeerSamples::default() })
     }
 
-    pub async fn run(mut self) -> Result<(), DatabaseError> {
+    pub async fn run(mut self, cluster: &Cluster) -> Result<(), DatabaseError> {
         // The rules would take a building of which only some meters are up to date for one that does not balance.
         for _ in 0..ROUNDS_MAX {
-            self.work_off(Step::AllMeters, 1).await?;
-            self.work_off(Step::Meter, PAGE_METERS).await?;
+            self.work_off(cluster, Step::AllMeters, 1).await?;
+            self.work_off(cluster, Step::Meter, PAGE_METERS).await?;
             for depth in (0..=BUILDING).rev() {
-                self.work_off(Step::Sums(depth), PAGE_SITES).await?;
+                self.work_off(cluster, Step::Sums(depth), PAGE_SITES).await?;
             }
             if !self.store.has_requests_before(Step::Findings).await? {
                 break;
             }
         }
-        self.work_off(Step::Findings, PAGE_COMMUNITIES).await?;
+        self.work_off(cluster, Step::Findings, PAGE_COMMUNITIES).await?;
         self.days.complete_to = Some(self.days.requested.to);
         self.store.set_analysed_days(&self.days).await
     }
 
     /// Each subject once, so that requests that keep coming do not hold up the later steps.
-    async fn work_off(&mut self, step: Step, at_once: usize) -> Result<(), DatabaseError> {
+    async fn work_off(&mut self, cluster: &Cluster, step: Step, at_once: usize) -> Result<(), DatabaseError> {
         let mut first = Some(0);
         while let Some(subject) = first {
             let requests = self.store.next_requests(step, subject, at_once).await?;
             let Some(last) = requests.subjects.keys().next_back() else { break };
             first = last.checked_add(1);
+            self.refresh_state(cluster);
             let next = match step {
                 Step::AllMeters => self.all_meters(&requests).await?,
                 Step::Meter => {
@@ -109,6 +111,15 @@ impl<'a> Analysis<'a> {
             self.store.finish_requests(&requests, next).await?;
         }
         Ok(())
+    }
+
+    /// Takes the cluster's present state: a request may be for a meter that was imported or enabled after the pass began. A new zone
+    /// is left to the next pass, which analyses all days again.
+    fn refresh_state(&mut self, cluster: &Cluster) {
+        let state = cluster.state().state;
+        if state.plant.calendar.zone == self.state.plant.calendar.zone {
+            self.state = state;
+        }
     }
 
     async fn all_meters(&mut self, requests: &Requests) -> Result<Vec<Request>, DatabaseError> {

@@ -1,8 +1,8 @@
 //! The table `household_entry`.
 
-use billing::{Facts, HouseholdEntry, Households, Place, PlaceKey};
+use billing::{CLASS, Classes, DWELLING, Facts, HouseholdEntry, Households, Place, PlaceKey};
 use mysql_async::Row;
-use sql::connection::{DatabaseError, OnDuplicate, Table, cell, day_value, only, optional_day};
+use sql::connection::{DatabaseError, OnDuplicate, Session, Table, cell, day_value, only, optional_day};
 use sql::row;
 
 use crate::cells::{key_list, without_last_column};
@@ -46,6 +46,24 @@ fn entry(row: &Row) -> Option<HouseholdEntry> {
     })
 }
 
+/// Returns the households that have had another class than dwelling. They have only their entries with a class.
+pub async fn classified_households(session: &mut Session) -> Result<Households, DatabaseError> {
+    let has_class = |entry: &str| format!("{entry}.facts LIKE '%\"{CLASS}\":%'");
+    let sql = format!(
+        "SELECT e.* FROM (SELECT DISTINCT place_key FROM household_entry c WHERE {} AND c.facts NOT LIKE '%\"{CLASS}\":\"{DWELLING}\"%') p \
+         STRAIGHT_JOIN household_entry e FORCE INDEX (by_place) ON e.place_key = p.place_key WHERE e.cancels OR {} ORDER BY e.entry_id",
+        has_class("c"),
+        has_class("e")
+    );
+    Ok(billing::households(session.select(&sql, Vec::new(), entry).await?))
+}
+
+/// Returns a number that changes with every entry of a household.
+pub async fn households_version(session: &mut Session) -> Result<u64, DatabaseError> {
+    let sql = "SELECT COALESCE(MAX(entry_id), 0) FROM household_entry";
+    Ok(session.select(sql, Vec::new(), only).await?.pop().unwrap_or(0))
+}
+
 impl BillingStore {
     pub async fn add_household_entries(
         &mut self,
@@ -54,7 +72,11 @@ impl BillingStore {
     ) -> Result<(), DatabaseError> {
         // The first floor area that is known also holds for the time before.
         let with_area = entries.iter().filter(|entry| entry.area.is_some() || entry.cancels);
-        self.request_analysis(with_area.map(|entry| Request::sums(&entry.place, None)).collect()).await?;
+        let of_areas = with_area.map(|entry| Request::sums(&entry.place, None));
+        // Findings depend on whether the heating is suspended.
+        let with_class = entries.iter().filter(|entry| entry.facts.contains_key(CLASS) || entry.cancels);
+        let of_classes = with_class.map(|entry| Request::findings(&entry.place));
+        self.request_analysis(of_areas.chain(of_classes).collect()).await?;
         for entries in entries.chunks(ENTRY_ROWS) {
             let now = self.keep_new(ENTRIES.name, "entered_at").await?;
             let row = |entry: &HouseholdEntry| {
@@ -92,6 +114,10 @@ impl BillingStore {
             key_list(keys)
         );
         Ok(billing::households(self.select_if_there(&sql, Vec::new(), entry).await?))
+    }
+
+    pub async fn classes(&mut self) -> Result<Classes, DatabaseError> {
+        Ok(Classes::of(&classified_households(&mut self.session).await?))
     }
 
     /// The newest issued run that has a statement for an account at `place`.

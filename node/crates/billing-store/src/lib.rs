@@ -59,7 +59,7 @@ pub use edits::{Change, EDIT_COLUMNS, ImportedReading, StoredEdit};
 pub use findings::MeterFault;
 pub use home_search::SoughtWord;
 pub use household_lists::{HOUSEHOLD_COLUMNS, HouseholdFilter};
-pub use households::place;
+pub use households::{classified_households, households_version, place};
 pub use messages::{MESSAGE_COLUMNS, Messages};
 pub use meters::MeterFacts;
 pub use outbox::{Attempt, MailingRow, Queued};

@@ -31,8 +31,12 @@ impl BillingStore {
     pub async fn tariffs(&mut self) -> Result<Tariffs, DatabaseError> {
         let sql = "SELECT message FROM tariff_entry WHERE NOT removes \
                    AND entry_id IN (SELECT MAX(entry_id) FROM tariff_entry GROUP BY name, from_day) ORDER BY entry_id";
-        Ok(Tariffs(
-            self.select_if_there(sql, Vec::new(), |row| Tariff::parse(&message_cell(row, "message")?).ok()).await?,
-        ))
+        let all =
+            self.select_if_there(sql, Vec::new(), |row| Tariff::parse(&message_cell(row, "message")?).ok()).await?;
+        let mut tariffs = Tariffs::new(all);
+        if tariffs.select_by_class() {
+            tariffs.classes = self.classes().await?.into();
+        }
+        Ok(tariffs)
     }
 }

@@ -16,15 +16,18 @@ use crate::item::Item;
 use crate::left_out::is_among;
 use crate::place::Place;
 use crate::price_list::Band;
-use crate::prices::{Portion, Pricing, by_time, shown_periods};
+use crate::prices::{Pricing, by_time, shown_periods};
 use crate::row::Row;
 use crate::slice::{Slice, Terms};
 use crate::statement::{AREA_UNIT, Balance, Charge, Correction, Money, Statement};
 use crate::tariffs::{Tariff, money};
 use crate::taxes::taxes;
 use crate::term_ledger::TermLedger;
-use crate::units::Counter;
+use crate::units::{Counter, Unit};
 use crate::usage::{by_place, usage};
+
+/// The most that the meter of a suspended home counts without a doubt: heat creeps in from the risers.
+const SUSPENDED_KWH_A_DAY: i32 = 1;
 
 /// Calculates the statements and the balances of one building from its `rows` and `households`. A place that nobody pays for has a
 /// statement only to show its problem.
@@ -35,7 +38,8 @@ pub fn statements(terms: Terms<'_>, rows: &[Row], households: &Households) -> (V
     let balances = balances(terms, &slices);
     for mut slice in slices.into_iter().filter(|slice| slice.is_charged() || !slice.problems.is_empty()) {
         if !slice.is_charged() {
-            (slice.tariff, slice.joules) = (None, BTreeMap::new());
+            slice.tariff = None;
+            slice.joules.clear();
         }
         by_account.entry((slice.place, slice.account)).or_default().push(slice);
     }
@@ -84,7 +88,8 @@ fn statement(terms: Terms<'_>, slices: &[Slice<'_>]) -> Option<Statement> {
     let currencies: BTreeSet<&str> =
         slices.iter().filter_map(|slice| Some(slice.tariff?.message.currency.as_str())).collect();
     problems.extend((currencies.len() > 1).then(|| coded!(remark::CurrenciesDiffer)));
-    let doubts = ledger.sparse_terms(&charges, first.household, first.account);
+    let mut doubts = ledger.sparse_terms(&charges, first.household, first.account);
+    doubts.extend(heat_while_suspended(slices));
     let kwh = |counter| slices.iter().map(|slice| slice.kwh(counter)).sum::<Decimal>().normalize();
     Some(Statement {
         key,
@@ -121,11 +126,21 @@ fn statement(terms: Terms<'_>, slices: &[Slice<'_>]) -> Option<Statement> {
 /// Returns why `slice` cannot be priced. A plant without any tariff bills consumption only.
 fn problem(terms: Terms<'_>, slice: &Slice<'_>) -> Option<Message> {
     let Some(tariff) = slice.tariff else {
-        let is_unpaid = !terms.tariffs.0.is_empty() && slice.joules.values().any(|joules| !joules.is_zero());
+        let is_unpaid = !terms.tariffs.all.is_empty() && slice.joules.values().any(|joules| !joules.is_zero());
         return is_unpaid.then(|| coded!(remark::NoTariff { from: slice.days.from, to: slice.days.to }));
     };
     let needs_area = tariff.has(Item::Area) || tariff.cap.is_some();
     (needs_area && slice.area.is_none()).then(|| coded!(remark::AreaUnknown { tariff: tariff.name() }))
+}
+
+/// Returns a doubt if the home's own meters counted heat while its heating was suspended.
+fn heat_while_suspended(slices: &[Slice<'_>]) -> Option<Message> {
+    let suspended = || slices.iter().filter(|slice| slice.is_suspended());
+    let rows = suspended().flat_map(|slice| slice.rows_of(Counter::Energy));
+    let kwh = Unit::KWH.amount(rows.filter_map(|row| row.used).sum::<i64>()).round();
+    let days: i32 = suspended().map(|slice| slice.days.count()).sum();
+    let home = slices.first()?.place.path();
+    (kwh > (days * SUSPENDED_KWH_A_DAY).into()).then(|| coded!(remark::HeatWhileSuspended { home, kwh, days }))
 }
 
 fn sum(charges: &[Charge]) -> Decimal {
@@ -146,8 +161,7 @@ fn charges_under_one_tariff(
         return slices.iter().flat_map(|slice| slice.charges.clone()).collect();
     }
     let power = terms.power.iter().find(|(place, _)| place == first.place).map(|(_, power)| power);
-    let portions =
-        Vec::from_iter(slices.iter().map(|it| Portion { days: it.days, area: it.area, counted: &it.joules }));
+    let portions = Vec::from_iter(slices.iter().map(Slice::portion));
     let mut charges = Pricing { tariff, household: first.household, power }.lines(&portions, problems);
     charges.extend(billing.ledger.lines(tariff, slices, billing.slices, earlier, problems));
     charges.extend(reduction_to_cap(tariff, slices, sum(&charges), billing.issued));

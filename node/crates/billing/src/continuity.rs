@@ -20,7 +20,8 @@ use crate::place::Place;
 use crate::row::Row;
 use crate::run::Run;
 use crate::statement::{Charge, Money, Statement};
-use crate::tariffs::{Tariffs, TaxRate, money};
+use crate::tariff_choice::Tariffs;
+use crate::tariffs::{TaxRate, money};
 use crate::taxes::taxes;
 use crate::term_charges::Sums;
 use crate::term_ledger::TermLedger;
@@ -274,7 +275,7 @@ impl Pair<'_> {
 /// Whether a cap has `charge` in its sum, or may have the later lines of its term.
 fn is_capped(tariffs: &Tariffs, place: &Place, charge: &Charge) -> bool {
     let has_cap = |day: Date| tariffs.on(place, day).is_some_and(|tariff| tariff.cap.is_some());
-    let mut later_days = tariffs.dates().filter(|day| charge.term.is_some() && charge.days.from < *day);
+    let mut later_days = tariffs.dates(place).filter(|day| charge.term.is_some() && charge.days.from < *day);
     has_cap(charge.days.from) || later_days.any(has_cap)
 }
 
@@ -322,6 +323,13 @@ impl Statement {
         }
         self.taxes = taxes(tariffs, &self.place, &self.charges, &currency);
         self.amount = Some(Money::new(self.charges.iter().map(|charge| charge.amount).sum(), &currency));
+    }
+
+    /// Returns it without the charges of its own days.
+    #[must_use]
+    pub fn with_only_carried_lines(&self) -> Self {
+        let charges = self.charges.iter().filter(|charge| charge.item.is_difference()).cloned().collect();
+        Self { charges, ..self.clone() }
     }
 
     /// The first day of each charge that amends an issued one.
@@ -401,9 +409,9 @@ pub fn unbilled_days(tariffs: &Tariffs, period: Days, statement: &Statement, oth
         Days::new(period.to, other.period.from).ok().filter(|_| is_continued)?
     };
     let is_priced = gap
-        .split(tariffs.dates(), |day| tariffs.on(&statement.place, day).is_some())
+        .split(tariffs.dates(&statement.place), |day| tariffs.on(&statement.place, day).is_some())
         .iter()
         .any(|(_, is_priced)| *is_priced);
-    let is_owed = is_priced || tariffs.0.is_empty();
+    let is_owed = is_priced || tariffs.all.is_empty();
     is_owed.then(|| coded!(remark::DaysUnbilled { from: gap.from, to: gap.to, run: other.run }))
 }

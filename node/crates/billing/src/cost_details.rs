@@ -1,4 +1,4 @@
-//! What an invoice states beside its amount: the quantity of fuel, its CO2, and the labour and taxes that the amount includes.
+//! What a cost has beside its amount: the quantity of fuel, its CO2, the labour and taxes that the amount includes, and its own key.
 
 use protocol::api::admin as api;
 use protocol::coded;
@@ -18,8 +18,27 @@ const UNITS: [(&str, Option<i64>); 6] =
     [("l", None), ("kg", None), ("t", None), ("m3", None), ("kWh", Some(1)), ("MWh", Some(1_000))];
 const STORED_UNITS: [&str; 3] = ["l", "kg", "t"];
 
+/// What a cost is shared by in equal parts, where it does not go by use and area.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum SharedBy {
+    Home,
+    Device,
+}
+
+impl SharedBy {
+    pub const ALL: [Self; 2] = [Self::Home, Self::Device];
+
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Home => "home",
+            Self::Device => "device",
+        }
+    }
+}
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct CostDetails {
+    pub shared_by: Option<SharedBy>,
     pub(crate) quantity: Option<Decimal>,
     /// The unit of the quantity; empty without one.
     pub(crate) unit: &'static str,
@@ -51,7 +70,10 @@ impl CostDetails {
         };
         let kwh_per_unit = |text: &str| input::decimal("kwh_per_unit", text, KWH_PER_UNIT_MAX, KWH_PER_UNIT_DECIMALS);
         let unit = given.unit.trim().replace('³', "3");
+        let keys = SharedBy::ALL.map(|key| (key.name(), key));
+        let shared_by = Some(given.shared_by.trim()).filter(|key| !key.is_empty());
         let details = Self {
+            shared_by: shared_by.map(|key| input::choice("shared_by", key, &keys)).transpose()?,
             quantity: quantity("quantity", &given.quantity)?,
             unit: if unit.is_empty() {
                 ""
@@ -110,6 +132,7 @@ impl CostDetails {
     pub fn message(&self) -> api::Cost {
         let text = |number: Option<Decimal>| number.map(|number| number.to_string()).unwrap_or_default();
         api::Cost {
+            shared_by: self.shared_by.map_or("", SharedBy::name).to_owned(),
             quantity: text(self.quantity),
             unit: self.unit.to_owned(),
             kwh_per_unit: text(self.kwh_per_unit),

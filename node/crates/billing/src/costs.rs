@@ -56,7 +56,9 @@ const KIND_WORDS: [(CostKind, &[&str]); 4] = [
         "maintenance", "repair", "service", "cleaning", "chimney", "inspection", "insurance", "wartung", "reparatur", "reinigung",
         "schornstein", "kamin", "prüfung", "messung", "versicherung", "维护", "维修", "保养", "清洗",
     ]),
-    (CostKind::Metering, &["meter", "billing", "allocator", "zähler", "messdienst", "abrechnung", "ablesung", "miete", "计量", "抄表"]),
+    (CostKind::Metering, &[
+        "meter", "billing", "allocator", "zähler", "messdienst", "abrechnung", "ablesung", "miete", "erfassung", "eichung", "计量", "抄表",
+    ]),
     (CostKind::Electricity, &["electric", "power", "strom", "电"]),
     (CostKind::Fuel, &["fuel", "pellet", "district heat", "brennstoff", "erdgas", "heizöl", "flüssiggas", "fernwärme", "燃", "煤", "天然气"]),
 ];
@@ -132,6 +134,11 @@ impl Cost {
         } else {
             kind
         };
+        let is_energy =
+            matches!(kind, CostKind::Fuel | CostKind::Stock) || details.quantity.or(details.co2_kg).is_some();
+        if details.shared_by.is_some() && is_energy {
+            return Err(coded!(error::FuelSharedEqually { name }));
+        }
         let from = input::day("from", &given.from)?;
         let is_of_one_day = kind == CostKind::Stock || given.to.is_empty() && details.is_storable();
         Ok(Self {

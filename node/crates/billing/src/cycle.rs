@@ -1,4 +1,4 @@
-//! The months, years or terms that a price is for.
+//! The days, months, years or terms that a price is for.
 
 use jiff::ToSpan as _;
 use jiff::civil::Date;
@@ -15,16 +15,21 @@ pub(crate) enum Per {
     Month,
     Year,
     Term,
+    Day,
 }
 
 impl Per {
-    pub const NAMED: [(&str, Self); 3] = [("month", Self::Month), ("year", Self::Year), ("term", Self::Term)];
+    pub const NAMED: [(&str, Self); 4] =
+        [("month", Self::Month), ("year", Self::Year), ("term", Self::Term), ("day", Self::Day)];
+    /// The names of those that a cap, or a charge for a whole term, can have.
+    pub const OF_TERMS: &str = "month, year, term";
 
     pub const fn name(self) -> &'static str {
         match self {
             Self::Month => "month",
             Self::Year => "year",
             Self::Term => "term",
+            Self::Day => "day",
         }
     }
 }
@@ -87,6 +92,7 @@ impl Cycle {
                 Days { from, to: from.saturating_add(1.year()) }
             }
             Per::Term => self.term,
+            Per::Day => Days { from: day, to: day.saturating_add(1.day()) },
         }
     }
 
@@ -95,6 +101,9 @@ impl Cycle {
         if self.per == Per::Year && self.in_twelfths {
             let months = Self::new(Per::Month, self.term).periods(days);
             return Periods { denominator: months.denominator * MONTHS, ..months };
+        }
+        if self.per == Per::Day {
+            return Periods { numerator: days.count().into(), denominator: 1 };
         }
         if self.per == Per::Term {
             return Periods::NONE.plus(days.count(), self.term.count());

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, HashMap};
 use protocol::coded;
 use protocol::codes::Message;
 
+use crate::classes::{CLASS, checked_class};
 use crate::input;
 
 pub type Facts = BTreeMap<String, String>;
@@ -53,9 +54,11 @@ enum Form {
     Number(u64),
     Choice(&'static [&'static str]),
     Text,
+    Class,
 }
 
-const OF_HOMES: [(&str, Form); 3] = [
+const OF_HOMES: [(&str, Form); 4] = [
+    (CLASS, Form::Class),
     (HOT_WATER_AREA, Form::Number(10_000_000)),
     (CAPACITY, Form::Number(10_000_000)),
     (FLOW_CAPACITY, Form::Number(100_000)),
@@ -101,6 +104,7 @@ fn checked(name: &str, value: &str, known: &[(&str, Form)]) -> Result<String, Me
         Form::Choice(choices) => {
             input::choice(name, value, &Vec::from_iter(choices.iter().map(|it| (*it, *it)))).map(str::to_owned)
         }
+        Form::Class => checked_class(value),
         Form::Text => input::lines(name, value, TEXT_LINES_MAX, TEXT_CHARACTERS_MAX),
     }
 }

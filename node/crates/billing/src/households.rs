@@ -8,6 +8,7 @@ use protocol::coded;
 use protocol::codes::Message;
 use rust_decimal::Decimal;
 
+use crate::classes::CLASS;
 use crate::days::Days;
 use crate::facts::{CLIMATE_FACTOR, Facts, checked_facts};
 use crate::input;
@@ -48,6 +49,10 @@ impl HouseholdEntry {
         };
         if !entry.cancels && !entry.is_of_tenancy() && entry.facts.is_empty() {
             return Err(coded!(error::BillingFieldMissing { field: "account, name or area" }));
+        }
+        // The class of a building would seem to be that of its homes.
+        if !entry.place.is_home() && entry.account.is_none() && entry.facts.contains_key(CLASS) {
+            return Err(coded!(error::ClassOfBuilding { path: entry.place.path() }));
         }
         if entry.from.is_none() && entry.facts.contains_key(CLIMATE_FACTOR) {
             return Err(coded!(error::BillingFieldMissing { field: "from" }));

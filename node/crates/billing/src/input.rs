@@ -27,6 +27,12 @@ pub fn decimal(field: &str, text: &str, most: u64, decimals: u32) -> Result<Deci
     number.ok_or_else(|| coded!(error::DecimalWrong { field, text, most, decimals }))
 }
 
+/// Parses a number that may be negative, and is at most `most` without its sign.
+pub(crate) fn signed_decimal(field: &str, text: &str, most: u64, decimals: u32) -> Result<Decimal, Message> {
+    let (sign, digits) = text.strip_prefix('-').map_or((1, text), |digits| (-1, digits));
+    Ok(decimal(field, digits, most, decimals)? * Decimal::from(sign))
+}
+
 /// Checks a short text, and returns it without the spaces around it.
 pub fn text(field: &str, text: &str) -> Result<String, Message> {
     let text = text.trim();
@@ -56,8 +62,7 @@ pub(crate) fn language(text: &str) -> Result<String, Message> {
 
 /// Parses an amount that may be negative, with at most `decimals`.
 pub(crate) fn signed(text: &str, decimals: u32) -> Result<Decimal, Message> {
-    let (sign, digits) = text.strip_prefix('-').map_or((1, text), |digits| (-1, digits));
-    Ok(decimal("amount", digits, AMOUNT_MAX, decimals)? * Decimal::from(sign))
+    signed_decimal("amount", text, AMOUNT_MAX, decimals)
 }
 
 /// Checks the code of a currency, and returns it in capitals.

@@ -18,4 +18,8 @@ pub enum Item {
     Capacity,
     Temperature,
     BonusDifference,
+    HotWater,
+    HotWaterDifference,
+    PerHome,
+    PerDevice,
 }

@@ -25,6 +25,21 @@ pub(crate) struct Portion<'a> {
     pub area: Option<Decimal>,
     /// What was counted, by register: J or mL.
     pub counted: &'a BTreeMap<Counter, Decimal>,
+    /// Its hot tap water, mL.
+    pub hot_water: Option<Decimal>,
+}
+
+impl Portion<'_> {
+    /// Returns what was counted for `charge`; `None` without such a meter.
+    pub fn counted_for(&self, charge: &ListedCharge) -> Option<Decimal> {
+        let counter = match charge.basis {
+            Basis::HotWater => return self.hot_water,
+            Basis::Cooling(_) => Counter::CoolingEnergy,
+            Basis::Water => Counter::Volume,
+            _ => Counter::Energy,
+        };
+        self.counted.get(&counter).copied()
+    }
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -39,15 +54,6 @@ pub(crate) fn shown_periods(cycle: Cycle, periods: Decimal) -> Option<(Decimal, 
 }
 
 impl ListedCharge {
-    /// The register that it charges for.
-    pub(crate) const fn counter(&self) -> Counter {
-        match self.basis {
-            Basis::Cooling(_) => Counter::CoolingEnergy,
-            Basis::Water => Counter::Volume,
-            _ => Counter::Energy,
-        }
-    }
-
     /// Returns its line for `days`, without a quantity or an amount.
     pub(crate) fn line(&self, tariff: &Tariff, days: Days) -> Charge {
         let unit = match self.basis {
@@ -66,10 +72,11 @@ pub(crate) fn by_time(line: Charge, cycle: Cycle, band: Band, quantity: Decimal,
     Charge {
         quantity,
         price: band.price,
-        band_amount: Some(band.amount).filter(|amount| !amount.is_zero()),
+        band_amount: Some(band.offset()).filter(|amount| !amount.is_zero()),
+        zone_from: Some(band.from).filter(|from| !from.is_zero()),
         periods: shown_periods(cycle, periods.times(Decimal::ONE)),
         fraction: periods.fraction(),
-        amount: money(periods.times(band.amount + quantity * band.price), currency),
+        amount: money(periods.times(band.offset() + quantity * band.price), currency),
         ..line
     }
 }
@@ -104,7 +111,7 @@ impl Pricing<'_> {
     }
 
     fn metered(self, charge: &ListedCharge, portions: &[Portion<'_>]) -> Vec<Charge> {
-        let counted = |portion: &Portion<'_>| Some((portion.days, *portion.counted.get(&charge.counter())?));
+        let counted = |portion: &Portion<'_>| Some((portion.days, portion.counted_for(charge)?));
         let parts = portions.iter().filter(|portion| charge.applies_on(portion.days.from)).filter_map(counted);
         let add = |sum: &mut Decimal, more: &Decimal| {
             *sum += more;

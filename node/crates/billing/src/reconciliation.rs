@@ -145,7 +145,7 @@ fn twice(slice: &Slice<'_>, all: &[Slice<'_>]) -> Option<Message> {
 
 /// Returns a problem if nobody pays for the meters of `slice`. A plant without any tariff has no payers.
 fn unpaid(terms: Terms<'_>, slice: &Slice<'_>, all: &[Slice<'_>]) -> Option<Message> {
-    if slice.is_entered || terms.tariffs.0.is_empty() || slice.joules.values().all(Decimal::is_zero) {
+    if slice.is_entered || terms.tariffs.all.is_empty() || slice.joules.values().all(Decimal::is_zero) {
         return None;
     }
     let meters = names(slice.rows.iter().copied());

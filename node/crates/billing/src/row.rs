@@ -87,6 +87,11 @@ impl Row {
         !is_near && (is_used_plausible || !is_expected(amount))
     }
 
+    /// Whether it is the volume of a meter for hot water.
+    pub fn is_hot_water(&self) -> bool {
+        self.counter == Counter::Volume && Device::of(&self.labels) == Some(Device::HotWater)
+    }
+
     /// What it measures, if it is a heat meter between the main meter and the homes.
     pub(crate) fn branch(&self) -> Option<Device> {
         Device::branch(&self.labels).filter(|_| self.counter == Counter::Energy)

@@ -17,9 +17,11 @@ use crate::households::Household;
 use crate::item::Item;
 use crate::left_out::LeftOut;
 use crate::place::Place;
+use crate::prices::Portion;
 use crate::row::Row;
 use crate::statement::{Balance, Charge, Share, Statement};
-use crate::tariffs::{Tariff, Tariffs};
+use crate::tariff_choice::Tariffs;
+use crate::tariffs::Tariff;
 use crate::units::{Counter, Unit};
 
 /// The registers that are charged.
@@ -88,7 +90,9 @@ pub(crate) struct Slice<'a> {
     pub rows: Vec<&'a Row>,
     /// What it is billed for, by register; only those that it has.
     pub joules: BTreeMap<Counter, Decimal>,
-    /// The part of that heat which is for hot water, where the building's costs are shared.
+    /// The mL of its hot-water meters, where its tariff has a price for them.
+    pub hot_water: Option<Decimal>,
+    /// The part of its heat which is for hot water, where the building's costs are shared.
     pub hot_water_kwh: Option<Decimal>,
     /// Its share of the fuel, in place of that heat, where a boiler has no main meter.
     pub fuel_kwh: Option<Decimal>,
@@ -118,6 +122,16 @@ impl<'a> Slice<'a> {
         } else {
             !self.account.is_empty() && !self.is_shared
         }
+    }
+
+    /// Whether its heating is shut off by agreement.
+    pub fn is_suspended(&self) -> bool {
+        self.household.is_some_and(|household| household.is_suspended(self.days.from))
+    }
+
+    /// Returns what a tariff prices of it.
+    pub const fn portion(&self) -> Portion<'_> {
+        Portion { days: self.days, area: self.area, counted: &self.joules, hot_water: self.hot_water }
     }
 
     /// What it is billed for, to the Wh.

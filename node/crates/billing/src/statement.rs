@@ -96,6 +96,7 @@ pub struct Charge {
     pub remarks: Vec<Message>,
     pub name: String,
     pub band_amount: Option<Decimal>,
+    pub zone_from: Option<Decimal>,
     pub fraction: String,
     pub is_by_degree_days: bool,
     pub peak_days: Vec<api::PeakDay>,
@@ -148,6 +149,7 @@ impl Charge {
             remarks: Vec::new(),
             name: String::new(),
             band_amount: None,
+            zone_from: None,
             fraction: String::new(),
             is_by_degree_days: false,
             peak_days: Vec::new(),
@@ -171,7 +173,7 @@ impl Share {
 }
 
 impl Item {
-    pub const ALL: [Self; 16] = [
+    pub const ALL: [Self; 20] = [
         Self::Fixed,
         Self::Area,
         Self::Heat,
@@ -188,6 +190,10 @@ impl Item {
         Self::Capacity,
         Self::Temperature,
         Self::BonusDifference,
+        Self::HotWater,
+        Self::HotWaterDifference,
+        Self::PerHome,
+        Self::PerDevice,
     ];
 
     pub const fn name(self) -> &'static str {
@@ -208,6 +214,10 @@ impl Item {
             Self::Capacity => "capacity",
             Self::Temperature => "temperature",
             Self::BonusDifference => "bonus-difference",
+            Self::HotWater => "hot-water",
+            Self::HotWaterDifference => "hot-water-difference",
+            Self::PerHome => "per-home",
+            Self::PerDevice => "per-device",
         }
     }
 
@@ -217,6 +227,7 @@ impl Item {
             Self::Heat => Some(Self::HeatDifference),
             Self::Cooling => Some(Self::CoolingDifference),
             Self::Water => Some(Self::WaterDifference),
+            Self::HotWater => Some(Self::HotWaterDifference),
             Self::Temperature => Some(Self::BonusDifference),
             _ => None,
         }
@@ -232,7 +243,14 @@ impl Item {
     }
 
     pub(crate) const fn is_difference(self) -> bool {
-        matches!(self, Self::HeatDifference | Self::CoolingDifference | Self::WaterDifference | Self::BonusDifference)
+        matches!(
+            self,
+            Self::HeatDifference
+                | Self::CoolingDifference
+                | Self::WaterDifference
+                | Self::HotWaterDifference
+                | Self::BonusDifference
+        )
     }
 
     /// Returns the item that it amends, or else itself.

@@ -9,14 +9,15 @@ use protocol::codes::Message;
 use crate::input;
 use crate::item::Item;
 use crate::price_list::ListedCharge;
-use crate::tariffs::{Tariff, Tariffs};
+use crate::tariff_choice::Tariffs;
+use crate::tariffs::Tariff;
 
 impl Tariffs {
     /// The one that `new` replaces or follows: by its name, or else by its selector.
     pub fn followed_by(&self, new: &api::Tariff) -> Option<&api::Tariff> {
         let from = input::day("from", &new.from).ok()?;
         let last = |fits: &dyn Fn(&api::Tariff) -> bool| {
-            self.0.iter().filter(|it| it.days.from <= from && fits(&it.message)).max_by_key(|it| it.days.from)
+            self.all.iter().filter(|it| it.days.from <= from && fits(&it.message)).max_by_key(|it| it.days.from)
         };
         last(&|it| it.name == new.name.trim()).or_else(|| last(&|it| it.selector == new.selector)).map(|it| &it.message)
     }

@@ -1,4 +1,4 @@
-//! Dated prices, and which of them apply to a place.
+//! A tariff: the prices of some days and some homes.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -7,14 +7,12 @@ use jiff::civil::Date;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
-use protocol::labels::Selector;
 use rust_decimal::Decimal;
 
+use crate::classes::HomeSelector;
 use crate::cycle::{Cycle, Per};
 use crate::days::Days;
-use crate::households::Household;
 use crate::item::Item;
-use crate::place::{BUILDING, Place, UNIT};
 use crate::price_list::{Basis, ListedCharge, PRICE_DECIMALS, PRICE_MAX, named_charges, with_charge_prices};
 use crate::rules::{Preset, Rules};
 use crate::units::{Counter, Unit, rounded};
@@ -49,7 +47,7 @@ pub struct Tariff {
     /// The tariff as it is stored and shown.
     pub message: api::Tariff,
     pub days: Days,
-    pub selector: Selector,
+    pub selector: HomeSelector,
     /// The cycle of its plain prices and its cap.
     pub(crate) cycle: Cycle,
     /// Its plain prices, and then those of its price list.
@@ -79,11 +77,14 @@ impl Tariff {
         }
         let to = input::optional_day("to", &given.to)?;
         let days = Days::new(input::day("from", &given.from)?, to.unwrap_or(Date::MAX))?;
-        let selector = Place::selector(&given.selector)?;
+        let selector = HomeSelector::parse(&given.selector)?;
         let currency = input::currency(&given.currency)?;
         let per = input::choice("per", &given.per, &Per::NAMED)?;
         if per == Per::Term && to.is_none() {
             return Err(coded!(error::TariffTermOpen));
+        }
+        if per == Per::Day && !given.cap.is_empty() {
+            return Err(coded!(error::BillingValueWrong { field: "per", text: per.name(), choices: Per::OF_TERMS }));
         }
         let price = |field, text: &str| {
             (!text.is_empty()).then(|| input::decimal(field, text, PRICE_MAX, PRICE_DECIMALS)).transpose()
@@ -130,15 +131,20 @@ impl Tariff {
             cycle,
             unit,
         };
+        if tariff.selector.class.is_some() && (tariff.shares_costs() || tariff.allocation != Allocation::None) {
+            return Err(coded!(error::ClassNotShared));
+        }
         tariff.charges.iter().try_for_each(|charge| tariff.check_charge(charge))?;
         Ok(tariff)
     }
 
     /// Whether `charge` goes with the rest of the tariff.
     fn check_charge(&self, charge: &ListedCharge) -> Result<(), Message> {
+        let is_for_hot_water = charge.basis == Basis::HotWater;
         let needs_own_meter = charge.is_by_term() || charge.basis == Basis::Water || charge.peak_rule().is_some();
         let is_shared = self.shares_costs() || self.allocation != Allocation::None;
-        if is_shared && needs_own_meter || self.shares_costs() && charge.item() == Item::Cooling {
+        let has_no_pool = is_for_hot_water || charge.item() == Item::Cooling;
+        if is_shared && needs_own_meter && !is_for_hot_water || self.shares_costs() && has_no_pool {
             return Err(coded!(error::ChargeNotShared { charge: charge.name }));
         }
         let Some(rule) = charge.temperature_rule() else { return Ok(()) };
@@ -175,6 +181,21 @@ impl Tariff {
     /// Whether it charges by the volume of heat meters.
     pub fn needs_water(&self) -> bool {
         self.has(Item::Water) || self.has(Item::Temperature)
+    }
+
+    /// Whether it charges by the volume of hot-water meters.
+    pub fn charges_hot_water(&self) -> bool {
+        self.has(Item::HotWater)
+    }
+
+    /// Whether a node of feature level 7 could not read it.
+    pub fn needs_level_8(&self) -> bool {
+        let is_new = |charge: &ListedCharge| {
+            let is_rebate = charge.bands.iter().any(|band| band.price.min(band.amount) < Decimal::ZERO);
+            charge.basis == Basis::HotWater || charge.cycle.per == Per::Day || is_rebate
+        };
+        let has_zones = self.message.price_list.contains("zones");
+        self.selector.class.is_some() || self.cycle.per == Per::Day || has_zones || self.charges.iter().any(is_new)
     }
 
     /// Whether a node of feature level 6 would misread it.
@@ -254,101 +275,4 @@ pub fn money(amount: Decimal, currency: &str) -> Decimal {
 /// Parses an amount as a person has typed it.
 pub(crate) fn parse_money(text: &str, currency: &str) -> Result<Decimal, Message> {
     Ok(money(input::signed(text, money(Decimal::ZERO, currency).scale())?, currency))
-}
-
-/// The tariffs, in the order in which they were set.
-#[derive(Debug, Clone, PartialEq, Default)]
-pub struct Tariffs(pub Vec<Tariff>);
-
-impl Tariffs {
-    fn position(&self, place: &Place, day: Date) -> Option<usize> {
-        let fitting = self
-            .0
-            .iter()
-            .enumerate()
-            .filter(|(_, tariff)| tariff.days.contains(day) && place.is_selected_by(&tariff.selector));
-        fitting
-            .max_by_key(|(_, tariff)| (tariff.selector.terms().count(), tariff.days.from))
-            .map(|(position, _)| position)
-    }
-
-    pub fn on(&self, place: &Place, day: Date) -> Option<&Tariff> {
-        self.0.get(self.position(place, day)?)
-    }
-
-    /// Whether the costs of the building at `place` are shared on `day`.
-    pub fn share_costs(&self, place: &Place, day: Date) -> bool {
-        self.on(place, day).is_some_and(Tariff::shares_costs)
-    }
-
-    /// How much heating `days` stand for, by the rules that `place` has on `day`.
-    pub fn season(&self, place: &Place, day: Date, days: Days) -> Decimal {
-        let rules = self.on(place, day).and_then(|tariff| tariff.rules.as_ref());
-        rules.map_or(days.count().into(), |rules| rules.season(days))
-    }
-
-    /// What so many joules cost at a place on a day, with the currency. `None` where heat has no price.
-    pub fn heat_cost(&self, place: &Place, day: Date, joules: i64) -> Option<(Decimal, &str)> {
-        let tariff = self.on(place, day)?;
-        let currency = &tariff.message.currency;
-        Some((money(tariff.heat_charge(&[], day, joules.into())?, currency), currency))
-    }
-
-    /// Whether a cap, or a charge for a whole term, makes the charges of `period` depend on those of a run for `other`.
-    pub fn share_a_term(&self, period: Days, other: Days) -> bool {
-        let joins = |tariff: &Tariff| {
-            let Some(own) = tariff.days.shared_with(period) else { return false };
-            let last_day = own.to.saturating_sub(1.day());
-            let terms = |charge: &ListedCharge| charge.cycle.around(own.from).spanning(charge.cycle.around(last_day));
-            let mut by_term = tariff.charges.iter().filter(|charge| charge.is_by_term());
-            tariff.cap.is_some() && tariff.term_of(own.from).meets(other)
-                || by_term.any(|charge| terms(charge).meets(other))
-        };
-        self.0.iter().any(joins)
-    }
-
-    /// Whether some tariff has a charge for a whole term in `period`.
-    pub fn have_term_charges(&self, period: Days) -> bool {
-        self.0.iter().any(|tariff| tariff.days.meets(period) && tariff.charges.iter().any(ListedCharge::is_by_term))
-    }
-
-    /// Returns the tariffs in force at the beginning of `period`, as if they had been in force in `earlier` too.
-    pub fn reaching_back(&self, period: Days, earlier: Days) -> Self {
-        let in_force = self.0.iter().filter(|tariff| tariff.days.contains(period.from));
-        Self(in_force.map(|tariff| Tariff { days: earlier, ..tariff.clone() }).collect())
-    }
-
-    /// The days on which the tariff of a place, or its season, may change.
-    pub(crate) fn cuts(&self, period: Days) -> impl Iterator<Item = Date> {
-        let has_seasons = self.0.iter().flat_map(|tariff| &tariff.charges).any(ListedCharge::has_seasons);
-        self.dates().chain(has_seasons.then(|| period.month_starts()).into_iter().flatten())
-    }
-
-    pub(crate) fn dates(&self) -> impl Iterator<Item = Date> {
-        self.0.iter().flat_map(|tariff| [tariff.days.from, tariff.days.to])
-    }
-
-    /// Returns `period`, cut where something changes that the charges of a place depend on: its account, its area, its tariff and season,
-    /// or the one by which its building's meter is shared. Consumption is calculated for each of these parts.
-    pub fn slices(&self, period: Days, place: &Place, household: Option<&Household>) -> Vec<Days> {
-        let dates = || {
-            self.cuts(period)
-                .chain(household.into_iter().flat_map(Household::dates))
-                .filter(|day| period.from < *day && *day < period.to)
-        };
-        if dates().next().is_none() {
-            return vec![period];
-        }
-        let places = [place.clone(), place.top(UNIT), place.top(BUILDING)];
-        let terms = |day| {
-            let tenancy =
-                household.map(|household| (household.on(day).map(|tenancy| &tenancy.account), household.area_on(day)));
-            let positions @ [own, _, of_building] = places.each_ref().map(|place| self.position(place, day));
-            // A building's new price changes no share, and a cut would turn a year's reading into two estimates.
-            let shared = own.filter(|_| own == of_building && place.is_home()).and_then(|own| self.0.get(own));
-            let seasons = positions.map(|position| Some((position?, self.0.get(position?)?.season(day))));
-            (tenancy, shared.and_then(|tariff| tariff.rules.as_ref()).ok_or(seasons))
-        };
-        period.split(dates(), terms).into_iter().map(|(days, _)| days).collect()
-    }
 }

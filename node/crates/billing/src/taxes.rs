@@ -7,11 +7,12 @@ use crate::days::Days;
 use crate::item::Item;
 use crate::place::Place;
 use crate::statement::{Charge, Tax};
-use crate::tariffs::{Tariffs, TaxRate, money};
+use crate::tariff_choice::Tariffs;
+use crate::tariffs::{TaxRate, money};
 
 /// Returns the tax for each rate, rounded once.
 pub(crate) fn taxes(tariffs: &Tariffs, place: &Place, charges: &[Charge], currency: &str) -> Vec<Tax> {
-    if tariffs.0.iter().all(|tariff| tariff.tax.is_none()) {
+    if tariffs.all.iter().all(|tariff| tariff.tax.is_none()) {
         return Vec::new();
     }
     let mut sums: Vec<(TaxRate, Days, Decimal)> = Vec::new();
@@ -34,7 +35,7 @@ pub(crate) fn taxes(tariffs: &Tariffs, place: &Place, charges: &[Charge], curren
 /// Divides `charge` among the tax rates of its days. Only a share of a building's costs can have several rates. It is divided as it is
 /// between two users.
 fn by_rate(tariffs: &Tariffs, place: &Place, charge: &Charge, currency: &str) -> Vec<(TaxRate, Days, Decimal)> {
-    let parts = charge.days.split(tariffs.dates(), |day| tariffs.on(place, day)?.tax);
+    let parts = charge.days.split(tariffs.dates(place), |day| tariffs.on(place, day)?.tax);
     let rules = tariffs.on(place, charge.days.from).and_then(|tariff| tariff.rules.as_ref());
     let season = rules.filter(|_| matches!(charge.item, Item::HeatingUse | Item::HeatingArea));
     let weight = |(days, _): &(Days, _)| season.map_or(days.count().into(), |rules| rules.season(*days));

@@ -14,7 +14,8 @@ use crate::place::Place;
 use crate::price_list::{Basis, ListedCharge, Measure, TemperatureRule};
 use crate::slice::Slice;
 use crate::statement::Charge;
-use crate::tariffs::{Tariff, Tariffs, money};
+use crate::tariff_choice::Tariffs;
+use crate::tariffs::{Tariff, money};
 use crate::temperatures::{Temperatures, WeightedSum};
 use crate::units::{Counter, Unit, rounded};
 
@@ -38,7 +39,7 @@ pub(crate) struct Sums {
 impl Sums {
     pub fn of(charge: &ListedCharge, tariff: &Tariff, slice: &Slice<'_>) -> Self {
         let counted = |counter: Counter| slice.joules.get(&counter).copied().unwrap_or_default();
-        let quantity = counted(charge.counter());
+        let quantity = slice.portion().counted_for(charge).unwrap_or_default();
         let Some(rule) = charge.temperature_rule() else { return Self { quantity, ..Self::default() } };
         let temperatures = slice.rows_of(Counter::Volume).filter_map(|row| row.temperatures);
         Self {
@@ -113,6 +114,7 @@ pub(crate) struct Due {
     pub amount: Decimal,
     pub price: Decimal,
     pub band_amount: Option<Decimal>,
+    pub zone_from: Option<Decimal>,
     /// The message, with the figures of a temperature and the parts.
     pub message: api::TermCharge,
 }
@@ -153,11 +155,12 @@ impl PricedDays<'_> {
                 .ok_or_else(|| coded!(remark::ReferenceMissing { charge: charge.name, month }));
         }
         let band = charge.band(self.unit().amount(term.quantity));
-        let of_band = rounded(band.amount * share, EXACT_DECIMALS).normalize();
+        let of_band = rounded(band.offset() * share, EXACT_DECIMALS).normalize();
         Ok(Due {
             amount: of_band + self.unit().amount(sums.quantity) * band.price,
             price: band.price,
             band_amount: Some(of_band).filter(|amount| !amount.is_zero()),
+            zone_from: Some(band.from).filter(|from| !from.is_zero() && share == Decimal::ONE),
             ..Due::default()
         })
     }

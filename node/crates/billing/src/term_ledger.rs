@@ -15,7 +15,8 @@ use crate::place::Place;
 use crate::price_list::ListedCharge;
 use crate::slice::Slice;
 use crate::statement::Charge;
-use crate::tariffs::{Tariff, Tariffs, money};
+use crate::tariff_choice::Tariffs;
+use crate::tariffs::{Tariff, money};
 use crate::temperatures::{COVERAGE_MIN_PERCENT, NeededMeans};
 use crate::term_charges::{PricedDays, Sums, due};
 use crate::units::Unit;
@@ -62,8 +63,9 @@ impl<'a> TermLedger<'a> {
     ) -> Vec<Charge> {
         let mut lines = Vec::new();
         for charge in tariff.charges.iter().filter(|charge| charge.is_by_term()) {
-            let counts =
-                |slice: &&Slice<'_>| charge.applies_on(slice.days.from) && slice.joules.contains_key(&charge.counter());
+            let counts = |slice: &&Slice<'_>| {
+                charge.applies_on(slice.days.from) && slice.portion().counted_for(charge).is_some()
+            };
             let counted = Vec::from_iter(slices.iter().filter(counts));
             for of_term in counted.chunk_by(|one, next| charge.season(one.days.from) == charge.season(next.days.from)) {
                 let Some(days) = of_term.iter().map(|slice| slice.days).reduce(Days::spanning) else { continue };
@@ -116,7 +118,7 @@ impl<'a> TermLedger<'a> {
             let needed = NeededMeans { supply: rule.needs_supply(), back: rule.needs_return() };
             let term = self.term_of(line).filter(|_| needed.supply || needed.back)?;
             let rest = Days { from: line.days.to, ..term };
-            let changes = rest.month_starts().chain(self.tariffs.dates()).chain([rest.from]);
+            let changes = rest.month_starts().chain(self.tariffs.dates(self.place)).chain([rest.from]);
             let has_home = |day: Date| household.and_then(|it| it.on(day)).map_or("", |it| &it.account) == account;
             if changes.filter(|day| rest.contains(*day)).any(|day| has_home(day) && self.applies(line, day)) {
                 return None;
@@ -190,6 +192,7 @@ impl<'a> TermLedger<'a> {
             quantity: unit.amount(own.quantity),
             price: due.price,
             band_amount: due.band_amount,
+            zone_from: due.zone_from,
             amount: money(amount - billed, currency),
             term: Some(Box::new(term)),
             ..line.clone()

@@ -48,7 +48,7 @@ fn stored(statements: &[Statement]) -> Vec<api::Statement> {
 
 impl Building {
     fn november(tariffs: &[api::Tariff]) -> Self {
-        let tariffs = Tariffs(tariffs.iter().map(|tariff| Tariff::parse(tariff).expect("a tariff")).collect());
+        let tariffs = Tariffs::new(tariffs.iter().map(|tariff| Tariff::parse(tariff).expect("a tariff")).collect());
         Self {
             period: days("2026-11-01", "2026-12-01"),
             tariffs,

@@ -9,10 +9,12 @@ use vee::Status;
 
 use crate::allocation::allocate;
 use crate::days::Days;
+use crate::facts::HOT_WATER_AREA;
 use crate::households::Households;
 use crate::item::Item;
 use crate::left_out;
 use crate::place::{BUILDING, Place, UNIT};
+use crate::price_list::ListedCharge;
 use crate::reconciliation;
 use crate::row::Row;
 use crate::sharing;
@@ -47,7 +49,7 @@ pub(crate) fn usage<'a>(
     }
     for (scope, mut members) in scopes {
         let in_season = |day| terms.tariffs.on(&scope, day).map(|tariff| (tariff, tariff.season(day)));
-        for (days, in_season) in terms.period.split(terms.tariffs.cuts(terms.period), in_season) {
+        for (days, in_season) in terms.period.split(terms.tariffs.cuts(&scope, terms.period), in_season) {
             if let Some((tariff, _)) = in_season.filter(|(tariff, _)| tariff.allocation != Allocation::None) {
                 let members = members.iter_mut().filter(|slice| days.contains(slice.days.from));
                 share(terms, tariff, (&scope, days), members.map(|slice| &mut **slice).collect());
@@ -57,9 +59,9 @@ pub(crate) fn usage<'a>(
     sharing::share(terms, households, &mut slices);
     left_out::check_shared(terms, &mut slices);
     reconciliation::check_payers(terms, &mut slices);
-    for slice in slices.iter_mut().filter(|slice| slice.is_charged() && !slice.is_shared && slice.meters.is_empty()) {
-        let metered = slice.tariff.filter(|tariff| tariff.charges.iter().any(|it| it.metered_unit().is_some()));
-        slice.problems.extend(metered.map(|tariff| coded!(remark::HomeMeterMissing { tariff: tariff.name() })));
+    for slice in slices.iter_mut().filter(|slice| slice.is_charged()) {
+        let missing = slice.missing_meter();
+        slice.problems.extend(missing);
     }
     slices
 }
@@ -78,8 +80,16 @@ fn slices<'a>(terms: Terms<'a>, place: &'a Place, rows: &[&'a Row], households: 
         };
         let days = tenancy.map(|_| days).or_else(metered)?;
         let mut joules = BTreeMap::<Counter, Decimal>::new();
+        let mut hot_water = None;
+        let tariff = terms.tariffs.on(place, days.from);
         for row in &rows {
-            *joules.entry(row.counter).or_default() += Decimal::from(row.used.unwrap_or(0));
+            let is_priced_apart = row.is_hot_water() && tariff.is_some_and(Tariff::charges_hot_water);
+            let sum = if is_priced_apart {
+                hot_water.get_or_insert_default()
+            } else {
+                joules.entry(row.counter).or_default()
+            };
+            *sum += Decimal::from(row.used.unwrap_or(0));
         }
         Some(Slice {
             place,
@@ -87,10 +97,11 @@ fn slices<'a>(terms: Terms<'a>, place: &'a Place, rows: &[&'a Row], households: 
             account: tenancy.map_or("", |tenancy| &tenancy.account),
             name: household.and_then(|household| household.on(days.to.yesterday().ok()?)).map_or("", |last| &last.name),
             area: household.and_then(|household| household.area_on(days.from)),
-            tariff: terms.tariffs.on(place, days.from),
+            tariff,
             household,
             is_entered: tenancy.is_some(),
             joules,
+            hot_water,
             hot_water_kwh: None,
             fuel_kwh: None,
             status: rows.iter().map(|row| row.status).max().unwrap_or(Status::Measured),
@@ -110,8 +121,28 @@ fn slices<'a>(terms: Terms<'a>, place: &'a Place, rows: &[&'a Row], households: 
 }
 
 impl Slice<'_> {
+    /// Returns a problem if it lacks a meter that its tariff charges by. A suspended home needs none for its heat.
+    fn missing_meter(&self) -> Option<Message> {
+        let tariff = self.tariff?;
+        let is_by_heat_meter =
+            |charge: &ListedCharge| charge.metered_unit().is_some() && charge.item() != Item::HotWater;
+        let needs_heat_meter = !self.is_shared && !self.is_suspended() && tariff.charges.iter().any(is_by_heat_meter);
+        if needs_heat_meter && !self.has_heat_meter() {
+            return Some(coded!(remark::HomeMeterMissing { tariff: tariff.name() }));
+        }
+        let area = self.household.and_then(|household| household.fact(HOT_WATER_AREA, self.days.from));
+        let has_none = area.and_then(|area| area.parse().ok()) == Some(Decimal::ZERO);
+        let lacks = tariff.charges_hot_water() && self.hot_water.is_none() && !has_none;
+        lacks.then(|| coded!(remark::HotWaterMeterMissing { tariff: tariff.name() }))
+    }
+
+    fn has_heat_meter(&self) -> bool {
+        self.rows.iter().any(|row| !row.is_hot_water())
+    }
+
     fn weight(&self, by: Allocation, counter: Counter) -> Decimal {
         match by {
+            Allocation::Area if self.is_suspended() => Decimal::ZERO,
             Allocation::Area => self.area.unwrap_or_default() * Decimal::from(self.days.count()),
             Allocation::Meters | Allocation::None => self.kwh(counter).max(Decimal::ZERO),
         }
@@ -122,7 +153,7 @@ impl Slice<'_> {
         let (by, tariff) = (tariff.allocation, tariff.name());
         match by {
             Allocation::Area if self.area.is_none() => Some(coded!(remark::AreaUnknown { tariff })),
-            Allocation::Meters if self.meters.is_empty() && !self.account.is_empty() => {
+            Allocation::Meters if !self.has_heat_meter() && !self.account.is_empty() && !self.is_suspended() => {
                 Some(coded!(remark::HomeMeterMissing { tariff }))
             }
             _ => None,

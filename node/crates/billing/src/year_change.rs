@@ -22,14 +22,16 @@ struct Line<'a> {
     unit: &'a str,
 }
 
-const BY_USE: [Item; 5] = [Item::Heat, Item::Cooling, Item::Water, Item::HeatingUse, Item::HotWaterUse];
+const BY_USE: [Item; 6] = [Item::Heat, Item::Cooling, Item::Water, Item::HotWater, Item::HeatingUse, Item::HotWaterUse];
 const BY_TIME: [Item; 5] = [Item::Fixed, Item::Area, Item::Capacity, Item::HeatingArea, Item::HotWaterArea];
 
 /// Returns its quantity times its periods, where a year counts as twelve months.
 fn extent(charge: &Charge) -> Decimal {
     let quantity = if charge.unit.is_empty() { Decimal::ONE } else { charge.quantity };
-    let months = |(periods, per): &(Decimal, String)| {
-        if per == Per::Year.name() { periods * Decimal::from(12) } else { *periods }
+    let months = |(periods, per): &(Decimal, String)| match per.as_str() {
+        year if year == Per::Year.name() => periods * Decimal::from(12),
+        day if day == Per::Day.name() => periods * Decimal::from(12) / Decimal::from(365),
+        _ => *periods,
     };
     quantity * charge.periods.as_ref().map_or(Decimal::ONE, months)
 }

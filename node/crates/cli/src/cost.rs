@@ -81,9 +81,12 @@ pub struct Which {
     from: String,
 }
 
-/// What an invoice states beside its amount.
+/// What a cost has beside its amount.
 #[derive(Debug, clap::Args)]
 pub struct Details {
+    /// Share --amount in equal parts among the homes, or among the devices of its --part; by use and area if absent
+    #[arg(long, value_parser = ["home", "device"])]
+    shared_by: Option<String>,
     /// Of fuel that was bought, or is in stock on the morning of --from
     #[arg(long, requires = "unit")]
     quantity: Option<String>,
@@ -110,6 +113,7 @@ pub struct Details {
 impl From<Details> for api::Cost {
     fn from(details: Details) -> Self {
         Self {
+            shared_by: details.shared_by.unwrap_or_default(),
             quantity: details.quantity.unwrap_or_default(),
             unit: details.unit.unwrap_or_default(),
             kwh_per_unit: details.kwh_per_unit.unwrap_or_default(),
@@ -167,8 +171,9 @@ fn costs_table(costs: &[api::Cost]) -> String {
         let api::Cost { path, name, from, to, part, currency, amount, kind, .. } = cost.clone();
         let last = to.parse::<Date>().and_then(Date::yesterday).map_or(to, |last| last.to_string());
         let [quantity, co2] = [with_unit(&cost.quantity, &cost.unit), with_unit(&cost.co2_kg, "kg")];
-        [path, name, from, last, part, kind, with_unit(&amount, &currency), quantity, co2]
+        [path, name, from, last, part, kind, with_unit(&amount, &currency), quantity, co2, cost.shared_by.clone()]
     };
-    let header = ["BUILDING", "NAME", "FIRST DAY", "LAST DAY", "PART", "KIND", "AMOUNT", "QUANTITY", "CO2"];
-    sparse_table(header, &["AMOUNT", "QUANTITY", "CO2"], &["QUANTITY", "CO2"], costs.iter().map(cells))
+    let header =
+        ["BUILDING", "NAME", "FIRST DAY", "LAST DAY", "PART", "KIND", "AMOUNT", "QUANTITY", "CO2", "SHARED BY"];
+    sparse_table(header, &["AMOUNT", "QUANTITY", "CO2"], &["QUANTITY", "CO2", "SHARED BY"], costs.iter().map(cells))
 }

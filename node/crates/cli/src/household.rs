@@ -18,11 +18,12 @@ given stays as it was. Bills split on the day of --from. For many households, us
 Examples:
   hearth household set community=Elm building=3 household=401 --account A-1001 --name Ada --area 90
   hearth household set community=Elm building=3 household=401 --from 2026-11-16 --account A-1002 --name Ben
+  hearth household set community=Elm building=3 household=401 --from 2026-11-15 --class suspended
   hearth household set community=Elm building=3 household=401 --from 2026-11-16 --cancel";
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Set a household's account, name, floor area or capacity, from a day on
+    /// Set a household's account, name, floor area, class or capacity, from a day on
     #[command(after_long_help = SET_HELP)]
     Set(Set),
     /// Enter the flats of a building from a table, and give their meters their places
@@ -49,7 +50,7 @@ pub enum Command {
 }
 
 #[derive(Debug, clap::Args)]
-#[command(group = clap::ArgGroup::new("changes").required(true).multiple(true).args(["account", "name", "area", "capacity", "heated_by", "facts", "cancel"]))]
+#[command(group = clap::ArgGroup::new("changes").required(true).multiple(true).args(["account", "name", "area", "class", "capacity", "heated_by", "facts", "cancel"]))]
 pub struct Set {
     /// Its whole place, such as community=Elm building=3 household=401
     #[arg(value_name = "LABEL=VALUE", required = true)]
@@ -66,6 +67,9 @@ pub struct Set {
     /// Floor area in square metres
     #[arg(long, value_name = "M2")]
     area: Option<String>,
+    /// The class that tariffs select by: dwelling, shop, suspended, or a word of yours
+    #[arg(long)]
+    class: Option<String>,
     /// Contracted capacity in kW
     #[arg(long, value_name = "KW")]
     capacity: Option<String>,
@@ -76,7 +80,7 @@ pub struct Set {
     #[arg(long = "fact", value_name = "NAME=VALUE", value_parser = args::named_value)]
     facts: Vec<(String, String)>,
     /// Take back what was set for the day of --from
-    #[arg(long, conflicts_with_all = ["account", "name", "area", "capacity", "heated_by", "facts"])]
+    #[arg(long, conflicts_with_all = ["account", "name", "area", "class", "capacity", "heated_by", "facts"])]
     cancel: bool,
     /// Accept a building that has neither a meter nor a household yet
     #[arg(long)]
@@ -94,6 +98,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             account,
             name,
             area,
+            class,
             capacity,
             heated_by,
             facts,
@@ -101,7 +106,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             new_building,
             remove_advances,
         }) => {
-            let with_option = [("capacity", capacity), ("heated_by", heated_by)];
+            let with_option = [("class", class), ("capacity", capacity), ("heated_by", heated_by)];
             let with_option = with_option.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?)));
             let request = api::SetHouseholdRequest {
                 facts: with_option.chain(facts).collect(),

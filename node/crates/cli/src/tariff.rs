@@ -18,13 +18,15 @@ use super::completion;
 
 const SET_HELP: &str = "\
 A tariff with the same name and first day is replaced as a whole. Prices that are not given are not charged, unless --keep is given. Of
-the tariffs that cover a day and select a home, the one with the most terms in its selector applies; then the one that began last.
+the tariffs that cover a day and select a home, one for its class applies; then the one with the most terms in its selector; then the one
+that began last.
 
 Examples:
   hearth tariff set standard --from 2026-01-01 --currency EUR --fixed 8.50 --heat-price 0.12
   hearth tariff set standard --from 2026-11-01 --heat-price 0.13 --keep
   hearth tariff set town --from 2026-07-01 --price Energy=98.5 --keep
   hearth tariff set winter --from 2026-11-15 --to 2027-03-16 --currency CNY --per term --area-price 12 --heat-price 0.16 --cap 24
+  hearth tariff set suspended --from 2026-11-15 --to 2027-03-16 --for class=suspended --currency CNY --per term --area-price 4.8
   hearth tariff set shared --from 2026-01-01 --for community=Elm --currency EUR --heat-price 0.12 --allocation area
   hearth tariff set shared --from 2026-01-01 --currency EUR --heat-price 0.15 --preset germany-2023 --rule heating_use_percent=60
 
@@ -45,6 +47,8 @@ pub enum Command {
         /// Set it without asking
         #[arg(long, short)]
         yes: bool,
+        #[command(flatten)]
+        example: Box<Example>,
     },
     /// Print a tariff as a price list
     Export {
@@ -90,7 +94,7 @@ pub struct Set {
     #[arg(long, value_name = "CODE", required_unless_present = "keep")]
     currency: Option<String>,
     /// What --fixed, --area-price and --cap are for; term: from --from to --to
-    #[arg(long, default_value = "month", default_value_if("keep", "true", None), value_parser = ["month", "year", "term"])]
+    #[arg(long, default_value = "month", default_value_if("keep", "true", None), value_parser = ["day", "month", "year", "term"])]
     per: Option<String>,
     /// Price per home
     #[arg(long, value_name = "PRICE")]
@@ -136,6 +140,64 @@ pub struct Set {
     /// different homes, --for says which, and * is all homes
     #[arg(long)]
     keep: bool,
+}
+
+/// The quantities of a home on which a dry run tries the price list, in place of the plant's homes.
+#[derive(Debug, clap::Args)]
+#[command(next_help_heading = "An example for --dry-run")]
+#[group(requires = "dry_run")]
+pub struct Example {
+    /// Heat with its unit, such as 18.1MWh
+    #[arg(long, value_name = "ENERGY")]
+    heat: Option<String>,
+    /// Cooling with its unit
+    #[arg(long, value_name = "ENERGY")]
+    cooling: Option<String>,
+    /// Floor area
+    #[arg(long, value_name = "M2")]
+    area: Option<String>,
+    /// Capacity
+    #[arg(long, value_name = "KW")]
+    capacity: Option<String>,
+    /// Contracted flow
+    #[arg(long, value_name = "M3/H")]
+    flow_capacity: Option<String>,
+    /// Water through the heat meter
+    #[arg(long, value_name = "M3")]
+    water: Option<String>,
+    /// Hot tap water
+    #[arg(long, value_name = "M3")]
+    hot_water: Option<String>,
+    /// Mean supply temperature
+    #[arg(long, value_name = "CELSIUS")]
+    supply: Option<String>,
+    /// Mean return temperature
+    #[arg(long = "return", value_name = "CELSIUS")]
+    back: Option<String>,
+    /// First day; that of the tariff if absent
+    #[arg(long, value_name = "DATE")]
+    from: Option<String>,
+    /// The day after the last; a year after the first, or the tariff's end, if absent
+    #[arg(long, value_name = "DATE")]
+    to: Option<String>,
+}
+
+impl From<Example> for api::TariffExample {
+    fn from(example: Example) -> Self {
+        Self {
+            from: example.from.unwrap_or_default(),
+            to: example.to.unwrap_or_default(),
+            area: example.area.unwrap_or_default(),
+            capacity: example.capacity.unwrap_or_default(),
+            flow_capacity: example.flow_capacity.unwrap_or_default(),
+            heat: example.heat.unwrap_or_default(),
+            cooling: example.cooling.unwrap_or_default(),
+            water: example.water.unwrap_or_default(),
+            hot_water: example.hot_water.unwrap_or_default(),
+            supply_celsius: example.supply.unwrap_or_default(),
+            return_celsius: example.back.unwrap_or_default(),
+        }
+    }
 }
 
 impl From<Set> for api::Tariff {
@@ -184,9 +246,10 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
                 );
             }
         }
-        Command::Import { file, dry_run, yes } => {
+        Command::Import { file, dry_run, yes, example } => {
             let file = std::fs::read(&file).map_err(|error| Failure::Usage(format!("{}: {error}", file.display())))?;
-            let trial = session.billing().try_tariff(api::TryTariffRequest { file, tariff: None }).await;
+            let example = Some(api::TariffExample::from(*example)).filter(|it| *it != api::TariffExample::default());
+            let trial = session.billing().try_tariff(api::TryTariffRequest { file, tariff: None, example }).await;
             let trial = trial.map_err(Failure::of_read)?.into_inner();
             out.show(|| json::message(&trial), || trial_text(&trial, dry_run))?;
             let tariff = trial.tariff.unwrap_or_default();

@@ -23,6 +23,16 @@ pub struct Peer {
     pub series: Series,
     /// `None` while it is vacant.
     pub premises: Option<Premises>,
+    /// The spans in which its heating is suspended. They say nothing about the season.
+    pub suspensions: Vec<Span>,
+}
+
+impl Peer {
+    /// Returns its kWh a day in `span`, if they are known and it was heated.
+    fn rate(&self, span: Span) -> Option<f64> {
+        let is_suspended = self.suspensions.iter().any(|(from, to)| *from < span.1 && span.0 < *to);
+        self.series.rate(span).filter(|_| !is_suspended)
+    }
 }
 
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -57,7 +67,7 @@ impl Season {
     pub fn of_peers(peers: &[&Peer], (begin, end): Span) -> Self {
         let days = || (begin..end).step_by(DAY as usize).map(|day| (day, day + DAY));
         let rates: Vec<Vec<Option<f64>>> =
-            peers.iter().map(|peer| days().map(|day| peer.series.rate(day)).collect()).collect();
+            peers.iter().map(|peer| days().map(|day| peer.rate(day)).collect()).collect();
         let by_day = |sizes: &[Option<f64>]| -> Vec<Option<f64>> {
             let day = |day: usize| {
                 let relative = rates.iter().zip(sizes).filter_map(|(rates, size)| Some((*rates.get(day)?)? / (*size)?));

@@ -31,7 +31,11 @@ fn row(history: &History) -> Row {
 
 /// Of three homes that use the same.
 fn season(daily: impl Fn(u64) -> f64) -> Season {
-    let peer = Peer { series: Series::of(&history(daily), &[]), premises: Some(Premises::Home(Some(80.0))) };
+    let peer = Peer {
+        series: Series::of(&history(daily), &[]),
+        premises: Some(Premises::Home(Some(80.0))),
+        ..Peer::default()
+    };
     Season::of_peers(&[&peer; 3], (0, 150 * DAY))
 }
 
@@ -110,8 +114,11 @@ fn a_tenant_is_not_compared_with_the_vacancy_after_them() {
 #[test]
 fn a_building_without_a_floor_area_is_compared_with_the_smallest_and_the_largest_other() {
     let premises = Premises::Building(None);
-    let peers = [500.0, 900.0, 4_000.0]
-        .map(|daily| Peer { series: Series::of(&history(|_| daily), &[]), premises: Some(premises) });
+    let peers = [500.0, 900.0, 4_000.0].map(|daily| Peer {
+        series: Series::of(&history(|_| daily), &[]),
+        premises: Some(premises),
+        ..Peer::default()
+    });
     let season = Season::of_peers(&peers.each_ref(), (0, 150 * DAY));
     let doubt = |daily: f64| {
         let own = history(|_| daily);

@@ -50,8 +50,12 @@ pub(crate) fn calculation(charge: &Charge, currency: &str, language: Language) -
         Some(term) if !term.parts.is_empty() => return by_parts(term, currency, language),
         _ => {}
     }
-    let unit =
-        if charge.unit == "units" { language.pick(["unit", "单位", "Einh."]) } else { language.unit(&charge.unit) };
+    let unit = match charge.unit.as_str() {
+        "units" => language.pick(["unit", "单位", "Einh."]),
+        "homes" => language.pick(["home", "户", "Nutzeinheit"]),
+        "devices" => language.pick(["device", "台", "Gerät"]),
+        other => language.unit(other),
+    };
     let per_unit = format!("{}{}{unit}", language.unit(currency), if unit.is_empty() { "" } else { "/" });
     let price = language.money(&charge.price, &per_unit);
     let periods = if charge.fraction.is_empty() {
@@ -69,10 +73,12 @@ pub(crate) fn calculation(charge: &Charge, currency: &str, language: Language) -
         );
     }
     let quantity = charge.term.as_ref().map_or(&charge.quantity, |term| &term.quantity);
+    let (base, quantity) =
+        in_zone(charge, quantity, currency).unwrap_or((charge.band_amount.clone(), quantity.clone()));
     let mut product =
-        if unit.is_empty() { price } else { format!("{} × {price}", language.quantity(quantity, &charge.unit)) };
-    if !charge.band_amount.is_empty() {
-        let amount = language.money(&charge.band_amount, currency);
+        if unit.is_empty() { price } else { format!("{} × {price}", language.quantity(&quantity, &charge.unit)) };
+    if !base.is_empty() {
+        let amount = language.money(&base, currency);
         product = if charge.price == "0" { amount } else { format!("({amount} + {product})") };
     }
     if let Some(term) = &charge.term {
@@ -85,6 +91,16 @@ pub(crate) fn calculation(charge: &Charge, currency: &str, language: Language) -
             format!("{product} × {periods} {}", language.word(if is_one { ONE_PERIOD } else { PERIODS }, &charge.per));
     }
     if charge.item == "cap" { language.fill(["at most #", "上限 #", "höchstens #"], &product) } else { product }
+}
+
+/// Returns what the zones below that of `charge` come to, and the part of `quantity` that is in its own. `None` unless it has zones.
+fn in_zone(charge: &Charge, quantity: &str, currency: &str) -> Option<(String, String)> {
+    let from: Decimal = charge.zone_from.parse().ok()?;
+    let below =
+        charge.band_amount.parse::<Decimal>().unwrap_or_default() + from * charge.price.parse::<Decimal>().ok()?;
+    let in_cents = billing::money(below, currency);
+    let below = if in_cents == below { in_cents } else { below.normalize() };
+    Some((below.to_string(), (quantity.parse::<Decimal>().ok()? - from).normalize().to_string()))
 }
 
 /// Returns the calculation of a term whose price has changed: one product for the days of each price.
@@ -150,7 +166,14 @@ pub fn explanation(charge: &Charge, language: Language) -> Vec<String> {
         let texts = ["the mean of your highest days: #", "最高用热日的平均值：#", "Mittel Ihrer höchsten Tage: #"];
         lines.push(language.fill(texts, &Vec::from_iter(days).join(", ")));
     }
-    if !charge.band_amount.is_empty() && charge.price == "0" {
+    if !charge.zone_from.is_empty() {
+        let texts = [
+            "the first amount is for the first #",
+            "第一项金额为前 # 的费用",
+            "der erste Betrag gilt für die ersten #",
+        ];
+        lines.push(language.fill(texts, &language.quantity(&charge.zone_from, &charge.unit)));
+    } else if !charge.band_amount.is_empty() && charge.price == "0" {
         lines.push(language.fill(["for #", "按 # 计", "für #"], &language.quantity(&charge.quantity, &charge.unit)));
     }
     let Some(term) = charge.term.as_ref().filter(|term| !term.due.is_empty()) else { return lines };

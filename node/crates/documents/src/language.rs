@@ -81,6 +81,8 @@ impl Language {
     pub(crate) fn unit(self, unit: &str) -> &str {
         match unit {
             "units" => self.pick([unit, "单位", "Einh."]),
+            "homes" => self.pick(["home(s)", "户", "Nutzeinh."]),
+            "devices" => self.pick(["device(s)", "台", "Ger."]),
             "m2h" => "m²·h",
             "m2" => "m²",
             "m3" => "m³",

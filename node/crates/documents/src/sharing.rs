@@ -9,7 +9,7 @@ use crate::words::{GROUPS, ITEMS, PARTS};
 /// What each step gives, its calculation and its result. Further lines of a text are remarks.
 pub fn steps(sharing: &CostSharing, language: Language) -> Vec<[String; 3]> {
     let division = division(sharing, language).into_iter().map(|step| step.cells);
-    deduction(sharing, language).into_iter().chain(division).collect()
+    deductions(sharing, language).into_iter().chain(division).collect()
 }
 
 /// A step of the division into pools.
@@ -19,14 +19,27 @@ pub(crate) struct Step {
     pub is_part: bool,
 }
 
-/// Returns the costs less the landlord's part of the CO2 costs.
+/// Returns what is shared by use and area: the costs less the [`deductions`].
 pub(crate) fn shared_amount(sharing: &CostSharing) -> String {
-    let landlord = sharing.co2.iter().filter(|co2| !co2.is_only_shown).map(|co2| format!("-{}", co2.landlord));
-    sum([&sharing.total].into_iter().chain(&Vec::from_iter(landlord)))
+    let landlord = sharing.co2.iter().filter(|co2| !co2.is_only_shown).map(|co2| &co2.landlord);
+    let by_count = sharing.costs.iter().filter(|cost| !cost.shared_by.is_empty()).map(|cost| &cost.amount);
+    sum([&sharing.total].into_iter().chain(&Vec::from_iter(landlord.chain(by_count).map(|it| negated(it)))))
 }
 
-/// Returns the step that takes the landlord's part of the CO2 costs off.
-pub(crate) fn deduction(sharing: &CostSharing, language: Language) -> Option<[String; 3]> {
+fn negated(number: &str) -> String {
+    number.strip_prefix('-').map_or_else(|| format!("-{number}"), str::to_owned)
+}
+
+/// Returns the steps that take off the landlord's part of the CO2 costs, and the costs that are shared per home or per device.
+pub(crate) fn deductions(sharing: &CostSharing, language: Language) -> Vec<[String; 3]> {
+    let by_count = sharing.costs.iter().filter(|cost| !cost.shared_by.is_empty()).map(|cost| {
+        let key = language.word(ITEMS, &format!("per-{}", cost.shared_by)).to_owned();
+        [cost.name.clone(), key, language.number(&negated(&cost.amount))]
+    });
+    landlords_part(sharing, language).into_iter().chain(by_count).collect()
+}
+
+fn landlords_part(sharing: &CostSharing, language: Language) -> Option<[String; 3]> {
     sharing.co2.as_ref().filter(|co2| !co2.is_only_shown).map(|co2| {
         let step =
             ["Landlord's part of the CO2 costs", "出租方承担的 CO2 费用", "Anteil des Vermieters an den CO2-Kosten"];

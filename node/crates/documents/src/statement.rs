@@ -408,8 +408,9 @@ impl Writer<'_> {
             table.add([&format!("{}{part}\n{days}", cost.name), &quantity, &language.number(&cost.amount)]);
         }
         table.add_total([language.pick(["All homes", "全楼合计", "Alle Wohnungen"]), "", &self.money(&sharing.total)]);
-        if let Some([step, calculation, result]) = sharing::deduction(sharing, language) {
-            table.add([&step, &calculation, &result]);
+        let deductions = sharing::deductions(sharing, language);
+        deductions.iter().for_each(|step| table.add(step.each_ref().map(String::as_str)));
+        if !deductions.is_empty() {
             let name = language.pick(["Costs to be shared", "待分摊费用", "Zu verteilende Kosten"]);
             table.add_total([name, "", &self.money(&sharing::shared_amount(sharing))]);
         }

@@ -26,6 +26,9 @@ pub const ITEMS: &Words = &[
     ("heat", ["Heat", "计量热费", "Wärme"]),
     ("cooling", ["Cooling", "计量冷费", "Kälte"]),
     ("water", ["Water", "水量费", "Heizwasser"]),
+    ("hot-water", ["Hot water", "热水费", "Warmwasser"]),
+    ("per-home", ["Shared per home", "按户分摊", "Je Nutzeinheit verteilt"]),
+    ("per-device", ["Shared per device", "按设备分摊", "Je Gerät verteilt"]),
     ("capacity", ["Capacity", "容量费", "Leistungspreis"]),
     ("temperature", ["Bonus or surcharge", "回水温度奖惩", "Bonus oder Zuschlag"]),
     ("cap", ["Reduction to the cap", "封顶减免", "Kürzung auf den Höchstbetrag"]),
@@ -58,6 +61,14 @@ pub const ITEMS: &Words = &[
         ],
     ),
     (
+        "hot-water-difference",
+        [
+            "Hot water, difference to an earlier statement",
+            "以往账单的热水差额",
+            "Warmwasser, Differenz zu einer früheren Abrechnung",
+        ],
+    ),
+    (
         "water-difference",
         [
             "Water, difference to an earlier statement",
@@ -76,11 +87,13 @@ pub const PARTS: &Words =
     &[("heating", ["Heating", "供暖", "Heizung"]), ("hot-water", ["Hot water", "热水", "Warmwasser"])];
 /// One of each, and several.
 pub const ONE_PERIOD: &Words = &[
+    ("day", ["day", "天", "Tag"]),
     ("month", ["month", "个月", "Monat"]),
     ("year", ["year", "年", "Jahr"]),
     ("term", ["term", "个供暖季", "Heizperiode"]),
 ];
 pub const PERIODS: &Words = &[
+    ("day", ["days", "天", "Tage"]),
     ("month", ["months", "个月", "Monate"]),
     ("year", ["years", "年", "Jahre"]),
     ("term", ["terms", "个供暖季", "Heizperioden"]),

@@ -33,6 +33,8 @@ pub enum Kind {
     OverheatedBuilding,
     /// The coldest against the warmest quarter of a building's homes.
     UnevenBuilding,
+    /// The energy of a home whose heating is suspended, against what is tolerated.
+    HeatWhileSuspended,
 }
 
 /// What the evidence of a finding points to.
@@ -96,7 +98,7 @@ pub enum Measure {
 }
 
 impl Kind {
-    pub const ALL: [Self; 13] = [
+    pub const ALL: [Self; 14] = [
         Self::PoorCooling,
         Self::SwappedSensors,
         Self::StuckMeter,
@@ -110,6 +112,7 @@ impl Kind {
         Self::ColdBuilding,
         Self::OverheatedBuilding,
         Self::UnevenBuilding,
+        Self::HeatWhileSuspended,
     ];
 
     /// Stored in the database: it never changes.
@@ -128,6 +131,7 @@ impl Kind {
             Self::ColdBuilding => "cold-building",
             Self::OverheatedBuilding => "overheated-building",
             Self::UnevenBuilding => "uneven-building",
+            Self::HeatWhileSuspended => "heat-while-suspended",
         }
     }
 
@@ -144,9 +148,12 @@ impl Kind {
             | Self::OverheatedBuilding
             | Self::UnevenBuilding => Measure::Temperature,
             Self::ValveLeak => Measure::Volume,
-            Self::StuckMeter | Self::EnergyMismatch | Self::Imbalance | Self::UnusualUse | Self::CalibrationDue => {
-                Measure::Energy
-            }
+            Self::StuckMeter
+            | Self::EnergyMismatch
+            | Self::Imbalance
+            | Self::UnusualUse
+            | Self::CalibrationDue
+            | Self::HeatWhileSuspended => Measure::Energy,
         }
     }
 
@@ -176,6 +183,7 @@ impl Kind {
                 coded!(finding::OverheatedBuilding { meter, room: is, target: should, wasted: cost, unit })
             }
             Self::UnevenBuilding => coded!(finding::UnevenBuilding { meter, coldest: is, warmest: should }),
+            Self::HeatWhileSuspended => coded!(finding::HeatWhileSuspended { meter, used: is, unit }),
         }
     }
 

@@ -1,5 +1,7 @@
 //! What the rules are given.
 
+use std::ops::Range;
+
 use jiff::civil::Date;
 
 use crate::finding::{Finding, Kind};
@@ -29,6 +31,8 @@ pub struct Meter<'a> {
     /// Its home is entered as having no account, or one. Neither holds for a home that is not entered.
     pub is_vacant: bool,
     pub has_account: bool,
+    /// The spans in which the heating of its home is suspended.
+    pub suspensions: &'a [Range<Date>],
     /// The last day of its last closed finding that [upsets its past](Kind::upsets_past).
     pub faulty_until: Option<Date>,
     /// What held before. The evidence is not needed.
@@ -38,6 +42,10 @@ pub struct Meter<'a> {
 impl Meter<'_> {
     pub(crate) fn day(&self, day: usize) -> Option<&DaySummary> {
         self.days.get(day)?.as_ref()
+    }
+
+    pub(crate) fn is_suspended(&self, day: Date) -> bool {
+        self.suspensions.iter().any(|days| days.contains(&day))
     }
 
     pub(crate) fn is_of_home(&self) -> bool {

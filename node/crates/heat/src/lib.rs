@@ -28,7 +28,7 @@ pub mod weather;
 
 pub use finding::{Finding, Indication, Kind, Measure, Point, Priority};
 pub use input::{Meter, Period, WINDOW_DAYS};
-pub use rooms::{RoomDay, RoomSums};
+pub use rooms::{FROST_GUARD, RoomDay, RoomSums};
 pub use rules::findings;
 pub use summary::{DaySummary, Sample};
 pub use sums::{Figures, Sums};

@@ -4,6 +4,8 @@ use std::ops::{Add, RangeInclusive};
 
 use crate::statistics::mean;
 
+/// The room temperature that a home needs even while its heating is suspended, m°C.
+pub const FROST_GUARD: i32 = 5_000;
 /// From so many mK above the target a home is cool, on target, warm and hot.
 const CLASSES: [i64; 4] = [-2_000, -1_000, 2_000, 4_000];
 

@@ -1,22 +1,26 @@
-//! Runs of release 0.3.0, with every kind of tariff that it had, are calculated again to the same cent.
-//! `make-charges` has that release write the expected files.
+//! Runs of earlier releases, with every kind of tariff that each brought, are calculated again to the same cent.
+//! `make-charges` has a release write the expected files of its folder.
 
-use super::office::Office;
+use std::path::Path;
 
-const CHARGES_OF_RUNS: [&str; 2] = [include_str!("charges-1.csv"), include_str!("charges-2.csv")];
+use crate::billing::office::Office;
 
-#[tokio::test]
-async fn the_tariffs_of_release_0_3_0_charge_what_they_charged() {
-    let meters: Vec<String> = include_str!("meters.csv").lines().skip(1).map(str::to_owned).collect();
+async fn charges_what_it_charged(release: &str) {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/billing/golden").join(release);
+    let read = |name: &str| std::fs::read_to_string(folder.join(name)).expect(name);
+    let meters: Vec<String> = read("meters.csv").lines().skip(1).map(str::to_owned).collect();
     let Some(office) = Office::open(&meters).await else { return };
     let clerk = &office.admin;
-    clerk.write("readings.csv", include_str!("readings.csv"));
-    clerk.write("households.csv", include_str!("households.csv"));
-    for command in include_str!("commands.txt").lines() {
+    for file in std::fs::read_dir(&folder).expect("its folder").flatten() {
+        let name = file.file_name().to_string_lossy().into_owned();
+        clerk.write(&name, &read(&name));
+    }
+    for command in read("commands.txt").lines() {
         clerk.run(command);
     }
 
-    for (run, expected) in (1..).zip(CHARGES_OF_RUNS) {
+    for run in [1, 2] {
+        let expected = read(&format!("charges-{run}.csv"));
         clerk.run(&format!("billing export {run} charges.csv --table charges --force"));
         let exported = clerk.read("charges.csv");
         assert_eq!(exported.lines().count(), expected.lines().count(), "run {run}:\n{exported}");
@@ -25,4 +29,14 @@ async fn the_tariffs_of_release_0_3_0_charge_what_they_charged() {
             assert!(format!("{now},").starts_with(&format!("{then},")), "run {run}:\n{now}\n{then}");
         }
     }
+}
+
+#[tokio::test]
+async fn the_tariffs_of_release_0_3_0_charge_what_they_charged() {
+    charges_what_it_charged("0.3.0").await;
+}
+
+#[tokio::test]
+async fn the_price_lists_of_release_0_4_0_charge_what_they_charged() {
+    charges_what_it_charged("0.4.0").await;
 }

@@ -1,5 +1,6 @@
 //! A clerk who learns things late, mistypes readings and periods, and does what hearth asks for.
 
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 use jiff::ToSpan as _;
@@ -8,7 +9,9 @@ use proptest::prelude::RngExt as _;
 use proptest::test_runner::TestRng;
 use serde_json::Value;
 
-use super::truth::{CAPACITY_KW, END, FIRST_READ, NAMED_CHARGES, Truth, random};
+use super::truth::{
+    CAPACITY_KW, COOLING_CENTS, END, FIRST_READ, NAMED_CHARGES, NEW_COOLING_KWH, SHOP_CENTS, Truth, random,
+};
 use crate::billing::office::{Clerk, items, pick};
 
 fn date(day: i64) -> Date {
@@ -31,17 +34,28 @@ pub struct Work<'a> {
     entries: BTreeMap<i64, Vec<Entry>>,
     /// The homes that are billed up to a move, before the run that has its day.
     final_bills: Vec<(usize, i64)>,
+    makes_mistakes: bool,
+    /// The doubts and held rows that hearth has put before the clerk.
+    questions: RefCell<Vec<String>>,
 }
 
 impl<'a> Work<'a> {
-    pub fn new(clerk: &'a Clerk, truth: &Truth, seed: u64) -> Self {
+    pub fn new(clerk: &'a Clerk, truth: &Truth, seed: u64, makes_mistakes: bool) -> Self {
         let mut random = random(seed + 1_000);
         let mut ends = vec![0];
         while ends.last().is_some_and(|last| *last < END - 60) {
             ends.push(ends.last().unwrap_or(&0) + random.random_range(18..50));
         }
         ends.push(END);
-        let mut work = Self { clerk, random, ends, entries: BTreeMap::new(), final_bills: Vec::new() };
+        let mut work = Self {
+            clerk,
+            random,
+            ends,
+            entries: BTreeMap::new(),
+            final_bills: Vec::new(),
+            makes_mistakes,
+            questions: RefCell::default(),
+        };
         work.plan_prices(truth);
         (0..truth.homes.len()).for_each(|home| work.plan_accounts(truth, home));
         (0..truth.homes.len()).for_each(|home| work.plan_readings(truth, home));
@@ -53,32 +67,35 @@ impl<'a> Work<'a> {
         self.entries.entry(day.min(END)).or_default().push(entry);
     }
 
+    /// Whether something goes wrong that has this `chance`.
+    fn goes_wrong(&mut self, chance: f64) -> bool {
+        self.random.random_bool(chance) && self.makes_mistakes
+    }
+
     /// `day`, or with this chance one that is some runs later.
     fn perhaps_late(&mut self, day: i64, chance: f64) -> i64 {
-        day + if self.random.random_bool(chance) { self.random.random_range(20..90) } else { 0 }
+        day + if self.goes_wrong(chance) { self.random.random_range(20..90) } else { 0 }
     }
 
     fn plan_prices(&mut self, truth: &Truth) {
         for price in &truth.prices {
             let known = self.perhaps_late(price.from, if price.from == 0 { 0.0 } else { 0.3 });
-            if truth.has_price_list {
-                let head = format!(
-                    "name = 'standard'\nfrom = {}\ncurrency = 'EUR'\ntax = {}",
-                    date(price.from),
-                    price.tax_percent
-                );
-                let plain = format!("per = 'year'\nfixed = 365\nheat_price = 0.{}", price.cents_per_kwh);
-                let file = format!("list-{}.toml", price.from);
-                let named = NAMED_CHARGES.replace("NETWORK", &price.network_cents().to_string());
-                self.clerk.write(&file, &format!("{head}\n{plain}{named}"));
+            let named = NAMED_CHARGES.replace("NETWORK", &price.network_cents().to_string());
+            let metered = |cents: i64| {
+                let named = if truth.has_price_list { named.as_str() } else { "" };
+                format!("fixed = 365\nheat_price = 0.{cents}\ncooling_price = 0.0{COOLING_CENTS}{named}")
+            };
+            for (name, selector, prices) in [
+                ("standard", "", metered(price.cents_per_kwh)),
+                ("shops", "class=shop", metered(price.cents_per_kwh + SHOP_CENTS)),
+                ("suspended", "class=suspended", "fixed = 146".to_owned()),
+            ] {
+                let head =
+                    format!("name = '{name}'\nfor = '{selector}'\nfrom = {}\ncurrency = 'EUR'", date(price.from));
+                let file = format!("{name}-{}.toml", price.from);
+                self.clerk.write(&file, &format!("{head}\ntax = {}\nper = 'year'\n{prices}", price.tax_percent));
                 self.enter(known, Entry::Command(format!("tariff import {file} --yes")));
-                continue;
             }
-            let values = format!(
-                "--currency EUR --per year --fixed 365 --heat-price 0.{} --tax {}",
-                price.cents_per_kwh, price.tax_percent
-            );
-            self.enter(known, Entry::Command(format!("tariff set standard --from {} {values}", date(price.from))));
         }
     }
 
@@ -88,6 +105,10 @@ impl<'a> Work<'a> {
             0,
             Entry::Command(format!("{place} --account {} --area 80 --capacity {CAPACITY_KW}", truth.account(home, 0))),
         );
+        for (day, class) in &truth.homes[home].classes {
+            let known = self.perhaps_late(*day, 0.3);
+            self.enter(known, Entry::Command(format!("{place} --from {} --class {class:?}", date(*day))));
+        }
         let mut known_moves = vec![(0, 0)];
         for day in &truth.homes[home].moves {
             let known = self.perhaps_late(*day, 0.3).max(known_moves.last().map_or(0, |(_, known)| *known));
@@ -116,7 +137,7 @@ impl<'a> Work<'a> {
                     date(advance.day)
                 ))
             };
-            let is_mistyped = self.random.random_bool(0.2);
+            let is_mistyped = self.goes_wrong(0.2);
             if is_mistyped {
                 self.enter(known, command(advance.euros + 30));
             }
@@ -134,6 +155,7 @@ impl<'a> Work<'a> {
         for end in self.ends.clone().into_iter().filter(|end| (1..END).contains(end) && !is_near_exchange(end)) {
             let known = self.perhaps_late(end, 1.0);
             match self.random.random_range(0..5) {
+                _ if !self.makes_mistakes => {}
                 0 => arrivals.extend((end - self.random.random_range(2..9)..=end + 3).map(|day| (day, known))),
                 1 => {
                     errors.insert(end, self.random.random_range(-15..=15));
@@ -159,6 +181,14 @@ impl<'a> Work<'a> {
                     Entry::Command(format!("meter exchange m{number} --time {} {values} --reason due", date(day))),
                 );
             }
+            let cooling = home.cooling_register(day);
+            if home.exchange == Some(day) {
+                let values = format!("--of cooling_energy --final {cooling} --first {NEW_COOLING_KWH}");
+                self.enter(
+                    known,
+                    Entry::Command(format!("meter exchange m{number} --time {} {values} --reason due", date(day))),
+                );
+            }
             let volume = if truth.has_price_list { litres.to_string() } else { String::new() };
             let entry = if home.exchange == Some(day) {
                 Entry::Command(format!(
@@ -166,14 +196,14 @@ impl<'a> Work<'a> {
                     date(day)
                 ))
             } else {
-                Entry::Reading(format!("m{number},{},{value},{volume}\n", date(day)))
+                Entry::Reading(format!("m{number},{},{value},{cooling},{volume}\n", date(day)))
             };
             self.enter(known, entry);
         }
     }
 
-    /// Fails if hearth asks for corrections without end.
-    pub fn play(mut self) -> Result<(), String> {
+    /// Returns the questions that hearth has asked. Fails if it asks for corrections without end.
+    pub fn play(mut self) -> Result<Vec<String>, String> {
         let mut issued: Vec<String> = Vec::new();
         for (from, to) in self.ends.clone().into_iter().zip(self.ends.clone().into_iter().skip(1)) {
             self.enter_until(to);
@@ -187,7 +217,11 @@ impl<'a> Work<'a> {
                     date(*moved)
                 ))?;
             }
-            let slip = if issued.is_empty() { 0 } else { [-1, 1, 0, 0, 0][self.random.random_range(0..5)] };
+            let slip = if issued.is_empty() || !self.makes_mistakes {
+                0
+            } else {
+                [-1, 1, 0, 0, 0][self.random.random_range(0..5)]
+            };
             let draft =
                 |slip: i64| self.finish(&format!("billing draft --from {} --to {}", date(from + slip), date(to)));
             issued.push(match draft(slip)? {
@@ -195,7 +229,8 @@ impl<'a> Work<'a> {
                 None => draft(0)?.expect("the right period is issued"),
             });
         }
-        self.correct_any()
+        self.correct_any()?;
+        Ok(self.questions.take())
     }
 
     fn enter_until(&mut self, day: i64) {
@@ -208,7 +243,8 @@ impl<'a> Work<'a> {
                 Entry::Command(command) => commands.push(command),
             }
         }
-        self.clerk.write("readings.csv", &format!("meter,time,energy [kWh],volume [L]\n{readings}"));
+        self.clerk
+            .write("readings.csv", &format!("meter,time,energy [kWh],cooling energy [kWh],volume [L]\n{readings}"));
         self.clerk.run("billing import readings readings.csv --reason 'from the meters'");
         commands.iter().for_each(|command| drop(self.clerk.run(command)));
     }
@@ -229,6 +265,9 @@ impl<'a> Work<'a> {
         let mut run = clerk.json(command);
         let id = pick(&run, "id");
         println!("{command}: run {id}, {}, {}", pick(&run, "from to"), run["totals"]["doubts"]);
+        let doubts =
+            items(&run["totals"]["doubts"]).iter().map(|doubt| format!("run {id}: {}", pick(doubt, "what/text")));
+        self.questions.borrow_mut().extend(doubts);
         let doubt = |run: &Value, code: &str| {
             items(&run["totals"]["doubts"])
                 .iter()
@@ -250,6 +289,9 @@ impl<'a> Work<'a> {
         }
         if pick(&run, "totals/held") != "0" {
             for row in items(&clerk.json(&format!("billing rows {id} --status held"))["rows"]) {
+                self.questions
+                    .borrow_mut()
+                    .push(format!("run {id}: {}", pick(row, "row/meter row/counter row/from row/remarks")));
                 clerk.run(&format!(
                     "billing settle {id} {} --of {} --part {} --accept --reason seen",
                     pick(row, "row/meter"),

@@ -49,6 +49,15 @@ fn billed(clerk: &Clerk) -> BTreeMap<String, Billed> {
 
 /// What is wrong after the year of `seed`, on a node with this planted `bug`. `None` without a database server.
 async fn play(seed: u64, bug: &str) -> Option<Vec<String>> {
+    play_with(seed, bug, true).await
+}
+
+/// The same for a year in which nothing is late or mistyped. There, every question is wrong too.
+async fn play_without_faults(seed: u64) -> Option<Vec<String>> {
+    play_with(seed, "", false).await
+}
+
+async fn play_with(seed: u64, bug: &str, has_faults: bool) -> Option<Vec<String>> {
     let meters: Vec<String> = (0..HOMES).map(|home| format!("m{home},Elm,1,{home},")).collect();
     let mut office = Office::open(&meters).await?;
     if !bug.is_empty() {
@@ -59,12 +68,13 @@ async fn play(seed: u64, bug: &str) -> Option<Vec<String>> {
         office.until_writing().await;
     }
     println!("seed {seed} {bug}");
-    let truth = Truth::of(seed);
-    if let Err(unfinished) = Work::new(&office.admin, &truth, seed).play() {
-        return Some(vec![format!("seed {seed}: {unfinished}")]);
-    }
+    let truth = if has_faults { Truth::of(seed) } else { Truth::with_steady_tax(seed) };
+    let mut wrong = match Work::new(&office.admin, &truth, seed, has_faults).play() {
+        Err(unfinished) => return Some(vec![format!("seed {seed}: {unfinished}")]),
+        Ok(_) if has_faults => Vec::new(),
+        Ok(questions) => questions,
+    };
     let billed = billed(&office.admin);
-    let mut wrong = Vec::new();
     for (account, due) in truth.accounts() {
         let found = billed.get(&account);
         // `due.total` is in hundredths of a cent.
@@ -91,6 +101,12 @@ async fn all_runs_of_a_year_charge_what_one_would_under_a_price_list() {
     assert_eq!(wrong, [""; 0]);
 }
 
+#[tokio::test]
+async fn a_year_without_a_fault_asks_nothing() {
+    let Some(wrong) = play_without_faults(101).await else { return };
+    assert_eq!(wrong, [""; 0]);
+}
+
 /// A late move ends an account for which a later run has carried a difference. Both runs are corrected.
 #[tokio::test]
 async fn the_corrections_after_a_late_move_come_to_an_end() {
@@ -105,6 +121,7 @@ async fn further_years() {
     let first = number("FIRST_SEED").unwrap_or(2);
     for seed in first..first + number("SEEDS").unwrap_or(10) {
         assert_eq!(play(seed, "").await.expect("a database server"), [""; 0]);
+        assert_eq!(play_without_faults(seed).await.expect("a database server"), [""; 0], "seed {seed}");
     }
 }
 

@@ -11,6 +11,13 @@ pub const FIRST_READ: i64 = -70;
 pub const END: i64 = 300;
 /// The fixed charge is 365 a year.
 const FIXED_CENTS_A_DAY: i64 = 100;
+/// A suspended home pays 146 a year, and nothing else.
+const SUSPENDED_CENTS_A_DAY: i64 = 40;
+/// What a shop pays more for a kWh of heat, and what everybody pays for a kWh of cooling.
+pub const SHOP_CENTS: i64 = 3;
+pub const COOLING_CENTS: i64 = 8;
+/// What the cooling register of a new device shows at first.
+pub const NEW_COOLING_KWH: i64 = 150;
 
 /// Years from this seed on have a price list: a capacity, water, a further price in winter, a bonus or surcharge for cooling, and bands
 /// whose price changes within their year.
@@ -54,6 +61,13 @@ pub fn random(seed: u64) -> TestRng {
     TestRng::from_seed(RngAlgorithm::ChaCha, &[seed.to_le_bytes(); 4].concat())
 }
 
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Class {
+    Dwelling,
+    Shop,
+    Suspended,
+}
+
 #[derive(Debug)]
 pub struct Home {
     /// kWh of each day from `FIRST_READ` on.
@@ -62,6 +76,8 @@ pub struct Home {
     pub moves: Vec<i64>,
     /// The day on which a new device begins with zero.
     pub exchange: Option<i64>,
+    /// The days on which its class changes, each with the new one.
+    pub classes: Vec<(i64, Class)>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -95,8 +111,26 @@ pub struct Due {
 }
 
 impl Home {
+    fn class(&self, day: i64) -> Class {
+        self.classes.iter().rfind(|(from, _)| *from <= day).map_or(Class::Dwelling, |(_, class)| *class)
+    }
+
     fn used(&self, from: i64, to: i64) -> i64 {
-        self.daily.iter().take((to - FIRST_READ) as usize).skip((from - FIRST_READ) as usize).sum()
+        (from..to)
+            .filter(|day| self.class(*day) != Class::Suspended)
+            .map(|day| self.daily[(day - FIRST_READ) as usize])
+            .sum()
+    }
+
+    fn cooled(&self, from: i64, to: i64) -> i64 {
+        (from..to).map(|day| self.used(day, day + 1) / 4).sum()
+    }
+
+    pub fn cooling_register(&self, day: i64) -> i64 {
+        match self.exchange.filter(|exchange| *exchange < day) {
+            Some(exchange) => NEW_COOLING_KWH + self.cooled(exchange, day),
+            None => 2_000 + self.cooled(FIRST_READ, day),
+        }
     }
 
     /// The water is cooled well in the first half of the year, and poorly in the second.
@@ -143,7 +177,14 @@ impl Truth {
                 (0..random.random_range(0..3)).map(|_| random.random_range(20..END - 20)).collect();
             moves.sort_unstable();
             moves.dedup();
+            let changed = random.random_range(20..END - 80);
+            let classes = match random.random_range(0..3) {
+                0 => vec![(changed, Class::Shop)],
+                1 => vec![(changed, Class::Suspended), (changed + random.random_range(15..70), Class::Dwelling)],
+                _ => Vec::new(),
+            };
             Home {
+                classes,
                 daily: (FIRST_READ..END + 20).map(|_| usual + random.random_range(-8..=8)).collect(),
                 exchange: random.random_bool(0.5).then(|| random.random_range(20..END - 20)),
                 moves,
@@ -165,8 +206,29 @@ impl Truth {
         Self { homes, prices, advances: days.map(&mut advance).collect(), has_price_list: seed >= PRICE_LIST_SEED }
     }
 
+    /// Returns the year of `seed` with one rate of tax: a clerk is asked about each new rate.
+    pub fn with_steady_tax(seed: u64) -> Self {
+        let mut truth = Self::of(seed);
+        truth.prices.iter_mut().for_each(|price| price.tax_percent = 19);
+        truth
+    }
+
     pub fn account(&self, home: usize, day: i64) -> String {
         format!("A{home}-{}", self.homes[home].moves.iter().filter(|moved| **moved <= day).count())
+    }
+
+    /// Returns what a day costs before tax, without the bonus or surcharge.
+    fn daily_cents(&self, home: &Home, day: i64, price: &Price) -> i64 {
+        let heat_price = match home.class(day) {
+            Class::Suspended => return SUSPENDED_CENTS_A_DAY,
+            Class::Shop => price.cents_per_kwh + SHOP_CENTS,
+            Class::Dwelling => price.cents_per_kwh,
+        };
+        let kwh = home.used(day, day + 1);
+        let plain = FIXED_CENTS_A_DAY + kwh * heat_price + home.cooled(day, day + 1) * COOLING_CENTS;
+        let winter = if day < WINTER_DAYS { 2 * kwh } else { 0 };
+        let listed = 10 * CAPACITY_KW + home.litres(day, day + 1) / 10 + winter + kwh * price.network_cents();
+        plain + if self.has_price_list { listed } else { 0 }
     }
 
     pub fn accounts(&self) -> BTreeMap<String, Due> {
@@ -174,16 +236,9 @@ impl Truth {
         for (number, home) in self.homes.iter().enumerate() {
             for day in 0..END {
                 let price = self.prices.iter().rfind(|price| price.from <= day).expect("a price");
-                let net = FIXED_CENTS_A_DAY + home.used(day, day + 1) * price.cents_per_kwh;
                 let due = accounts.entry(self.account(number, day)).or_default();
-                due.total += net * (100 + price.tax_percent);
+                due.total += self.daily_cents(home, day, price) * (100 + price.tax_percent);
                 if self.has_price_list {
-                    let winter = if day < WINTER_DAYS { 2 * home.used(day, day + 1) } else { 0 };
-                    let listed = 10 * CAPACITY_KW
-                        + home.litres(day, day + 1) / 10
-                        + winter
-                        + home.used(day, day + 1) * price.network_cents();
-                    due.total += listed * (100 + price.tax_percent);
                     // Each price's days are taxed on what they add to the account's year.
                     let moved_in = home.moves.iter().copied().rfind(|moved| *moved <= day).unwrap_or(0);
                     if day + 1 == END

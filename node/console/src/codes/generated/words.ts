@@ -14,6 +14,7 @@ export const ACTIONS: Words = {
 
 export const CHARGE_ITEMS: Words = {
   "area": ["By area", "基本热费", "Flächenpreis"],
+  "bonus-difference": ["Bonus or surcharge, difference to an earlier statement", "以往账单的奖惩差额", "Bonus oder Zuschlag, Differenz zu einer früheren Abrechnung"],
   "cap": ["Cap", "封顶减免", "Kürzung auf den Höchstbetrag"],
   "capacity": ["Capacity", "容量费", "Leistungspreis"],
   "cooling": ["Cooling", "计量冷费", "Kälte"],
@@ -23,8 +24,12 @@ export const CHARGE_ITEMS: Words = {
   "heat-difference": ["Heat, difference to an earlier statement", "以往账单的热量差额", "Wärme, Differenz zu einer früheren Abrechnung"],
   "heating-area": ["Heating by area", "供暖费（按面积）", "Grundkosten Heizung"],
   "heating-use": ["Heating by use", "供暖费（按用量）", "Verbrauchskosten Heizung"],
+  "hot-water": ["Hot water", "热水费", "Warmwasser"],
   "hot-water-area": ["Hot water by area", "热水费（按面积）", "Grundkosten Warmwasser"],
+  "hot-water-difference": ["Hot water, difference to an earlier statement", "以往账单的热水差额", "Warmwasser, Differenz zu einer früheren Abrechnung"],
   "hot-water-use": ["Hot water by use", "热水费（按用量）", "Verbrauchskosten Warmwasser"],
+  "per-device": ["Cost per device", "按设备分摊的费用", "Kosten je Gerät"],
+  "per-home": ["Cost per home", "按户分摊的费用", "Kosten je Nutzeinheit"],
   "temperature": ["Bonus or surcharge", "回水温度奖惩", "Bonus oder Zuschlag"],
   "water": ["Water", "水量费", "Heizwasser"],
   "water-difference": ["Water, difference to an earlier statement", "以往账单的水量差额", "Heizwasser, Differenz zu einer früheren Abrechnung"],

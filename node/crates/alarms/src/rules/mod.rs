@@ -13,6 +13,7 @@ mod decision;
 mod history;
 mod past;
 mod plant;
+mod suspensions;
 pub mod trial;
 mod watch;
 pub mod wording;
@@ -121,6 +122,7 @@ impl RuleWatcher {
             progress.watch = tokio::task::spawn_blocking(move || watch.arranged_for(&state)).await.unwrap_or_default();
         }
         let catch_up = async |session: &mut Session| {
+            progress.watch.plant.refresh_suspensions(session).await?;
             let is_whole = follow_feed(session, progress, &state).await?;
             if is_whole {
                 history::load(session, &mut progress.watch, &state.alarms, Instant::now() + ROUND_EVERY).await?;

@@ -2,7 +2,7 @@
 
 use base::timetable::is_heated;
 use heat::limits::{Path, PlaceTree, Reading, Scope};
-use mysql::{PlantZone, PresentRow};
+use mysql::{DatabaseError, PlantZone, PresentRow, Session};
 use protocol::labels::PLACES;
 use protocol::meter::MeterId;
 use raft_store::state::alarms::Trouble;
@@ -11,6 +11,8 @@ use raft_store::state::plant::calendar::Calendar;
 use raft_store::state::registry::{Meter, Registry};
 use raft_store::state::{State, UnixMillis};
 use roaring::RoaringBitmap;
+
+use super::suspensions::Suspensions;
 
 /// The enabled meters of one state. Nothing is heard of a disabled one, so it has no alarm.
 #[derive(Debug)]
@@ -32,6 +34,10 @@ impl Plant {
         let meters = registry.all_meters().filter(|meter| meter.enabled);
         let tree = PlaceTree::new(meters.map(|meter| (meter.id.0, path(&registry, meter))));
         Self { registry, tree, season: Season::new(state) }
+    }
+
+    pub async fn refresh_suspensions(&mut self, session: &mut Session) -> Result<(), DatabaseError> {
+        self.season.suspensions.refresh(session, &self.registry).await
     }
 
     pub fn has_meters_of(&self, state: &State) -> bool {
@@ -84,24 +90,31 @@ pub fn is_in_place_of(state: &State, trouble: &Trouble, meter: &Meter) -> bool {
         && selector.is_none_or(|selector| state.registry.is_selected(meter, selector))
 }
 
-/// The plant's heating season.
+/// The plant's heating season, and the homes that are left out of it.
 #[derive(Debug)]
 pub(super) struct Season {
     pub calendar: Calendar,
     zone: PlantZone,
+    suspensions: Suspensions,
 }
 
 impl Season {
     pub fn new(state: &State) -> Self {
-        Self { calendar: state.plant.calendar.clone(), zone: PlantZone::new(&state.plant.calendar.zone) }
+        Self {
+            calendar: state.plant.calendar.clone(),
+            zone: PlantZone::new(&state.plant.calendar.zone),
+            suspensions: Suspensions::default(),
+        }
     }
 
     /// What a rule needs of `row`. `volume_before` is the register of the meter's reading before it.
     pub fn reading<'r>(&self, row: &'r PresentRow, volume_before: Option<i64>) -> Reading<'r> {
+        let day = self.zone.day_of(UnixMillis(row.slot));
         Reading {
             values: &row.values,
             has_volume_risen: row.volume.zip(volume_before).map(|(volume, before)| volume > before),
-            is_in_season: is_heated(&self.calendar, self.zone.day_of(UnixMillis(row.slot))),
+            is_in_season: is_heated(&self.calendar, day),
+            is_suspended: self.suspensions.has(row.meter, day),
         }
     }
 

@@ -31,6 +31,7 @@ impl Trial {
 
     pub async fn read(&mut self, session: &mut Session) -> Result<(), DatabaseError> {
         let slots = self.from..self.to + CLOCK_TOLERANCE_MS;
+        self.plant.refresh_suspensions(session).await?;
         self.past = Past::read(session, &self.plant, &self.limit, &self.selected, slots).await?;
         Ok(())
     }

@@ -2,12 +2,15 @@
 
 use std::collections::BTreeMap;
 
+use billing::Place;
+use heat::FROST_GUARD;
 use heat::now::{Pace, Reading, Tally};
 use heat_store::HeatStore;
-use mysql::DatabaseError;
+use mysql::{DatabaseError, PlantZone};
 use protocol::labels::{MEASURES, RATING_FACTOR};
 use protocol::meter::MeterId;
 use raft_store::state::registry::{Meter, Registry};
+use raft_store::state::{State, UnixMillis};
 
 use super::meters::{Paces, Path};
 use crate::labels;
@@ -23,21 +26,31 @@ pub(super) struct Surveyed<'r> {
     pub last: Option<Reading>,
     /// In the order of time, where `last` needs them.
     earlier: Vec<Reading>,
+    /// It is the sensor of a cold room, in a home whose heating is suspended.
+    is_cold_by_agreement: bool,
 }
 
 impl<'r> Surveyed<'r> {
     /// Reads those of the meters `ids`, and keeps their order.
     pub async fn read(
         store: &mut HeatStore,
-        registry: &'r Registry,
+        state: &'r State,
         paces: &mut Paces<'_>,
         ids: &[MeterId],
         now: u64,
     ) -> Result<Vec<Self>, DatabaseError> {
-        let unread = |meter| Surveyed { meter, pace: paces.of(meter), last: None, earlier: Vec::new() };
+        let registry = &state.registry;
+        let unread = |meter| Surveyed {
+            meter,
+            pace: paces.of(meter),
+            last: None,
+            earlier: Vec::new(),
+            is_cold_by_agreement: false,
+        };
         let mut batch = Vec::from_iter(ids.iter().filter_map(|id| registry.meter(*id)).map(unread));
         read_last(store, &mut batch).await?;
         read_earlier(store, &mut batch, now).await?;
+        mark_suspended(store, state, &mut batch, now).await?;
         Ok(batch)
     }
 
@@ -49,9 +62,17 @@ impl<'r> Surveyed<'r> {
         };
         let mut tally = Tally::of_meter(last, &self.earlier, self.pace, now);
         if last.room.is_some() && path.depth() == HOME && last.is_present(self.pace, now) {
-            tally += Tally::of_room(last, labels::target_room_of(label(labels::TARGET_ROOM)));
+            tally += Tally::of_room(last, self.room_target(registry));
         }
         tally
+    }
+
+    /// Returns the temperature that its room should have, m°C. That of a suspended home only has to be safe from frost.
+    fn room_target(&self, registry: &Registry) -> i32 {
+        if self.is_cold_by_agreement {
+            return FROST_GUARD;
+        }
+        labels::target_room_of(registry.label(self.meter, labels::TARGET_ROOM))
     }
 
     /// Whether its last reading is recent enough to be its present state.
@@ -72,6 +93,30 @@ async fn read_last(store: &mut HeatStore, batch: &mut [Surveyed<'_>]) -> Result<
     for it in batch {
         let position = found.binary_search_by_key(&it.meter.id.0, |(meter, _)| *meter).ok();
         it.last = position.and_then(|position| found.get(position)).map(|(_, last)| *last);
+    }
+    Ok(())
+}
+
+/// Marks the sensors of cold rooms whose homes are suspended.
+async fn mark_suspended(
+    store: &mut HeatStore,
+    state: &State,
+    batch: &mut [Surveyed<'_>],
+    now: u64,
+) -> Result<(), DatabaseError> {
+    let registry = &state.registry;
+    let is_cold = |it: &&mut Surveyed<'_>| {
+        it.last
+            .is_some_and(|last| last.room.is_some() && Tally::of_room(&last, it.room_target(registry)).cold_homes() > 0)
+    };
+    let cold = Vec::from_iter(batch.iter_mut().filter(is_cold).map(|it| (Place::of(registry.labels(it.meter)), it)));
+    if cold.is_empty() {
+        return Ok(());
+    }
+    let households = store.households_at(&Vec::from_iter(cold.iter().map(|(place, _)| place.key()))).await?;
+    let today = PlantZone::new(&state.plant.calendar.zone).day_of(UnixMillis(now));
+    for (place, sensor) in cold {
+        sensor.is_cold_by_agreement = households.get(&place).is_some_and(|household| household.is_suspended(today));
     }
     Ok(())
 }

@@ -74,7 +74,7 @@ impl Survey {
         let mut controllers = Vec::new();
         let mut paces = Paces::new(state, now);
         for ids in meters.chunks(METERS_AT_ONCE) {
-            for it in Surveyed::read(store, registry, &mut paces, ids, now).await? {
+            for it in Surveyed::read(store, state, &mut paces, ids, now).await? {
                 let path = paths.of(it.meter);
                 let is_own = path.depth() == depth && controllers.len() < CONTROLLERS_MAX;
                 if is_own && catalogue.has_points(it.meter.profile.as_deref()) {

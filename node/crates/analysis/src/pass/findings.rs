@@ -1,11 +1,13 @@
 //! Lets the rules judge the meters of a community, and opens and closes their findings.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
-use billing::{Days, Place};
+use billing::{Days, Household, Place};
 use heat::{DaySummary, Finding, Kind, Period, WINDOW_DAYS};
 use heat_store::{Member, Places, Requests, StoredFinding};
 use jiff::ToSpan as _;
+use jiff::civil::Date;
 use mysql::heat_requests::Request;
 use mysql::{DatabaseError, MeterPlace};
 use protocol::meter::MeterId;
@@ -16,6 +18,9 @@ use crate::labels;
 
 /// A larger community is judged in parts of whole buildings.
 const METERS_AT_ONCE: usize = 2_000;
+
+/// The spans in which the heating is suspended, by home.
+type Suspensions = BTreeMap<Place, Vec<Range<Date>>>;
 
 /// What the rules are told of a meter.
 struct Judged {
@@ -46,13 +51,23 @@ impl Analysis<'_> {
         let window = Days { from: to.saturating_sub((WINDOW_DAYS as i64).days()), to };
         let outdoor: BTreeMap<_, _> = self.store.outdoor_days().await?.into_iter().collect();
         let outdoor: Vec<_> = window.each().map(|day| outdoor.get(&day).copied()).collect();
+        let suspensions = self.suspensions().await?;
         let ids = Vec::from_iter(requests.subjects.keys().copied());
         for community in self.store.heat_places(Places::WithIds(&ids)).await? {
             for meters in parts(self.store.meters_of_community(&community).await?) {
-                self.judge(requests, &meters, window, &outdoor).await?;
+                self.judge(requests, &meters, window, &outdoor, &suspensions).await?;
             }
         }
         Ok(Vec::new())
+    }
+
+    async fn suspensions(&mut self) -> Result<Suspensions, DatabaseError> {
+        if self.state.level < FeatureLevel::CLASSES {
+            return Ok(Suspensions::new());
+        }
+        let spans = |household: Household| household.suspensions().into_iter().map(|days| days.from..days.to).collect();
+        let households = billing_store::classified_households(&mut self.store.session).await?;
+        Ok(households.into_iter().map(|(place, household)| (place, spans(household))).collect())
     }
 
     async fn judge(
@@ -61,6 +76,7 @@ impl Analysis<'_> {
         ids: &[u64],
         window: Days,
         outdoor: &[Option<i32>],
+        suspensions: &Suspensions,
     ) -> Result<(), DatabaseError> {
         let open = self.store.holding_findings_of(ids).await?;
         let judged = self.load_judged(ids, window, &open).await?;
@@ -77,6 +93,7 @@ impl Analysis<'_> {
             faulty_until: ended.iter().filter(|ended| ended.meter == it.meter.id).map(|ended| ended.last_day).max(),
             is_vacant: has_account(it) == Some(false),
             has_account: has_account(it) == Some(true),
+            suspensions: suspensions.get(&it.place).map_or(&[], Vec::as_slice),
             place: &it.place.0,
             days: &it.days,
             calibration_due: labels::calibration_due(&it.meter.labels),

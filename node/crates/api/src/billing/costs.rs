@@ -18,10 +18,13 @@ use crate::sorting::order;
 impl Admin {
     /// Until all nodes know kinds, the table has no column for one, and only the name can tell it.
     pub(super) fn kind_fault(&self, cost: &Cost) -> Option<Message> {
-        let required = self.cluster.state().state.level.require(FeatureLevel::CARRIED_CHARGES, "the kind of a cost");
-        let of_kind =
-            required.err().filter(|_| cost.kind != CostKind::told_by(&cost.name)).map(|refused| refused.message());
-        of_kind.or_else(|| self.price_list_fault("the quantity of a cost").filter(|_| !cost.details.is_empty()))
+        let of_kind = self.level_fault(FeatureLevel::CARRIED_CHARGES, "the kind of a cost");
+        let of_kind = of_kind.filter(|_| cost.kind != CostKind::told_by(&cost.name));
+        let of_key = self.level_fault(FeatureLevel::CLASSES, "a cost per home or device");
+        let of_key = of_key.filter(|_| cost.details.shared_by.is_some());
+        of_kind
+            .or(of_key)
+            .or_else(|| self.price_list_fault("the quantity of a cost").filter(|_| !cost.details.is_empty()))
     }
 
     pub(super) async fn add_cost(&self, request: api::Cost) -> Result<api::Cost, Status> {

@@ -157,14 +157,26 @@ impl Admin {
         (!metered?.contains(&place.building_key())).then(|| coded!(error::HouseholdWithoutMeter { path }))
     }
 
-    pub(super) fn household_fault(&self, entry: &HouseholdEntry, metered: &BTreeSet<PlaceKey>) -> Option<Message> {
-        self.facts_fault(entry).or_else(|| self.place_fault(&entry.place, (!entry.cancels).then_some(metered)))
+    /// Returns why `entry` cannot be made. Without `metered`, any building is accepted.
+    pub(super) fn household_fault(
+        &self,
+        entry: &HouseholdEntry,
+        metered: Option<&BTreeSet<PlaceKey>>,
+    ) -> Option<Message> {
+        self.facts_fault(entry).or_else(|| self.place_fault(&entry.place, metered.filter(|_| !entry.cancels)))
+    }
+
+    /// Returns why `what` cannot be entered while the cluster is below `level`.
+    pub(super) fn level_fault(&self, level: FeatureLevel, what: &'static str) -> Option<Message> {
+        self.cluster.state().state.level.require(level, what).err().map(|refused| refused.message())
     }
 
     fn facts_fault(&self, entry: &HouseholdEntry) -> Option<Message> {
+        if entry.facts.contains_key(billing::CLASS) {
+            return self.level_fault(FeatureLevel::CLASSES, "the class of a home");
+        }
         if entry.facts.contains_key(billing::HOT_WATER_AREA) {
-            let required = self.cluster.state().state.level.require(FeatureLevel::FINAL_BILLS, "an area for hot water");
-            return required.err().map(|refused| refused.message());
+            return self.level_fault(FeatureLevel::FINAL_BILLS, "an area for hot water");
         }
         if entry.facts.is_empty() { None } else { self.price_list_fault("a capacity or another fact") }
     }
@@ -225,7 +237,7 @@ impl Admin {
         }
         if stored.is_none()
             && !request.new_building
-            && let Some(fault) = self.household_fault(&entry, &self.known_buildings(&mut store).await?)
+            && let Some(fault) = self.household_fault(&entry, Some(&self.known_buildings(&mut store).await?))
         {
             return Err(fault.not_found());
         }

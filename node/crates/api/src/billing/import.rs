@@ -189,7 +189,8 @@ impl Admin {
         upload: Upload,
         request: &api::ImportFileRequest,
     ) -> Result<api::ImportFileReply, Status> {
-        let metered = self.known_buildings(&mut *self.billing_store().await?).await?;
+        let known = self.known_buildings(&mut *self.billing_store().await?).await?;
+        let metered = (!request.new_buildings).then_some(known);
         let (admin, runtime) = (self.clone(), Handle::current());
         let read = move |bytes: &[u8], options: &Options| {
             let failure = OnceCell::new();
@@ -199,7 +200,8 @@ impl Admin {
                     .map_err(|error| failure.set(error))
                     .unwrap_or_default()
             };
-            let plant = households::Plant { fault: &|entry| admin.household_fault(entry, &metered), stored: &stored };
+            let plant =
+                households::Plant { fault: &|entry| admin.household_fault(entry, metered.as_ref()), stored: &stored };
             let mut import = households::read(bytes, options, &plant);
             let accounts = async { admin.accounts_of_entries(&mut *admin.billing_store().await?, &import.items).await };
             let accounts = runtime.block_on(accounts)?;

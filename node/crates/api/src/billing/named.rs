@@ -94,9 +94,9 @@ impl Admin {
 
     /// A name belongs to others if all its tariffs do. Another one under it could take the first day that they need next.
     pub(crate) async fn check_tariff(&self, act: &Message, name: &str) -> Result<(), Status> {
-        let tariffs = self.billing_store().await?.tariffs().await.map_err(failed)?.0;
+        let tariffs = self.billing_store().await?.tariffs().await.map_err(failed)?.all;
         let mut named = tariffs.iter().filter(|tariff| tariff.message.name == name).peekable();
-        if named.peek().is_some() && named.all(|tariff| self.excludes(&tariff.selector)) {
+        if named.peek().is_some() && named.all(|tariff| self.excludes(&tariff.selector.places)) {
             return Err(self.outside_area(act, &format!("tariff {name}")));
         }
         Ok(())

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use billing::{Place, Tariff, Tariffs};
+use billing::{HomeSelector, Tariff, Tariffs};
 use billing_store::BillingStore;
 use jiff::civil::Date;
 use protocol::api::admin as api;
@@ -23,8 +23,8 @@ fn selector_text(tariff: &Tariff) -> &str {
 /// Drops the versions of `new`'s name that are for other homes, if it has any for the same homes.
 pub(super) fn keep_own_versions(tariffs: &mut Tariffs, new: &Tariff) {
     let is_namesake = |it: &Tariff| it.message.name == new.message.name;
-    if tariffs.0.iter().any(|it| is_namesake(it) && it.selector == new.selector && it.days.from <= new.days.from) {
-        tariffs.0.retain(|it| !is_namesake(it) || it.selector == new.selector);
+    if tariffs.all.iter().any(|it| is_namesake(it) && it.selector == new.selector && it.days.from <= new.days.from) {
+        tariffs.all.retain(|it| !is_namesake(it) || it.selector == new.selector);
     }
 }
 
@@ -37,21 +37,21 @@ pub(super) fn choose_versions_to_keep(
     from: Date,
 ) -> Result<api::Tariff, Message> {
     let name = request.name.trim();
-    tariffs.0.retain(|it| it.message.name == name && it.days.from <= from);
+    tariffs.all.retain(|it| it.message.name == name && it.days.from <= from);
     let wanted = match request.selector.trim() {
         given @ ("" | ALL_HOMES) => given.to_owned(),
-        given => Place::selector(given)?.to_string(),
+        given => HomeSelector::parse(given)?.to_string(),
     };
-    let selectors = BTreeSet::from_iter(tariffs.0.iter().map(|it| selector_text(it).to_owned()));
+    let selectors = BTreeSet::from_iter(tariffs.all.iter().map(|it| selector_text(it).to_owned()));
     if selectors.contains(&wanted) {
-        tariffs.0.retain(|it| selector_text(it) == wanted);
+        tariffs.all.retain(|it| selector_text(it) == wanted);
     } else if selectors.len() > 1 {
         return Err(coded!(error::TariffToKeepAmbiguous { name, selectors: Vec::from_iter(selectors).join("; ") }));
     }
     if wanted != ALL_HOMES {
         return Ok(request);
     }
-    tariffs.0.iter_mut().for_each(|it| it.message.selector.clear());
+    tariffs.all.iter_mut().for_each(|it| it.message.selector.clear());
     Ok(api::Tariff { selector: String::new(), ..request })
 }
 
@@ -71,7 +71,7 @@ impl Admin {
     /// Returns why the caller cannot use `name`: one of its versions reaches beyond the caller's area.
     pub(super) async fn taken_name(&self, store: &mut BillingStore, name: &str) -> Result<Option<Message>, Status> {
         let tariffs = store.tariffs().await.map_err(failed)?;
-        let is_taken = tariffs.0.iter().any(|it| it.message.name == name && !self.covers(&it.selector));
+        let is_taken = tariffs.all.iter().any(|it| it.message.name == name && !self.covers(&it.selector.places));
         Ok(is_taken.then(|| coded!(error::TariffNameTaken { name, area: self.area_text() })))
     }
 

@@ -2,12 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use billing::{Days, Tariff, Tariffs};
+use billing::{Classes, DWELLING, Days, Place, Tariff, Tariffs};
 use billing_store::BillingStore;
 use mysql::MeterCondition;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
+use raft_store::state::level::FeatureLevel;
 use tonic::Status;
 
 use super::households::listed;
@@ -18,7 +19,7 @@ use crate::errors::not_found;
 
 async fn stored(store: &mut BillingStore, name: &str, from: &str) -> Result<Option<Tariff>, Status> {
     let tariffs = store.tariffs().await.map_err(failed)?;
-    Ok(tariffs.0.into_iter().find(|tariff| tariff.message.name == name && tariff.message.from == from))
+    Ok(tariffs.all.into_iter().find(|tariff| tariff.message.name == name && tariff.message.from == from))
 }
 
 impl Admin {
@@ -27,12 +28,34 @@ impl Admin {
         let Some(area) = self.place_conditions("")? else {
             return Ok(tariffs.into_iter().map(|it| it.message).collect());
         };
-        let selections = BTreeMap::from_iter(tariffs.iter().map(|it| (it.message.selector.clone(), &it.selector)));
+        let selections =
+            BTreeMap::from_iter(tariffs.iter().map(|it| (it.selector.places.to_string(), &it.selector.places)));
         let conditions = selections.values().map(|selector| [MeterCondition::all_of(selector), area.clone()].concat());
         let counts = store.count_homes(&Vec::from_iter(conditions)).await.map_err(failed)?;
         let homes = BTreeMap::from_iter(selections.into_keys().zip(counts));
-        let counted = |Tariff { message, .. }| api::Tariff { homes: homes.get(&message.selector).copied(), ..message };
+        let by_class = tariffs.iter().any(|tariff| tariff.selector.class.is_some());
+        let classes = if by_class { store.classes().await.map_err(failed)? } else { Classes::default() };
+        let counted = |tariff: Tariff| {
+            let of_places = homes.get(&tariff.selector.places.to_string()).copied();
+            api::Tariff {
+                homes: of_places.map(|count| self.homes_of_class(&tariff, &classes, count)),
+                ..tariff.message
+            }
+        };
         Ok(tariffs.into_iter().map(counted).collect())
+    }
+
+    /// Returns how many of the `count` homes in the places of `tariff` have its class, on that of its days which is nearest to today.
+    fn homes_of_class(&self, tariff: &Tariff, classes: &Classes, count: u64) -> u64 {
+        let Some(wanted) = &tariff.selector.class else { return count };
+        let day = self.today().min(tariff.days.to.yesterday().unwrap_or(tariff.days.to)).max(tariff.days.from);
+        let is_counted = |place: &Place| place.is_selected_by(&tariff.selector.places) && self.has_place(place);
+        let special = classes.special_on(day).filter(|(place, _)| is_counted(place));
+        if wanted == DWELLING {
+            count.saturating_sub(special.count() as u64)
+        } else {
+            special.filter(|(_, class)| class == wanted).count() as u64
+        }
     }
 
     pub(super) async fn add_tariff(&self, request: api::Tariff) -> Result<api::Tariff, Status> {
@@ -62,6 +85,10 @@ impl Admin {
             information,
         } = &tariff.message;
         if let Some(fault) = self.price_list_fault("a price list").filter(|_| tariff.has_price_list()) {
+            return Err(fault.failed_precondition());
+        }
+        let what = "a tariff with a class, zones, a rebate, a price per day or for hot water";
+        if let Some(fault) = self.level_fault(FeatureLevel::CLASSES, what).filter(|_| tariff.needs_level_8()) {
             return Err(fault.failed_precondition());
         }
         // The audit log has room for a line. The tariff's entry in the database has all.
@@ -114,7 +141,7 @@ impl Admin {
     pub(super) async fn trial_of_tariff(&self, request: api::TryTariffRequest) -> Result<api::TariffTrial, Status> {
         let of_file = || billing::read_price_list(&base::encoding::decode(&request.file, None)?.text);
         let tariff = request.tariff.as_ref().map_or_else(of_file, Tariff::parse).map_err(Message::invalid_argument)?;
-        if !self.covers(&tariff.selector) {
+        if !self.covers(&tariff.selector.places) {
             let outside =
                 coded!(error::OutsideArea { what: format!("tariff {}", tariff.message.name), area: self.area_text() });
             return Err(outside.permission_denied());
@@ -124,10 +151,17 @@ impl Admin {
             return Err(taken.permission_denied());
         }
         let changes = self.changes_by(&mut store, &tariff).await?;
-        let this_month = Days::month(self.today());
-        let last_year = Days { from: this_month.a_year_earlier().from, to: this_month.from };
-        let calculator = self.calculator(&mut store, last_year, tariff.selector.clone()).await?;
-        let trial = calculator.try_tariff(&mut store, &tariff).await.map_err(failed)?;
+        let trial = if let Some(example) = &request.example {
+            let statement = billing::example_statement(&tariff, example).map_err(Message::invalid_argument)?.message();
+            let [from, to] = [&statement.from, &statement.to].map(String::clone);
+            let home = api::TrialHome { statement: Some(statement), ..Default::default() };
+            api::TariffTrial { tariff: None, from, to, homes: vec![home] }
+        } else {
+            let this_month = Days::month(self.today());
+            let last_year = Days { from: this_month.a_year_earlier().from, to: this_month.from };
+            let calculator = self.calculator(&mut store, last_year, tariff.selector.places.clone()).await?;
+            calculator.try_tariff(&mut store, &tariff).await.map_err(failed)?
+        };
         let counted = self.with_homes(&mut store, vec![tariff]).await?.pop().unwrap_or_default();
         Ok(api::TariffTrial { tariff: Some(api::Tariff { changes, ..counted }), ..trial })
     }
@@ -136,7 +170,7 @@ impl Admin {
         let api::ExportTariffRequest { name, from } = request;
         let tariffs = self.visible_tariffs(&mut *self.billing_store().await?).await?;
         let named =
-            tariffs.0.iter().filter(|it| it.message.name == name && (from.is_empty() || it.message.from == from));
+            tariffs.all.iter().filter(|it| it.message.name == name && (from.is_empty() || it.message.from == from));
         check_one_to_export(&name, named.clone()).map_err(Message::invalid_argument)?;
         let tariff = named.max_by_key(|tariff| tariff.days.from).ok_or_else(|| {
             if from.is_empty() {
@@ -161,7 +195,7 @@ impl Admin {
 
     async fn visible_tariffs(&self, store: &mut BillingStore) -> Result<Tariffs, Status> {
         let mut tariffs = store.tariffs().await.map_err(failed)?;
-        tariffs.0.retain(|tariff| !self.excludes(&tariff.selector));
+        tariffs.all.retain(|tariff| !self.excludes(&tariff.selector.places));
         Ok(tariffs)
     }
 
@@ -181,7 +215,7 @@ impl Admin {
         removes: bool,
         act: Message,
     ) -> Result<api::Tariff, Status> {
-        if !self.covers(&tariff.selector) {
+        if !self.covers(&tariff.selector.places) {
             return Err(self.outside_area(&act, &format!("tariff {}", tariff.message.name)));
         }
         store.begin().await.map_err(failed)?;
@@ -192,7 +226,7 @@ impl Admin {
 
     pub(super) async fn tariffs(&self, _: api::ListTariffsRequest) -> Result<api::ListTariffsReply, Status> {
         let mut store = self.billing_store().await?;
-        let tariffs = self.visible_tariffs(&mut store).await?.0;
+        let tariffs = self.visible_tariffs(&mut store).await?.all;
         let mut tariffs = self.with_homes(&mut store, tariffs).await?;
         tariffs.sort_by(|one, other| (&one.name, &one.from).cmp(&(&other.name, &other.from)));
         let presets = billing::presets().iter().map(|(name, preset)| api::Tariff {

@@ -69,6 +69,7 @@ impl Admin {
             supplies: &supplies,
             alarms: &troubles,
             findings: &findings,
+            suspension: household.iter().flat_map(Household::suspensions).find(|days| days.contains(self.today())),
             calendar,
             now,
         };

@@ -2,6 +2,7 @@
 //!
 //! The text of a doubt names its cause and not its statement, so a wrong price is one doubt however many statements have it.
 
+mod classes;
 mod costs;
 mod devices;
 mod invoices;
@@ -19,6 +20,7 @@ use crate::continuity::{Issued, unbilled_days};
 use crate::row::{EXPECTED_BY_WATER, Row};
 use crate::slice::Terms;
 use crate::statement::{Charge, Share, Statement};
+use crate::tariff_choice::Tariffs;
 
 /// The limits of a floor area: its change in per cent, and its multiple of the building's median.
 const AREA_CHANGE_PERCENT: i64 = 10;
@@ -47,9 +49,14 @@ pub fn add_doubts(terms: Terms<'_>, rows: &[Row], baseline: Baseline<'_>, statem
         doubts.extend(
             before.into_iter().chain(after).filter_map(|it| unbilled_days(terms.tariffs, terms.period, statement, it)),
         );
-        // A new home has the prices of its neighbours.
-        let like =
-            before.or(baseline.before.iter().find(|it| it.statement.place.is_home() == statement.place.is_home()));
+        // A new home, or one with a new class, has the prices of its neighbours of that class.
+        let class = terms.tariffs.classes.on(&statement.place, statement.period.from);
+        let is_alike = |it: &&Issued| {
+            it.statement.place.is_home() == statement.place.is_home()
+                && last_class(terms.tariffs, &it.statement) == class
+        };
+        let like = before.into_iter().chain(baseline.before).find(is_alike);
+        doubts.extend(classes::check(terms.tariffs, statement, before.map(|it| &it.statement)));
         doubts.extend(prices::check(terms.tariffs, statement, like.map(|it| &it.statement)));
         doubts.extend(price_lists::check(terms.tariffs, statement, like.map(|it| &it.statement)));
         if statement.charges.iter().any(Charge::has_peak_from_few_days) {
@@ -73,6 +80,11 @@ pub fn add_doubts(terms: Terms<'_>, rows: &[Row], baseline: Baseline<'_>, statem
         statement.doubts.sort_by(|one, other| one.text.cmp(&other.text));
         statement.doubts.dedup();
     }
+}
+
+/// Returns the class that the home of `statement` had on its last day.
+fn last_class<'a>(tariffs: &'a Tariffs, statement: &Statement) -> &'a str {
+    tariffs.classes.on(&statement.place, statement.period.to.yesterday().unwrap_or(statement.period.from))
 }
 
 fn area(statement: &Statement, before: Option<&Statement>, usual: Option<Decimal>) -> Option<Message> {
@@ -102,6 +114,8 @@ fn first_billed(rows: &[Row], statement: &Statement, before: Option<&Statement>)
 
 /// Whether one is at least `factor` times the other.
 fn differ(one: Decimal, other: Decimal, factor: Decimal) -> bool {
+    let are_rebates = one < Decimal::ZERO && other < Decimal::ZERO;
+    let [one, other] = if are_rebates { [-one, -other] } else { [one, other] };
     one != other && one.max(other) >= one.min(other) * factor
 }
 

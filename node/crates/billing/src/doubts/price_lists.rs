@@ -8,22 +8,27 @@ use protocol::codes::Message;
 use rust_decimal::Decimal;
 
 use super::differ;
-use super::prices::{CHANGE, SPREAD, per_kwh};
+use super::prices::{CHANGE, SPREAD, heat_price, per_kwh};
 use crate::cycle::Per;
 use crate::item::Item;
 use crate::price_list::{Basis, ListedCharge, Side};
 use crate::statement::Statement;
-use crate::tariffs::{Tariff, Tariffs};
+use crate::tariff_choice::Tariffs;
+use crate::tariffs::Tariff;
 use crate::units::{Unit, rounded};
 
 const CAPACITY_CHANGE: Decimal = Decimal::TWO;
 const DECIMALS: u32 = 4;
 
 pub(super) fn check(tariffs: &Tariffs, statement: &Statement, before: Option<&Statement>) -> Vec<Message> {
-    if tariffs.0.iter().all(|tariff| tariff.message.price_list.is_empty()) {
+    if tariffs.all.iter().all(|tariff| tariff.message.price_list.is_empty()) {
         return Vec::new();
     }
-    let own = statement.period.split(tariffs.dates(), |day| tariffs.on(&statement.place, day));
+    // Each class has its own prices.
+    let class_on = |day: Date| tariffs.classes.on(&statement.place, day);
+    let of_first_class =
+        |day| tariffs.on(&statement.place, day).filter(|_| class_on(day) == class_on(statement.period.from));
+    let own = statement.period.split(tariffs.dates(&statement.place), of_first_class);
     let own = Vec::from_iter(own.into_iter().filter_map(|(_, tariff)| tariff));
     let issued = before.and_then(|before| tariffs.on(&before.place, before.period.to.saturating_sub(1.day())));
     let mut doubts = Vec::new();
@@ -46,6 +51,7 @@ fn named(tariff: &Tariff) -> impl Iterator<Item = &ListedCharge> {
 /// Returns its prices, whatever it counts in: per kWh, or per year.
 fn prices(charge: &ListedCharge) -> Vec<Decimal> {
     let yearly = |price: Decimal| match charge.cycle.per {
+        Per::Day => price * Decimal::from(365),
         Per::Month => price * Decimal::from(12),
         Per::Year => price,
         Per::Term => price * Decimal::from(365) / Decimal::from(charge.cycle.term.count()),
@@ -53,7 +59,7 @@ fn prices(charge: &ListedCharge) -> Vec<Decimal> {
     let bands = charge.bands.iter();
     match &charge.basis {
         Basis::Heat(unit) | Basis::Cooling(unit) => bands.map(|band| per_kwh(band.price, *unit)).collect(),
-        Basis::Water => bands.map(|band| band.price).collect(),
+        Basis::Water | Basis::HotWater => bands.map(|band| band.price).collect(),
         Basis::Temperature(rule) => {
             let sides = [rule.bonus, rule.surcharge].into_iter();
             let rate = |side: Side| if side.is_percent { side.rate } else { per_kwh(side.rate, rule.unit) };
@@ -85,13 +91,8 @@ fn changes(last: &Tariff, now: &Tariff, factor: Decimal) -> Vec<Message> {
 fn changed_sum(last: &Tariff, now: &Tariff, factor: Decimal) -> Option<Message> {
     let currency = &now.message.currency;
     let has_named = [last, now].into_iter().flat_map(named).any(|charge| charge.item() == Item::Heat);
-    let sum = |tariff: &Tariff, day: Date| {
-        let charges = tariff.heat_charges(&[]).filter(|charge| charge.applies_on(day));
-        let sum: Decimal = charges.filter_map(|charge| prices(charge).first().copied()).sum();
-        Some(rounded(sum, DECIMALS).normalize()).filter(|sum| !sum.is_zero())
-    };
     let months = now.days.from.series(1.month()).take(12).filter(|_| has_named && last.message.currency == *currency);
-    let mut sums = months.filter_map(|day| sum(last, day).zip(sum(now, day)));
+    let mut sums = months.filter_map(|day| heat_price(last, day).zip(heat_price(now, day)));
     let (before, price) = sums.find(|(before, price)| differ(*before, *price, factor))?;
     Some(coded!(remark::PriceChanged { tariff: now.name(), before, now: price, currency, per: Unit::KWH.name() }))
 }

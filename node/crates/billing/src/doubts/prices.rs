@@ -10,8 +10,10 @@ use rust_decimal::Decimal;
 use super::differ;
 use crate::cycle::Per;
 use crate::item::Item;
+use crate::price_list::ListedCharge;
 use crate::statement::{Charge, Statement};
-use crate::tariffs::{Tariff, Tariffs, TaxRate};
+use crate::tariff_choice::Tariffs;
+use crate::tariffs::{Tariff, TaxRate};
 use crate::units::{Counter, Unit, rounded};
 
 /// The factor by which a price may change against the statement before. Slips of the decimal mark, the unit or the period are factors of
@@ -25,6 +27,7 @@ const DECIMALS: u32 = 4;
 /// The prices of days with one tariff: per kWh, or per month, whatever the tariff counts in.
 #[derive(Debug, Clone)]
 struct Prices {
+    from: Date,
     tariff: String,
     by_item: BTreeMap<Item, Decimal>,
 }
@@ -34,6 +37,7 @@ fn comparable(charge: &Charge) -> Option<Decimal> {
         None => per_kwh(charge.price, Unit::named(&charge.unit, Counter::Energy).ok()?),
         Some((_, per)) if per == Per::Month.name() => charge.price,
         Some((_, per)) if per == Per::Year.name() => charge.price / Decimal::from(12),
+        Some((_, per)) if per == Per::Day.name() => charge.price * Decimal::from(365) / Decimal::from(12),
         Some((terms, _)) => charge.price * terms * Decimal::from(365) / Decimal::from(12 * charge.days.count()),
     };
     Some(rounded(price, DECIMALS).normalize())
@@ -41,7 +45,8 @@ fn comparable(charge: &Charge) -> Option<Decimal> {
 
 fn prices_of(charges: &[Charge]) -> Option<Prices> {
     let by_item = charges.iter().filter_map(|charge| Some((charge.item, comparable(charge)?))).collect();
-    Some(Prices { tariff: charges.first()?.tariff.clone(), by_item })
+    let first = charges.first()?;
+    Some(Prices { from: first.days.from, tariff: first.tariff.clone(), by_item })
 }
 
 /// Returns the plain prices of `statement` in the order of time. Where costs are shared, those of the building.
@@ -54,11 +59,11 @@ fn prices(statement: &Statement) -> Vec<Prices> {
     charges.chunk_by(|one, next| one.days == next.days).filter_map(prices_of).collect()
 }
 
-/// Returns the sum of the tariff's prices for heat on `day`, per kWh.
-fn heat_price(tariff: &Tariff, day: Date) -> Option<Decimal> {
-    const KWH: i64 = 1_000_000;
-    let charge = tariff.heat_charge(&[], day, Unit::KWH.exact(KWH.into()))?;
-    Some(rounded(charge / Decimal::from(KWH), DECIMALS).normalize())
+/// Returns the sum of the tariff's prices for heat on `day`, per kWh. Of bands, the first counts.
+pub(super) fn heat_price(tariff: &Tariff, day: Date) -> Option<Decimal> {
+    let price = |charge: &ListedCharge| Some(per_kwh(charge.bands.first()?.price, charge.metered_unit()?));
+    let prices = tariff.heat_charges(&[]).filter(|charge| charge.applies_on(day)).filter_map(price);
+    Some(rounded(prices.sum(), DECIMALS).normalize()).filter(|sum| !sum.is_zero())
 }
 
 pub(super) fn per_kwh(price: Decimal, unit: Unit) -> Decimal {
@@ -83,19 +88,21 @@ pub(super) fn check(tariffs: &Tariffs, statement: &Statement, before: Option<&St
     let Some(currency) = statement.amount.as_ref().map(|money| money.currency.as_str()) else { return Vec::new() };
     let before = before.filter(|before| before.amount.as_ref().is_some_and(|money| money.currency == currency));
     let own = prices(statement);
-    let mut doubts = taxes(statement, before);
+    // Each class has its own prices.
+    let class_of = |prices: &Prices| tariffs.classes.on(&statement.place, prices.from);
+    let first_class = tariffs.classes.on(&statement.place, statement.period.from);
+    let mut doubts = taxes(tariffs, statement, before);
     let is_alike = |before: &&Statement| before.sharing.is_some() == statement.sharing.is_some();
     match before.filter(is_alike).and_then(|before| Some((before, prices(before).pop()?))) {
         Some((before, last)) => {
-            for now in &own {
+            for now in own.iter().filter(|now| class_of(now) == first_class) {
                 doubts.extend(changes(&last, now, CHANGE, currency));
                 doubts.extend(kinds(&last, now, [before, statement]));
             }
         }
         None => {
-            doubts.extend(
-                own.iter().zip(own.iter().skip(1)).flat_map(|(last, now)| changes(last, now, SPREAD, currency)),
-            );
+            let pairs = own.iter().zip(own.iter().skip(1)).filter(|(last, now)| class_of(last) == class_of(now));
+            doubts.extend(pairs.flat_map(|(last, now)| changes(last, now, SPREAD, currency)));
             doubts.extend(statement.charges.iter().filter_map(|charge| unusual(tariffs, statement, charge, currency)));
         }
     }
@@ -130,11 +137,13 @@ fn kinds(last: &Prices, now: &Prices, statements: [&Statement; 2]) -> Vec<Messag
 
 /// Returns a doubt for each change of the tax rate. Within a first statement, only a tax that ends is doubted: a new rate has a day, which
 /// the clerk has just typed.
-fn taxes(statement: &Statement, before: Option<&Statement>) -> Vec<Message> {
+fn taxes(tariffs: &Tariffs, statement: &Statement, before: Option<&Statement>) -> Vec<Message> {
     let issued = before.and_then(|before| before.taxed_charges().max_by_key(|(charge, _)| charge.days.to));
     let mut last = issued.map(|(_, tax)| tax);
     let mut doubts = Vec::new();
-    for (charge, tax) in statement.taxed_charges() {
+    let class_on = |day: Date| tariffs.classes.on(&statement.place, day);
+    let has_first_class = |charge: &Charge| class_on(charge.days.from) == class_on(statement.period.from);
+    for (charge, tax) in statement.taxed_charges().filter(|(charge, _)| has_first_class(charge)) {
         if let Some(last) = last.filter(|last| *last != tax && (issued.is_some() || tax.is_none())) {
             doubts.push(coded!(remark::TaxChanged {
                 tariff: charge.tariff,
@@ -155,8 +164,8 @@ fn unusual(tariffs: &Tariffs, statement: &Statement, charge: &Charge, currency: 
         it.selector != own.selector && it.message.currency == currency && it.days.contains(charge.days.from)
     };
     let others: Vec<Decimal> =
-        tariffs.0.iter().filter(is_other).filter_map(|it| heat_price(it, charge.days.from)).collect();
+        tariffs.all.iter().filter(is_other).filter_map(|it| heat_price(it, charge.days.from)).collect();
     let usual = others.iter().min_by_key(|other| (**other - now).abs())?;
-    let is_unusual = others.iter().all(|other| !other.is_zero() && differ(now, *other, SPREAD));
+    let is_unusual = others.iter().all(|other| differ(now, *other, SPREAD));
     is_unusual.then(|| coded!(remark::PriceUnusual { tariff: charge.tariff, now, usual, currency }))
 }

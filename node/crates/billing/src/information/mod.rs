@@ -75,7 +75,7 @@ impl Usage {
 
 /// Adds the information to `statements`, which are of one building. `slices` are those of each.
 pub(crate) fn add(terms: Terms<'_>, households: &Households, slices: &[&[Slice<'_>]], statements: &mut [Statement]) {
-    let has_any = terms.tariffs.0.iter().any(|tariff| !tariff.information.is_empty())
+    let has_any = terms.tariffs.all.iter().any(|tariff| !tariff.information.is_empty())
         || terms.costs.iter().any(|cost| !cost.details.is_empty())
         || households.values().any(Household::has_facts);
     if !has_any {
@@ -165,12 +165,20 @@ fn add_building_costs(
         Some(part) => share_in(part),
         None => [CostPart::Heating, CostPart::HotWater].map(|part| of_joint(part) * share_in(part)).iter().sum(),
     };
+    let share_of_cost = |cost: &api::Cost| {
+        if cost.shared_by.is_empty() {
+            return share_of(&cost.part);
+        }
+        let own = statement.charges.iter().filter(|charge| charge.pool.is_some() && charge.name == cost.name);
+        let all = sharing.costs.iter().filter(|it| it.name == cost.name).filter_map(|it| number(&it.amount));
+        own.map(|charge| charge.amount).sum::<Decimal>().checked_div(all.sum()).unwrap_or_default()
+    };
     let sum = |figure: &dyn Fn(&api::Cost) -> Option<Decimal>| {
         sharing.costs.iter().filter_map(figure).reduce(|sum, more| sum + more)
     };
     let in_money = |amount: Option<Decimal>| text(amount.map(|amount| money(amount, currency)));
     it.building_labour = in_money(sum(&|cost| number(&cost.labour)));
-    it.labour = in_money(sum(&|cost| Some(number(&cost.labour)? * share_of(&cost.part))));
+    it.labour = in_money(sum(&|cost| Some(number(&cost.labour)? * share_of_cost(cost))));
     it.building_taxes = in_money(sum(&|cost| number(&cost.taxes)));
     it.building_metering =
         in_money(sum(&|cost| number(&cost.amount).filter(|_| cost.kind == CostKind::Metering.name())));

@@ -45,7 +45,10 @@ pub(crate) enum Basis {
     Area,
     Heat(Unit),
     Cooling(Unit),
+    /// m3 through the heat meter.
     Water,
+    /// m3 of hot tap water.
+    HotWater,
     /// kW, as entered or from the highest days.
     Capacity(Option<PeakRule>),
     /// m3/h, as entered.
@@ -53,13 +56,22 @@ pub(crate) enum Basis {
     Temperature(Box<TemperatureRule>),
 }
 
-/// A range of quantities with its price. Its price applies to the whole quantity.
+/// A band or a zone: a range of quantities, each of which costs `amount` plus `price` for each unit above `from`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(crate) struct Band {
     /// The greatest quantity of the band.
     pub up_to: Option<Decimal>,
+    /// 0 in a band. In a zone, the end of the zone before; `amount` then includes all zones below.
+    pub from: Decimal,
     pub amount: Decimal,
     pub price: Decimal,
+}
+
+impl Band {
+    /// Returns what is added to its price times the whole quantity.
+    pub fn offset(self) -> Decimal {
+        (self.amount - self.from * self.price).normalize()
+    }
 }
 
 /// How a capacity is calculated: as the mean power of the highest `days` in the `months` before each renewal.
@@ -83,6 +95,7 @@ impl ListedCharge {
             Basis::Heat(_) => Item::Heat,
             Basis::Cooling(_) => Item::Cooling,
             Basis::Water => Item::Water,
+            Basis::HotWater => Item::HotWater,
             Basis::Capacity(_) | Basis::FlowCapacity => Item::Capacity,
             Basis::Temperature(_) => Item::Temperature,
         }
@@ -92,7 +105,7 @@ impl ListedCharge {
     pub fn metered_unit(&self) -> Option<Unit> {
         match &self.basis {
             Basis::Heat(unit) | Basis::Cooling(unit) => Some(*unit),
-            Basis::Water => Some(Unit::M3),
+            Basis::Water | Basis::HotWater => Some(Unit::M3),
             Basis::Temperature(rule) => Some(rule.unit),
             Basis::Time | Basis::Area | Basis::Capacity(_) | Basis::FlowCapacity => None,
         }

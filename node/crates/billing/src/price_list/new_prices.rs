@@ -37,7 +37,7 @@ pub(crate) fn with_charge_prices(list: &str, prices: &HashMap<String, String>) -
             let charges = if names.is_empty() { "-" } else { &names };
             return Err(coded!(error::ChargeWithoutPrice { charge: name, charges }));
         };
-        let price = input::decimal("price", price.trim(), PRICE_MAX, PRICE_DECIMALS)?.to_string();
+        let price = input::signed_decimal("price", price.trim(), PRICE_MAX, PRICE_DECIMALS)?.to_string();
         list.replace_range(span, &if price.len() > FLOAT_DIGITS { format!("\"{price}\"") } else { price });
     }
     Ok(list)

@@ -30,19 +30,21 @@ enum BasisKind {
     Heat,
     Cooling,
     Water,
+    HotWater,
     ReturnTemperature,
     TemperatureDifference,
 }
 
 /// The bases, each with the keys that it takes beside `name`, `basis` and `months`.
 #[rustfmt::skip]
-const BASES: [(&str, BasisKind, &[&str]); 8] = [
+const BASES: [(&str, BasisKind, &[&str]); 9] = [
     ("time", BasisKind::Time, &["price", "factor", "per", "first_month", "twelfths"]),
-    ("area", BasisKind::Area, &["price", "bands", "factor", "per", "first_month", "twelfths"]),
-    ("capacity", BasisKind::Capacity, &["price", "bands", "factor", "per", "first_month", "twelfths", "unit", "peak"]),
-    ("heat", BasisKind::Heat, &["price", "bands", "factor", "per", "first_month", "unit"]),
-    ("cooling", BasisKind::Cooling, &["price", "bands", "factor", "per", "first_month", "unit"]),
-    ("water", BasisKind::Water, &["price", "bands", "factor", "per", "first_month", "unit"]),
+    ("area", BasisKind::Area, &["price", "bands", "zones", "factor", "per", "first_month", "twelfths"]),
+    ("capacity", BasisKind::Capacity, &["price", "bands", "zones", "factor", "per", "first_month", "twelfths", "unit", "peak"]),
+    ("heat", BasisKind::Heat, &["price", "bands", "zones", "factor", "per", "first_month", "unit"]),
+    ("cooling", BasisKind::Cooling, &["price", "bands", "zones", "factor", "per", "first_month", "unit"]),
+    ("water", BasisKind::Water, &["price", "bands", "zones", "factor", "per", "first_month", "unit"]),
+    ("hot-water", BasisKind::HotWater, &["price", "bands", "zones", "factor", "per", "first_month", "unit"]),
     ("return-temperature", BasisKind::ReturnTemperature, &["per", "first_month", "unit", "reference", "reference_by_supply", "reference_by_month", "interpolate",
         "counted_from", "bonus", "surcharge", "exempt_return", "percent_of"]),
     ("temperature-difference", BasisKind::TemperatureDifference, &["per", "first_month", "unit", "reference", "reference_by_supply", "reference_by_month", "interpolate",
@@ -66,6 +68,8 @@ struct Written {
     price: Option<Scalar>,
     #[serde(default)]
     bands: Vec<WrittenBand>,
+    #[serde(default)]
+    zones: Vec<WrittenBand>,
     factor: Option<Scalar>,
     unit: Option<String>,
     per: Option<String>,
@@ -168,6 +172,13 @@ impl Written {
         let bands = if matches!(basis, Basis::Temperature(_)) { Vec::new() } else { self.bands()? };
         let months = self.months.iter().map(|month| count("months", month, 12)).collect::<Result<_, _>>()?;
         let charge = ListedCharge { name: String::new(), basis, bands, cycle, months };
+        if charge.is_by_term() && cycle.per == Per::Day {
+            return Err(coded!(error::BillingValueWrong {
+                field: "per",
+                text: cycle.per.name(),
+                choices: Per::OF_TERMS
+            }));
+        }
         // A yearly price that is taken for a monthly one is twelve times too high.
         let needs_per = charge.metered_unit().is_none() || charge.is_by_term();
         if needs_per && self.per.is_none() { Err(missing("per")) } else { Ok(charge) }
@@ -197,6 +208,7 @@ impl Written {
             BasisKind::Heat => Basis::Heat(self.energy_unit()?),
             BasisKind::Cooling => Basis::Cooling(self.energy_unit()?),
             BasisKind::Water => input::choice("unit", &unit, &[("m3", ())]).map(|()| Basis::Water)?,
+            BasisKind::HotWater => input::choice("unit", &unit, &[("m3", ())]).map(|()| Basis::HotWater)?,
             BasisKind::Capacity
                 if self.peak.is_none() && input::choice("unit", &unit, &[("kW", false), ("m3/h", true)])? =>
             {
@@ -220,20 +232,26 @@ impl Written {
     fn bands(&self) -> Result<Vec<Band>, Message> {
         let factor = number("factor", self.factor.as_ref(), FACTOR_MAX)?.unwrap_or(Decimal::ONE);
         let money = |field: &str, value: Option<&Scalar>| {
-            Ok::<_, Message>((number(field, value, PRICE_MAX)?.unwrap_or_default() * factor).normalize())
+            let amount = value.map(|value| input::signed_decimal(field, &value.0, PRICE_MAX, PRICE_DECIMALS));
+            Ok::<_, Message>((amount.transpose()?.unwrap_or_default() * factor).normalize())
         };
-        if self.price.is_some() != self.bands.is_empty() {
-            return Err(coded!(error::ChargeNeedsOne { keys: "price, bands" }));
+        let given = [self.price.is_some(), !self.bands.is_empty(), !self.zones.is_empty()];
+        if given.into_iter().filter(|is_given| *is_given).count() != 1 {
+            return Err(coded!(error::ChargeNeedsOne { keys: "price, bands, zones" }));
         }
-        if self.bands.len() > BANDS_MAX {
+        if self.bands.len() + self.zones.len() > BANDS_MAX {
             return Err(coded!(error::PriceListTooLong { what: "bands", most: BANDS_MAX }));
         }
-        let mut bands = Vec::new();
-        for band in &self.bands {
+        let mut bands = Vec::<Band>::new();
+        for written in self.bands.iter().chain(&self.zones) {
+            let zone_below = bands.last().filter(|_| !self.zones.is_empty()).copied().unwrap_or_default();
+            let from = zone_below.up_to.unwrap_or_default();
+            let of_zones_below = zone_below.offset() + from * zone_below.price;
             bands.push(Band {
-                up_to: number("up_to", band.up_to.as_ref(), PRICE_MAX)?,
-                amount: money("amount", band.amount.as_ref())?,
-                price: money("price", band.price.as_ref())?,
+                up_to: number("up_to", written.up_to.as_ref(), PRICE_MAX)?,
+                from,
+                amount: (of_zones_below + money("amount", written.amount.as_ref())?).normalize(),
+                price: money("price", written.price.as_ref())?,
             });
         }
         let Some((last, others)) = bands.split_last() else {

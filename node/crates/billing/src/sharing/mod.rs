@@ -10,6 +10,7 @@
 
 mod calculated_heat;
 mod co2;
+mod counts;
 mod groups;
 mod items;
 mod parts;
@@ -130,6 +131,11 @@ fn calculate(
     if let Some((uses, supplied)) = &hot_water {
         pools.share(costs.pool(CostPart::HotWater), supplied, uses)?;
     }
+    for cost in &costs.by_count {
+        let is_for_hot_water = cost.part == CostPart::HotWater;
+        let payers = hot_water.as_ref().filter(|_| is_for_hot_water).map_or(stays, |(_, supplied)| supplied);
+        pools.share_equally(cost, payers)?;
+    }
     let (parts, mut shares) = pools.finish();
     if calculated.is_some_and(|heat| !heat.is_metered) {
         shares.values_mut().for_each(|shared| shared.is_estimated = true);
@@ -157,7 +163,7 @@ fn tariffs<'a>(terms: Terms<'a>, slices: &[Slice<'a>]) -> Result<Tariffs<'a>, Me
         let differs = || coded!(remark::SharingChanges { tariff: name, from: days.from, to: days.to });
         Ok((days, tariff.filter(is_alike).ok_or_else(differs)?))
     };
-    let tariffs = terms.period.split(terms.tariffs.dates(), of_building).into_iter().map(alike);
+    let tariffs = terms.period.split(terms.tariffs.dates(&building), of_building).into_iter().map(alike);
     Ok((tariffs.collect::<Result<_, Message>>()?, last, rules))
 }
 

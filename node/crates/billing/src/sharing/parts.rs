@@ -47,7 +47,9 @@ pub(super) struct Costs<'a> {
     building: Building<'a>,
     /// The message, without its parts.
     pub message: api::CostSharing,
-    /// The costs by part, without the landlord's share of the CO2 costs.
+    /// The items that are shared per home or per device.
+    pub by_count: Vec<Cost>,
+    /// The other costs by part, without the landlord's share of the CO2 costs.
     amounts: BTreeMap<CostPart, Decimal>,
     /// What the tariffs charge for heat.
     heat_charge: Decimal,
@@ -100,8 +102,12 @@ impl Building<'_> {
         let seasons = days.split(days.month_starts(), |day| tariff.season(day));
         let counted = |days: Days| BTreeMap::from_iter(self.main_joules(days).map(|joules| (Counter::Energy, joules)));
         let seasons = Vec::from_iter(seasons.into_iter().map(|(days, _)| (days, counted(days))));
-        let portions =
-            seasons.iter().map(|(days, counted)| Portion { days: *days, area: Some(self.area(*days)), counted });
+        let portions = seasons.iter().map(|(days, counted)| Portion {
+            days: *days,
+            area: Some(self.area(*days)),
+            counted,
+            hot_water: None,
+        });
         let mut problems = Vec::new();
         let pricing = Pricing { tariff, household: self.profile.building, power: None };
         let charges = pricing.lines(&Vec::from_iter(portions), &mut problems);
@@ -118,6 +124,7 @@ impl<'a> Costs<'a> {
         }
         let tariff = profile.tariff.name();
         let items = items::of_period(terms, rules, profile)?;
+        let (by_count, pooled): (Vec<&Cost>, Vec<&Cost>) = items.iter().partition(|it| it.details.shared_by.is_some());
         if let Some(cost) = items.iter().find(|cost| cost.currency != building.currency()) {
             return Err(coded!(remark::CostCurrencyDiffers { name: cost.name, currency: cost.currency, tariff }));
         }
@@ -132,12 +139,13 @@ impl<'a> Costs<'a> {
         }
         let mut amounts =
             BTreeMap::from([(CostPart::Joint, charges.iter().map(|charge| charge.amount).sum::<Decimal>())]);
-        items.iter().for_each(|cost| *amounts.entry(cost.part).or_default() += cost.amount);
+        pooled.iter().for_each(|cost| *amounts.entry(cost.part).or_default() += cost.amount);
         let main_kwh = building.main_joules(terms.period).map(|joules| Unit::KWH.amount(joules));
         let message = api::CostSharing {
             charges: charges.iter().map(Charge::message).collect(),
             costs: items.iter().map(Cost::message).collect(),
-            total: money(amounts.values().sum(), building.currency()).to_string(),
+            total: money(amounts.values().chain(by_count.iter().map(|cost| &cost.amount)).sum(), building.currency())
+                .to_string(),
             heat_kwh: main_kwh.map(|kwh| kwh.to_string()).unwrap_or_default(),
             ..Default::default()
         };
@@ -145,10 +153,11 @@ impl<'a> Costs<'a> {
         // The supplier's invoice stands for the main meter of a building that buys its heat.
         let goes_by_invoice = main_kwh.is_none() && has_invoice && profile.text(HEATED_BY) == Some(DISTRICT_HEAT);
         let goes_by_fuel = (profile.boiler().is_some() || goes_by_invoice) && !terms.is_information;
-        let has_joint = !charges.is_empty() || items.iter().any(|cost| cost.part == CostPart::Joint);
+        let has_joint = !charges.is_empty() || pooled.iter().any(|cost| cost.part == CostPart::Joint);
         let lacks_fuel = profile.boiler().is_some() && !has_invoice;
         let mut costs = Self {
             building,
+            by_count: by_count.into_iter().cloned().collect(),
             message,
             amounts,
             heat_charge: charges.iter().filter(|charge| charge.item == Item::Heat).map(|charge| charge.amount).sum(),

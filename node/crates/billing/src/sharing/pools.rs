@@ -7,10 +7,12 @@ use protocol::coded;
 use protocol::codes::Message;
 use rust_decimal::Decimal;
 
+use super::counts::device_days;
 use super::stays::{Stay, homes};
 use super::uses::{Uses, duration};
 use crate::allocation::{allocate, allocate_in};
-use crate::costs::CostPart;
+use crate::cost_details::SharedBy;
+use crate::costs::{Cost, CostPart};
 use crate::item::Item;
 use crate::rules::Rules;
 use crate::slice::Terms;
@@ -145,6 +147,29 @@ impl<'a> Pools<'a> {
             is_by_area_alone: is_by_area,
             ..pool.message
         });
+        Ok(())
+    }
+
+    /// Shares `cost` among `stays` in equal parts for each home or device, by its days.
+    pub fn share_equally(&mut self, cost: &Cost, stays: &[Stay<'_>]) -> Result<(), Message> {
+        let is_per_device = cost.details.shared_by == Some(SharedBy::Device);
+        let (item, unit) = if is_per_device { (Item::PerDevice, "devices") } else { (Item::PerHome, "homes") };
+        let own_days =
+            |stay: &Stay<'_>| if is_per_device { device_days(stay, cost.part) } else { stay.days.count().into() };
+        let period = Decimal::from(self.terms.period.count());
+        let weights = Vec::from_iter(stays.iter().map(|stay| own_days(stay) / period));
+        let charges = self.charges(item, cost.amount, stays, &weights);
+        let charges = charges.ok_or_else(|| coded!(remark::CostWithoutDevices { name: cost.name }))?;
+        for (stay, charge) in stays.iter().zip(charges).filter(|(stay, _)| !own_days(stay).is_zero()) {
+            let days = Decimal::from(stay.days.count());
+            let quantity = rounded(own_days(stay) / days, QUANTITY_DECIMALS).normalize();
+            let mut charge = Charge { name: cost.name.clone(), quantity, unit: unit.to_owned(), ..charge };
+            if days != period {
+                charge.periods = Some((rounded(days / period, PERIOD_DECIMALS).normalize(), "period".into()));
+                charge.fraction = format!("{days}/{period}");
+            }
+            self.share_of(stay).charges.push(charge);
+        }
         Ok(())
     }
 

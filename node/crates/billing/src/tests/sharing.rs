@@ -83,7 +83,7 @@ impl House {
 
     fn calculated<T>(&self, calculate: fn(Terms<'_>, &[Row], &Households) -> T) -> T {
         let parsed = |given| Tariff::parse(&Tariff::parse(given).expect("a tariff").message).expect("as it is stored");
-        let (period, tariffs) = (days(YEAR.0, YEAR.1), Tariffs(self.tariffs.iter().map(parsed).collect()));
+        let (period, tariffs) = (days(YEAR.0, YEAR.1), Tariffs::new(self.tariffs.iter().map(parsed).collect()));
         let (households, mut rows) = (households(self.entries.clone()), Vec::new());
         for (nth, (flat, label, counter, amounts)) in self.meters.iter().enumerate() {
             let (place, unit) = (place("3", "", flat), Unit::KWH.showing(*counter));
@@ -222,7 +222,7 @@ fn a_meter_that_counted_only_a_few_days_gives_no_information() {
             ..row()
         });
         let (rows, homes) = (Vec::from_iter(rows), households(vec![entry("A", None, "A", 50)]));
-        let used = monthly_uses(Terms::new(november, &Tariffs(Vec::new()), true), &rows, &homes).remove(0);
+        let used = monthly_uses(Terms::new(november, &Tariffs::new(Vec::new()), true), &rows, &homes).remove(0);
         used.heating_kwh.map_or(used.problem, |kwh| kwh.to_string())
     };
     assert_eq!([informed(&[(3, 30)]), informed(&[(4, 30)])], ["100", "first read on 4"]);

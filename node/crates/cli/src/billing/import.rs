@@ -52,7 +52,13 @@ pub enum Command {
     },
     /// Import accounts, names, floor areas, and the days of moving in and out
     #[command(after_long_help = AFTER_HELP)]
-    Households(File),
+    Households {
+        #[command(flatten)]
+        file: File,
+        /// Accept buildings that have neither a meter nor a household yet
+        #[arg(long)]
+        new_building: bool,
+    },
     /// Import the postal and e-mail addresses and the languages of accounts
     #[command(after_long_help = AFTER_HELP)]
     Accounts(File),
@@ -97,7 +103,9 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             let request = api::ImportFileRequest { energy_unit, volume_unit, zone, meter, ..base };
             ("readings", "register value", file, request)
         }
-        Command::Households(file) => ("households", "household", file, base),
+        Command::Households { file, new_building } => {
+            ("households", "household", file, api::ImportFileRequest { new_buildings: new_building, ..base })
+        }
         Command::Accounts(file) => ("accounts", "account", file, base),
         Command::Advances(file) => ("advances", "advance", file, base),
         Command::Costs(file) => ("costs", "cost", file, base),

@@ -61,8 +61,12 @@ impl<'a> RunsOfBuildings<'a> {
         if self.issued_runs.is_correcting() {
             self.take_back_carried(store, calculator, &mut statements).await?;
         }
-        let earlier = self.in_force().into_iter().filter(|run| calculator.follows(run)).collect();
-        let later = self.in_force().into_iter().rev().filter(|run| period.to <= run.period.from).collect();
+        // A run that overlaps the period may have the days next to it, whichever of the two was issued first.
+        let mut earlier = self.in_force();
+        earlier.retain(|run| run.period.from < period.from || calculator.follows(run));
+        let mut later = self.in_force();
+        later.retain(|run| period.to < run.period.to);
+        later.sort_by_key(|run| run.period);
         let before = self.nearest(store, earlier, &statements).await?;
         let after = self.nearest(store, later, &statements).await?;
         let earlier_rows = self.rows_to_compare(store, calculator, buildings).await?;

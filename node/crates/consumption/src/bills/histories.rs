@@ -434,13 +434,14 @@ fn stands_still(history: &History, end: u64, is_settled: bool) -> bool {
     at_end.is_some_and(|reading| reading.value == last.value) && (is_settled || first.value != last.value)
 }
 
-/// Whether the register shows the same from its first reading until `begin`, and then rises far more than in its next step.
+/// Whether the register shows the same from its first reading until `begin`, and then rises far more than in its next step. Without the
+/// start of that standstill, validation may have taken the rise for a jump.
 fn catches_up_first(history: &History, begin: u64) -> bool {
-    let mut steps = history.measured_steps().skip_while(|(.., rise)| *rise == 0);
-    steps
-        .next()
-        .zip(steps.next())
-        .is_some_and(|((_, end, rise), (.., next))| begin < end && rise > CATCH_UP_MIN && rise / CATCH_UP_FACTOR > next)
+    let pairs = history.readings_from(0).zip(history.readings_from(0).skip(1));
+    let mut steps =
+        pairs.map(|(one, next)| (next.at, next.value.saturating_sub(one.value))).skip_while(|(_, rise)| *rise == 0);
+    let Some(((end, rise), (_, next))) = steps.next().zip(steps.next()) else { return false };
+    begin < end && rise > CATCH_UP_MIN && rise / CATCH_UP_FACTOR > next
 }
 
 fn add(all: &mut BTreeMap<u64, Loaded<'_>>, registers: Vec<Register>) {

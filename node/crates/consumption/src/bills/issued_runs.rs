@@ -163,11 +163,15 @@ impl IssuedRuns {
         rows.extend(now.into_iter().filter(|row| buildings.contains(&row.place().building_key())));
         let others: Vec<&Run> = self.issued.iter().filter(|other| other.is_in_force() && other.id != run.id).collect();
         let mut calculated = Vec::new();
-        for building in calculator.buildings(store, &buildings, rows, &others).await?.values() {
+        let mut statements = store.statements_of_buildings(run.id, &buildings).await?;
+        for (key, mut building) in calculator.buildings(store, &buildings, rows, &others).await? {
+            // What the run has carried for other days is a part of the terms that its own lines were settled by.
+            let own =
+                statements.iter().filter(|statement| statement.carries() && statement.place.building_key() == key);
+            building.capped.extend(own.map(Statement::with_only_carried_lines));
             calculated
                 .extend(billing::statements(building.terms(calculator, &[]), &building.rows, &building.households).0);
         }
-        let mut statements = store.statements_of_buildings(run.id, &buildings).await?;
         // The other homes have their issued rows here, without what was carried for them.
         let is_compared = |it: &Statement| is_changed(&it.place) || it.sharing.is_some() || !it.shares.is_empty();
         let compared: BTreeSet<String> =
@@ -187,7 +191,7 @@ pub(crate) async fn buildings_with(
     tariff: &Tariff,
 ) -> Result<Vec<PlaceKey>, DatabaseError> {
     let all: BTreeSet<PlaceKey> = store.buildings_of(run.id).await?.into_iter().map(|(_, building)| building).collect();
-    let conditions = MeterCondition::all_of(&tariff.selector);
+    let conditions = MeterCondition::all_of(&tariff.selector.places);
     if conditions.is_empty() {
         return Ok(all.into_iter().collect());
     }

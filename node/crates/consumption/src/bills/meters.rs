@@ -38,8 +38,9 @@ pub(super) struct Stretch {
 pub(super) struct Occupancy {
     /// The floor area, m2.
     pub area: Option<f64>,
-    pub is_vacant: bool,
-    /// When the account, or the vacancy, began and ended.
+    /// It is vacant, or its heating is suspended.
+    pub may_be_unheated: bool,
+    /// When the account, or the vacancy, began and ended. A suspension of the heating begins and ends such a time too.
     pub tenancy: (Option<Date>, Option<Date>),
 }
 
@@ -98,7 +99,7 @@ impl Calculator {
     /// Whether a meter with these `labels` is in a home that takes a share of its building's costs on `day`.
     pub(super) fn takes_share(&self, labels: &Labels, day: Date) -> bool {
         let is_shared = |place: Place| place.is_home() && self.tariffs.share_costs(&place, day);
-        self.tariffs.0.iter().any(Tariff::shares_costs) && is_shared(Place::of(labels))
+        self.tariffs.all.iter().any(Tariff::shares_costs) && is_shared(Place::of(labels))
     }
 
     /// Whether a run has rows for this register. Those that are not charged count only where costs are shared by them.
@@ -108,15 +109,18 @@ impl Calculator {
             let is_of_homes = counter != Counter::Volume || place.is_home() && meter.device() == Some(Device::HotWater);
             is_of_homes && self.tariffs.share_costs(&place, days.from)
         };
-        let is_shared_by = || self.tariffs.0.iter().any(Tariff::shares_costs) && meter.places().any(counts);
+        let is_shared_by = || self.tariffs.all.iter().any(Tariff::shares_costs) && meter.places().any(counts);
         meter.has(counter) && (counter.is_energy() || is_shared_by())
     }
 
-    /// Whether it is a heat meter whose volume a tariff charges by.
+    /// Whether a tariff charges by its volume: as the water of a heat meter, or as hot water.
     pub(super) fn charges_water(&self, meter: &Meter) -> bool {
-        let is_charged =
-            |(days, place): (Days, Place)| self.tariffs.on(&place, days.from).is_some_and(Tariff::needs_water);
-        self.tariffs.0.iter().any(Tariff::needs_water) && meter.has(Counter::Energy) && meter.places().any(is_charged)
+        let is_for_hot_water = || meter.has(Counter::Volume) && meter.device() == Some(Device::HotWater);
+        let charges = |tariff: &Tariff| {
+            tariff.needs_water() && meter.has(Counter::Energy) || tariff.charges_hot_water() && is_for_hot_water()
+        };
+        let is_charged = |(days, place): (Days, Place)| self.tariffs.on(&place, days.from).is_some_and(charges);
+        self.tariffs.all.iter().any(charges) && meter.places().any(is_charged)
     }
 
     /// The terms about labels, which have dates, or those about the other fields of a meter.
@@ -200,10 +204,11 @@ impl Calculator {
                 meter.stretches.extend(slices.into_iter().map(|days| {
                     let is_open = open.as_ref().is_none_or(|open| open.iter().any(|open| open.meets(days)));
                     let tenancy = household.and_then(|household| household.on(days.from));
+                    let is_suspended = household.is_some_and(|household| household.is_suspended(days.from));
                     let occupancy = Occupancy {
                         area: household.and_then(|household| household.area_on(days.from)?.try_into().ok()),
-                        is_vacant: tenancy.is_some_and(|tenancy| tenancy.account.is_empty()),
-                        tenancy: household.map(|household| household.tenancy_of(days.from)).unwrap_or_default(),
+                        may_be_unheated: is_suspended || tenancy.is_some_and(|tenancy| tenancy.account.is_empty()),
+                        tenancy: household.map(|household| household.same_use_as(days.from)).unwrap_or_default(),
                     };
                     let account = tenancy.map(|tenancy| tenancy.account.clone()).unwrap_or_default();
                     Stretch { days, account, occupancy, is_selected: stretch.is_selected && is_open, ..stretch.clone() }

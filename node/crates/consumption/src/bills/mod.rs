@@ -34,6 +34,7 @@ mod rows;
 mod temperatures;
 mod trial;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use base::config::Sanity;
@@ -169,7 +170,10 @@ impl Calculator {
             self.is_billed(meter, counter) || counter == Counter::Volume && self.charges_water(meter)
         };
         let mut all = self.bills_where(store, ids, is_billed).await?;
+        let of_heat = all.iter().filter(|(counter, _)| *counter == Counter::Energy).flat_map(|(_, bills)| bills);
+        let heat_meters = BTreeSet::from_iter(of_heat.map(|bill| bill.meter));
         for (_, bills) in all.iter_mut().filter(|(counter, _)| *counter == Counter::Volume) {
+            self.keep_charged_volumes(bills, &heat_meters);
             self.add_temperatures(store, bills).await?;
         }
         Ok(all)

@@ -20,7 +20,7 @@ const DAYS_AFTER: usize = 3;
 impl Calculator {
     /// The days from which the capacity of `place` is calculated in the period.
     pub(super) fn peak_window(&self, place: &Place) -> Option<Days> {
-        let selecting = self.tariffs.0.iter().filter(|tariff| place.is_selected_by(&tariff.selector));
+        let selecting = self.tariffs.all.iter().filter(|tariff| place.is_selected_by(&tariff.selector.places));
         selecting.filter_map(|tariff| tariff.peak_window(self.period)).reduce(Days::spanning)
     }
 
@@ -31,7 +31,7 @@ impl Calculator {
         store: &mut BillingStore,
         rows: &[Row],
     ) -> Result<Vec<(Place, DailyPower)>, DatabaseError> {
-        if self.tariffs.0.iter().all(|tariff| tariff.peak_window(self.period).is_none()) {
+        if self.tariffs.all.iter().all(|tariff| tariff.peak_window(self.period).is_none()) {
             return Ok(Vec::new());
         }
         let places = BTreeSet::from_iter(rows.iter().map(Row::place));

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use billing::{Counter, Days, Device, Place};
+use billing::{Counter, Days, Device, Household, Place};
 use billing_store::MeterFault;
 use billing_store::{BillingStore, Change};
 use corroboration::{KWH, Peer, Premises, Row, Season, Verdict, Water, check};
@@ -129,16 +129,19 @@ impl Calculator {
         }
         let meters: Vec<_> = meters.iter().take(PEERS).collect();
         let registers = Loader::new(&self.zone, counter, &self.sanity).around(store, &meters, self.period).await?;
+        let compared = Days { from: widened(self.period, FAR_DAYS).from, to: widened(self.period, NEAR_DAYS).to };
+        let places = Vec::from_iter(meters.iter().map(|meter| Place::of(meter.labels()).key()));
+        let households = store.households_at(&places).await?;
         let peer = |(meter, registers): (&&Meter, Registers)| {
-            let occupied = meter.stretches.first().filter(|stretch| !stretch.occupancy.is_vacant);
-            (
-                meter.place.id,
-                Peer { series: registers.series, premises: occupied.map(|stretch| self.premises(stretch)) },
-            )
+            let occupied = meter.stretches.first().filter(|stretch| !stretch.occupancy.may_be_unheated);
+            let premises = occupied.map(|stretch| self.premises(stretch));
+            let suspensions = households.get(&Place::of(meter.labels())).into_iter().flat_map(Household::suspensions);
+            let suspensions =
+                suspensions.filter_map(|days| days.shared_with(compared)).map(|days| self.span(days)).collect();
+            (meter.place.id, Peer { series: registers.series, premises, suspensions })
         };
         let peers: Vec<_> = meters.iter().zip(registers).map(peer).collect();
-        let span =
-            self.span(Days { from: widened(self.period, FAR_DAYS).from, to: widened(self.period, NEAR_DAYS).to });
+        let span = self.span(compared);
         let season = |without: Option<u64>| {
             let others = peers.iter().filter(|(meter, _)| Some(*meter) != without);
             Season::of_peers(&others.map(|(_, peer)| peer).collect::<Vec<_>>(), span)
@@ -187,7 +190,7 @@ impl Calculator {
                 span,
                 kwh: used as f64 / KWH,
                 premises: self.premises(stretch),
-                is_vacant: stretch.occupancy.is_vacant,
+                is_vacant: stretch.occupancy.may_be_unheated,
                 is_read: part.is_read_at_both_ends(),
                 tenancy: (moved_in.map_or(0, midnight), moved_out.map_or(u64::MAX, midnight)),
                 confirmed: settled.max_by_key(|(span, _)| *span),

@@ -1,5 +1,7 @@
 //! Gives the volume rows of heat meters the mean temperatures that their tariff charges by, and a remark where too little is behind them.
 
+use std::collections::BTreeSet;
+
 use billing::{COVERAGE_MIN_PERCENT, NeededMeans, Row, Tariff, TemperatureBasis, Temperatures, WaterSample};
 use billing_store::BillingStore;
 use mysql::DatabaseError;
@@ -19,20 +21,32 @@ impl Calculator {
     }
 
     fn needed_means(&self, row: &Row) -> Option<NeededMeans> {
-        self.tariff_of(row)?.needed_means(row.days.from)
+        let tariff = self.tariff_of(row).filter(|tariff| !(row.is_hot_water() && tariff.charges_hot_water()))?;
+        tariff.needed_means(row.days.from)
     }
 
-    /// Adds the mean temperatures to `bills`, which are of the register volume. Days whose tariff does not charge by it lose their rows.
+    /// Removes from `bills`, which are of the register volume, the rows of the days whose tariff does not charge by it.
+    pub(super) fn keep_charged_volumes(&self, bills: &mut [MeterBill], heat_meters: &BTreeSet<u64>) {
+        if !self.tariffs.all.iter().any(|tariff| tariff.needs_water() || tariff.charges_hot_water()) {
+            return;
+        }
+        let charges = |tariff: &Tariff, row: &Row| {
+            let as_hot_water = tariff.charges_hot_water() && row.is_hot_water();
+            tariff.shares_costs() || as_hot_water || tariff.needs_water() && heat_meters.contains(&row.meter_id)
+        };
+        for bill in bills {
+            bill.rows.retain(|(row, _)| self.tariff_of(row).is_some_and(|tariff| charges(tariff, row)));
+        }
+    }
+
+    /// Adds the mean temperatures to `bills`, which are of the register volume.
     pub(super) async fn add_temperatures(
         &self,
         store: &mut BillingStore,
         bills: &mut [MeterBill],
     ) -> Result<(), DatabaseError> {
-        if !self.tariffs.0.iter().any(Tariff::needs_water) {
+        if !self.tariffs.all.iter().any(Tariff::needs_water) {
             return Ok(());
-        }
-        for bill in bills.iter_mut() {
-            bill.rows.retain(|(row, _)| self.tariff_of(row).is_some_and(|it| it.needs_water() || it.shares_costs()));
         }
         let needs_any = |bill: &&mut MeterBill| bill.rows.iter().any(|(row, _)| self.needed_means(row).is_some());
         let mut wanted = Vec::from_iter(bills.iter_mut().filter(needs_any));

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use billing::{Days, Decimal, Place, Run, Statement, Tariff, Tariffs};
+use billing::{Classes, Days, Decimal, Place, Run, Statement, Tariff, Tariffs};
 use billing_store::BillingStore;
 use jiff::ToSpan as _;
 use jiff::civil::Date;
 use mysql::DatabaseError;
 use protocol::api::admin as api;
 
-use super::Calculator;
+use super::{Calculator, PAGE_METERS};
 
 const HOMES: usize = 6;
 
@@ -21,7 +21,21 @@ impl Calculator {
         store: &mut BillingStore,
         tariff: &Tariff,
     ) -> Result<api::TariffTrial, DatabaseError> {
-        let ids = self.meter_ids(store).await?;
+        let classes = if tariff.selector.class.is_some() { store.classes().await? } else { Classes::default() };
+        let class_day = tariff.days.from;
+        let is_selected = |place: &Place| tariff.selector.selects(place, classes.on(place, class_day));
+        let mut ids = self.meter_ids(store).await?;
+        if tariff.selector.class.is_some() {
+            let mut of_class = Vec::new();
+            for page in ids.chunks(PAGE_METERS) {
+                let meters = store.meters(page).await?.into_iter();
+                of_class.extend(meters.filter(|meter| is_selected(&Place::of(&meter.labels))).map(|meter| meter.id));
+                if of_class.len() >= HOMES {
+                    break;
+                }
+            }
+            ids = of_class;
+        }
         let sample = Vec::from_iter(ids.iter().copied().step_by(ids.len().div_ceil(HOMES).max(1)));
         let meters = self.meters(store, &sample).await?;
         let places = BTreeSet::from_iter(meters.iter().filter_map(|meter| Some(meter.places().last()?.1)));
@@ -37,9 +51,11 @@ impl Calculator {
         let year_ago = runs.iter().map(|run| run.period.to).max().map(|end| end.saturating_sub(1.year()));
         runs.retain(|run| year_ago.is_some_and(|year_ago| year_ago < run.period.to));
         self.period = runs.iter().map(|run| run.period).reduce(Days::spanning).unwrap_or(self.period);
-        let tried = tariff.moved_to(self.period).unwrap_or_else(|_| tariff.clone());
+        let mut tried = tariff.moved_to(self.period).unwrap_or_else(|_| tariff.clone());
+        // The homes may have got their class since.
+        tried.selector.class = None;
         self.period = self.period.shared_with(tried.days).unwrap_or(self.period);
-        self.tariffs = Tariffs(vec![tried]);
+        self.tariffs = Tariffs::new(vec![tried]);
         let mut statements = Vec::new();
         for key in buildings {
             let own = || places.iter().filter(|place| place.building_key() == key);
@@ -51,7 +67,7 @@ impl Calculator {
             for building in calculator.buildings(store, &[key], rows, &[]).await?.values() {
                 let (mut all, _) =
                     billing::statements(building.terms(&calculator, &[]), &building.rows, &building.households);
-                all.retain(|statement| statement.place.is_selected_by(&tariff.selector));
+                all.retain(|statement| is_selected(&statement.place));
                 // The sampled homes first; a main meter stands for any home of its building.
                 all.sort_by_key(|statement| {
                     (own().all(|place| *place != statement.place), statement.account.is_empty())

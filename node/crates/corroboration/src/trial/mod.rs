@@ -152,7 +152,14 @@ impl Tally {
                 let is_vacant =
                     truth.moves.iter().rfind(|(day, _)| day <= first).is_some_and(|(_, is_vacant)| *is_vacant);
                 let (wide, ..) = loaded(&readings, (row.0.saturating_sub(at(3 * MONTH)), row.1));
-                (wide, Peer { series: loaded(&readings, row).1, premises: (!is_vacant).then_some(truth.premises) })
+                (
+                    wide,
+                    Peer {
+                        series: loaded(&readings, row).1,
+                        premises: (!is_vacant).then_some(truth.premises),
+                        ..Peer::default()
+                    },
+                )
             };
             let peers: Vec<_> = plant.meters.iter().take(16).map(peer).collect();
             let others =

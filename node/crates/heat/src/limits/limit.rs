@@ -2,6 +2,7 @@
 
 use super::subject::{JudgedValues, Subject};
 use crate::present::Quantity;
+use crate::rooms::FROST_GUARD;
 
 /// Less than this passes a closed valve, and does not keep a pipe warm, mL/h.
 const FLOWING_ABOVE: i64 = 5_000;
@@ -30,6 +31,11 @@ impl Side {
     }
 }
 
+/// The quantities that are low in a home without heating.
+const HEATING_QUANTITIES: [&str; 7] =
+    [ROOM_TEMP, "radiator_temp", "supply_temp", "return_temp", "temp_difference", "power", "flow"];
+const ROOM_TEMP: &str = "room_temp";
+
 /// The condition of a rule. Values are the integers of its subject.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Limit {
@@ -50,6 +56,8 @@ pub struct Reading<'r> {
     /// Whether the volume register has risen since the reading before; `None` without both values.
     pub has_volume_risen: Option<bool>,
     pub is_in_season: bool,
+    /// The heating of its home is suspended.
+    pub is_suspended: bool,
 }
 
 impl Reading<'_> {
@@ -76,8 +84,15 @@ pub enum Verdict {
 }
 
 impl Limit {
+    /// Whether it reports too little heat, which is intended in a suspended home. A limit that guards against frost does not.
+    fn reports_cold(&self) -> bool {
+        let Subject::Quantity(quantity) = self.subject else { return false };
+        let guards_frost = quantity.name == ROOM_TEMP && self.value <= FROST_GUARD.into();
+        self.side == Side::Below && HEATING_QUANTITIES.contains(&quantity.name) && !guards_frost
+    }
+
     pub fn judge(&self, reading: &Reading<'_>) -> Verdict {
-        if self.only_in_season && !reading.is_in_season {
+        if self.only_in_season && !reading.is_in_season || reading.is_suspended && self.reports_cold() {
             return Verdict::Clears;
         }
         let Some(value) = self.subject.value(reading.values) else { return Verdict::Unknown };

@@ -23,7 +23,7 @@ const COLD_SUPPLY: Limit = Limit {
 fn reading(supply: Option<i64>, flow: Option<i64>) -> Reading {
     let present = PresentValues { supply, flow, ..PresentValues::default() };
     let values = Box::leak(Box::new(JudgedValues { present, ..JudgedValues::default() }));
-    Reading { values, has_volume_risen: None, is_in_season: true }
+    Reading { values, has_volume_risen: None, is_in_season: true, is_suspended: false }
 }
 
 /// The start, opening and end of each alarm of one meter.

@@ -89,9 +89,12 @@ impl PlaceDevices<'_> {
         self.meters.iter().filter_map(|(_, meter)| Some(meter.day(day)?.energy? as f64)).reduce(|sum, more| sum + more)
     }
 
-    /// It is neither vacant nor shut off.
+    /// Whether it is neither vacant, suspended nor shut off.
     pub fn is_heated(&self, day: usize) -> bool {
-        let is_off = |(_, it): &Device<'_>| it.meter.is_vacant || it.day(day).is_some_and(DaySummary::is_mostly_closed);
+        let is_off = |(_, it): &Device<'_>| {
+            let is_unused = it.meter.is_vacant || it.meter.is_suspended(it.date(day));
+            is_unused || it.day(day).is_some_and(DaySummary::is_mostly_closed)
+        };
         !self.sensors.iter().chain(&self.meters).any(is_off)
     }
 }

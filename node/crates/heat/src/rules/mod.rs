@@ -23,6 +23,7 @@ mod shift;
 mod standstill;
 mod step;
 mod stuck;
+mod suspended;
 mod swapped;
 #[cfg(test)]
 mod tests;
@@ -80,7 +81,21 @@ pub fn findings(period: &Period<'_>, meters: &[Meter<'_>]) -> Vec<Vec<Finding>> 
 fn of_meter(window: &Window<'_>, cross_checks: CrossChecks<'_>) -> Vec<Finding> {
     let mut found = Vec::from_iter(conclude(Kind::ValveLeak, &valve::checks(window), window));
     found.extend(calibration::finding(window));
+    found.extend(conclude(Kind::HeatWhileSuspended, &suspended::checks(window), window));
+    let mut of_heating = of_heated_days(window, cross_checks);
+    // A suspension that was entered late explains what began during it.
+    of_heating.retain(|finding| !window.meter.is_suspended(finding.since));
+    found.extend(of_heating);
+    found
+}
+
+/// Returns the findings of the rules that expect a meter to count. They do not see the days of a suspension.
+fn of_heated_days(window: &Window<'_>, cross_checks: CrossChecks<'_>) -> Vec<Finding> {
+    let mut found = Vec::new();
     let mut sound = window.clone();
+    if !window.meter.suspensions.is_empty() {
+        sound.hide((0..window.len()).map(|day| window.meter.is_suspended(window.date(day))));
+    }
     let mut judge_meter = |kind, checks: Vec<Check>, sound: &mut Window<'_>| {
         found.extend(conclude(kind, &checks, window));
         sound.hide(checks.iter().map(Check::is_bad));

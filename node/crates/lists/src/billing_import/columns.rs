@@ -93,7 +93,7 @@ pub const READINGS: [Column; 17] = [
 ];
 
 #[rustfmt::skip]
-pub const HOUSEHOLDS: [Column; 15] = [
+pub const HOUSEHOLDS: [Column; 16] = [
     REGION.key(), STATION.key(), COMMUNITY.key(), BUILDING.key(), UNIT.key(), HOUSEHOLD.key(),
     Column::new(
         "from",
@@ -112,10 +112,11 @@ pub const HOUSEHOLDS: [Column; 15] = [
     Column::new("flow_capacity", &["contracted flow", "合同流量", "Vertragsdurchfluss"], &[]).sparse().qualified(|unit| measures::FLOW.fit(unit)),
     Column::new("heated_by", &["heat source", "热源", "Energieträger", "Heizungsart"], &[]).sparse(),
     Column::new("climate_factor", &["Klimafaktor"], &[]).sparse(),
+    Column::new("class", &["customer class", "类别", "用户类别", "用热性质", "Klasse", "Kundengruppe"], &[]).sparse(),
 ];
 
 #[rustfmt::skip]
-pub const COSTS: [Column; 18] = [
+pub const COSTS: [Column; 19] = [
     BUILDING.key(), REGION.key(), STATION.key(), COMMUNITY.key(),
     Column::new("name", &["item", "cost item", "费用名称", "费用项目", "Kostenart", "Position"], &["description", "名称", "项目", "Bezeichnung"]),
     Column::new("from", &["first day", "start date", "起始日期", "开始日期", "von", "ab"], &["start"]),
@@ -130,6 +131,7 @@ pub const COSTS: [Column; 18] = [
     Column::new("co2_kg", &["CO2 emissions", "CO2 排放量", "CO2-Ausstoß", "CO2-Emissionen", "CO2-Menge", "Brennstoffemissionen"], &["CO2"]).sparse().qualified(|unit| measures::EMISSIONS.fit(unit)),
     Column::new("co2_cost", &["CO2 costs", "CO2 费用", "CO2-Kosten"], &[]).sparse().qualified(units::fit_currency),
     Column::new("labour", &["人工费", "Lohnanteil", "Lohnkosten", "Arbeitskosten"], &[]).sparse().qualified(money::fit),
+    Column::new("shared_by", &["分摊依据", "Verteilerschlüssel", "Umlageschlüssel"], &[]).sparse(),
     Column::new("included_taxes", &["enthaltene Steuern"], &[]).sparse().qualified(units::fit_currency),
 ];
 

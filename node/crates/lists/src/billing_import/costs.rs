@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use billing::{Cost, CostKind, CostPart, Money, Place};
+use billing::{Cost, CostKind, CostPart, Money, Place, SharedBy};
 use jiff::civil::Date;
 use protocol::api::admin as api;
 use protocol::coded;
@@ -20,7 +20,7 @@ const FORMAT: Format = Format {
     columns: &COSTS,
     values: &["amount"],
     preview: &["place", "name", "first_day", "last_day", "part", "amount", "currency", "kind"],
-    further: &["fuel_quantity", "kwh_per_unit", "co2_kg", "co2_cost", "labour", "included_taxes"],
+    further: &["fuel_quantity", "kwh_per_unit", "co2_kg", "co2_cost", "labour", "included_taxes", "shared_by"],
     subject: |_| Some(Subject::Costs),
 };
 /// The other words for each part, as [`key`] writes them.
@@ -36,6 +36,15 @@ const KINDS: [(CostKind, &[&str]); 6] = [
     (CostKind::Metering, &["messdienst", "计量"]),
     (CostKind::Other, &["sonstiges", "其他"]),
     (CostKind::Stock, &["bestand", "库存"]),
+];
+/// The words for what a cost is shared by, as [`key`] writes them. Without a key it goes by use and area.
+const KEYS: [(&str, &[&str]); 3] = [
+    ("", &["use", "useandarea", "verbrauch", "用量"]),
+    (
+        SharedBy::Home.name(),
+        &["homes", "perhome", "flat", "flats", "wohnung", "wohnungen", "nutzeinheit", "nutzeinheiten", "户", "按户"],
+    ),
+    (SharedBy::Device.name(), &["devices", "perdevice", "geraet", "geraete", "设备", "按设备"]),
 ];
 /// The words in the name of a stock. `bestand` is also found in a compound.
 const STOCK_WORDS: &str = "bestand vorrat stock inventory 库存";
@@ -97,6 +106,11 @@ impl<'a> Reader<'a> {
         let place: Vec<_> = BUILDING_LABELS.iter().map(|label| Some(((*label).to_owned(), text(*label)?))).collect();
         let name = text("name");
         let part = text("part");
+        let shared_by = text("shared_by").map(|text| {
+            KEYS.iter()
+                .find(|(_, words)| words.contains(&key(&text).as_str()))
+                .map_or(text, |(name, _)| (*name).to_owned())
+        });
         let kind = text("kind").map(|text| known_kind(&text, row, report));
         let from = report.check(row, "from", day(&self.first_days, row, "from"));
         let last = report.check(row, "to", day(&self.last_days, row, "to"));
@@ -117,6 +131,7 @@ impl<'a> Reader<'a> {
             to: last?.tomorrow().ok()?.to_string(),
             part: part?,
             kind: kind?,
+            shared_by: shared_by?,
             currency,
             amount: amount.normalize().to_string(),
             ..details
@@ -169,7 +184,7 @@ fn describe(costs: &[Cost], report: &mut Report) {
             let emissions = with_unit(&it.co2_kg, "kg");
             let parts = [it.co2_cost, it.labour, it.taxes].map(|part| with_unit(&part, &it.currency));
             let own = [it.path, it.name, it.from, last, it.part, it.amount, it.currency, it.kind];
-            own.into_iter().chain([fuel, calorific_value, emissions]).chain(parts)
+            own.into_iter().chain([fuel, calorific_value, emissions]).chain(parts).chain([it.shared_by])
         });
     }
     let amounts = costs.iter().map(|cost| (cost.currency.as_str(), cost.amount));

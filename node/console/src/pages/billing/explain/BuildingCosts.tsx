@@ -1,6 +1,6 @@
 // The costs of a building, and each step by which the cluster divided them into pools.
 import type { CostSharing, SharedPart, UserGroup } from "../../../api/generated/billing_pb";
-import { partName } from "../../../codes/bills";
+import { partName, sharedByName } from "../../../codes/bills";
 import { period } from "../../../format/days";
 import { decimal } from "../../../format/number";
 import { w as billing } from "../words";
@@ -72,6 +72,11 @@ export function BuildingCosts({ sharing, currency }: { sharing: CostSharing; cur
             result={`−${decimal(co2.landlord)}`}
           />
         )}
+        {costs
+          .filter((it) => it.sharedBy)
+          .map((it) => (
+            <Step key={`${it.name} ${it.from}`} name={it.name} how={sharedByName(it.sharedBy)} result={`−(${decimal(it.amount)})`} />
+          ))}
         {hotWaterFormula && <Step name={w.hotWaterHeat} how={hotWaterFormula} result={kwh(hotWaterKwh)} />}
         {parts.map((part) => (
           <Part key={`${part.part} ${part.group}`} part={part} of={whole} group={groups.find(({ devices }) => devices === part.group)} />

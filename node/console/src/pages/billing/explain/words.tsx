@@ -28,8 +28,8 @@ export const w = words({
   days: (n: number) => [counted(n, "day"), `${number(n)} 天`, counted(n, "Tag", "Tage")],
   periods: (count: string, per: string) => [
     `${count}\u00a0${per}${count === "1" ? "" : "s"}`,
-    `${count}\u00a0${{ month: "个月", year: "年", term: "个供暖季" }[per] ?? per}`,
-    `${count}\u00a0${(count === "1" ? { month: "Monat", year: "Jahr", term: "Heizperiode" } : { month: "Monate", year: "Jahre", term: "Heizperioden" })[per] ?? per}`,
+    `${count}\u00a0${{ day: "天", month: "个月", year: "年", term: "个供暖季" }[per] ?? per}`,
+    `${count}\u00a0${(count === "1" ? { day: "Tag", month: "Monat", year: "Jahr", term: "Heizperiode" } : { day: "Tage", month: "Monate", year: "Jahre", term: "Heizperioden" })[per] ?? per}`,
   ],
   charge: ["Charge", "费用项目", "Posten"],
   calculation: ["Calculation", "计算方式", "Berechnung"],

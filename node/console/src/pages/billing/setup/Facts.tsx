@@ -8,7 +8,10 @@ import { ValueInput } from "../../../parts/ValueInput";
 
 const w = words({ more: ["Capacity and heating", "容量与热源", "Leistung und Heizung"] });
 
+const USUAL_CLASSES = ["dwelling", "shop", "suspended"];
+
 const factName = named({
+  class: ["Class", "类别", "Klasse"],
   capacity: ["Capacity (kW)", "容量（kW）", "Leistung (kW)"],
   flow_capacity: ["Contracted flow (m³/h)", "合同流量（m³/h）", "Vertragsdurchfluss (m³/h)"],
   hot_water_area: ["Area for hot water (m²); 0 for none", "热水分摊面积（m²），无热水填 0", "Fläche für Warmwasser (m²); 0 ohne"],
@@ -30,6 +33,9 @@ export const valueName = named({
   pellets: ["Pellets", "木颗粒", "Pellets"],
   "wood-chips": ["Wood chips", "木片", "Holzhackschnitzel"],
   "heat-pump": ["Heat pump", "热泵", "Wärmepumpe"],
+  dwelling: ["Dwelling", "住宅", "Wohnung"],
+  shop: ["Shop", "商铺", "Laden"],
+  suspended: ["Heating suspended", "停暖", "Stillgelegt"],
   residential: ["Homes", "住宅", "Wohngebäude"],
   other: ["Not mainly homes", "非住宅", "Nichtwohngebäude"],
   owners: ["Owners' association", "业主共同体", "Eigentümergemeinschaft"],
@@ -65,6 +71,12 @@ export function FactFields({ values, isBuilding, onValue }: Props) {
       </div>
     </details>
   );
+}
+
+/** The class of a home: one of the usual ones, or any word of the company's. */
+export function ClassField({ hint, value, onValue }: { hint: string; value: string; onValue: (value: string) => void }) {
+  const suggestions = USUAL_CLASSES.map((name) => [name, valueName(name)] as const);
+  return <Input name="class" label={factName("class")} hint={hint} suggestions={suggestions} value={value} onValue={onValue} />;
 }
 
 export function FactLines({ facts }: { facts: readonly DatedFact[] }) {

@@ -15,12 +15,13 @@ import { pathText, placesAround } from "../../../parts/placeNames";
 import { Buttons, type Column, List } from "../List";
 import { w as billing } from "../words";
 import { FactLines } from "./Facts";
+import { classWords, SetClass } from "./SetClass";
 import { SetHousehold } from "./SetHousehold";
 import { w } from "./words";
 
 interface Open {
   /** `cancel` takes back one entry, `remove` all of them. */
-  what: "set" | "cancel" | "remove";
+  what: "set" | "class" | "cancel" | "remove";
   household: Household;
   /** The first day of the entry; without it somebody moves in. */
   from?: string;
@@ -70,6 +71,7 @@ export function HouseholdTable({ households, isSortable, more, onChange }: Props
         <Buttons>
           {isEntered && !to && act(w.moveIn, "set")}
           {act(isEntered ? w.change : w.enter, "set", from)}
+          {isEntered && !to && "household" in household.place && act(classWords.change, "class")}
           {from && index > 0 && act(w.takeBack, "cancel", from)}
           {isEntered && index === 0 && act(w.remove, "remove")}
         </Buttons>
@@ -88,7 +90,8 @@ export function HouseholdTable({ households, isSortable, more, onChange }: Props
         {households.flatMap((household) => (household.tenancies.length ? household.tenancies : [{}]).map((tenancy, index) => row(household, tenancy, index)))}
       </List>
       {open?.what === "set" && <SetHousehold household={open.household} from={open.from} onClose={close} />}
-      {open && open.what !== "set" && <Remove {...open} onClose={close} />}
+      {open?.what === "class" && <SetClass household={open.household} onClose={close} />}
+      {(open?.what === "cancel" || open?.what === "remove") && <Remove {...open} onClose={close} />}
     </>
   );
 }

@@ -5,7 +5,7 @@ import { api, because } from "../../../api/client";
 import type { RowError } from "../../../api/generated/admin_pb";
 import { Billing, type ImportFileReply, type ImportFileRequest } from "../../../api/generated/billing_pb";
 import { asked } from "../../../browser/address";
-import { counterName, partName, unitName } from "../../../codes/bills";
+import { counterName, partName, sharedByName, unitName } from "../../../codes/bills";
 import { rowText } from "../../../codes/rows";
 import { momentText } from "../../../format/calendar";
 import { plantZone } from "../../../format/clock";
@@ -42,7 +42,7 @@ interface Chosen {
   refusal?: string;
 }
 
-const CHOICES = { energyUnit: "", volumeUnit: "", temperatureUnit: "", decimalMark: "", zone: "", meter: "", encoding: "", sheet: "" };
+const CHOICES = { energyUnit: "", volumeUnit: "", temperatureUnit: "", decimalMark: "", zone: "", meter: "", encoding: "", sheet: "", newBuildings: "" };
 
 export function ImportFile() {
   const [form, field] = useForm({ ...CHOICES, kind: Object.keys(SAMPLES).find((kind) => kind === asked<string>("kind", "")) ?? "readings" });
@@ -71,6 +71,7 @@ export function ImportFile() {
     columns: mapping.table === table ? mapping.columns : {},
     decimalMark: form.decimalMark,
     ...(kind === "weather" && { temperatureUnit: form.temperatureUnit }),
+    ...(kind === "households" && { newBuildings: form.newBuildings !== "" }),
     ...(hasTimes && { zone: typed.zone.trim() }),
     ...(kind === "readings" && { energyUnit: form.energyUnit, volumeUnit: form.volumeUnit, meter: typed.meter.trim() }),
   };
@@ -94,6 +95,16 @@ export function ImportFile() {
                 <Select label={w.volumeUnit} among={[["", w.asHeading], ["m3", unitName("m3")], "L"]} {...field("volumeUnit")} />
                 <Input label={w.onlyMeter} {...field("meter")} />
               </>
+            )}
+            {kind === "households" && (
+              <Select
+                label={w.newBuildings}
+                among={[
+                  ["", w.areRefused],
+                  ["accepted", w.areAccepted],
+                ]}
+                {...field("newBuildings")}
+              />
             )}
             {kind === "weather" && (
               <Select label={w.temperatureUnit} among={[["", w.asHeading], ["C", "°C"], ["F", "°F"], "K", ["0.1C", "0.1 °C"]]} {...field("temperatureUnit")} />
@@ -214,7 +225,8 @@ function previewCell(column: string, text: string): string {
   if (["value", "area_m2", "amount", "temperature_c"].includes(column)) return text && decimal(text);
   if (WITH_UNIT.includes(column)) return text.replace(/^\S+/, (number) => decimal(number));
   if (column === "kind") return costKindName(text);
-  if (column === "heated_by") return valueName(text);
+  if (column === "heated_by" || column === "class") return valueName(text);
+  if (column === "shared_by") return text && sharedByName(text);
   return column === "part" ? partName(text) : column === "counter" ? counterName(text) : text;
 }
 

@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { api, because } from "../../../api/client";
 import type { Cost } from "../../../api/generated/billing_pb";
-import { partName } from "../../../codes/bills";
+import { partName, sharedByName } from "../../../codes/bills";
 import { COST_KINDS } from "../../../codes/generated/words";
 import { dayAfter, dayBefore } from "../../../format/days";
 import { words } from "../../../language/words";
@@ -11,10 +11,11 @@ import { pathText } from "../../../parts/placeNames";
 import { PathPicker, trimmed } from "../../../parts/PlacePicker";
 import { ValueInput } from "../../../parts/ValueInput";
 import { w as billing } from "../words";
-import { costKindName, w } from "./words";
+import { costKindName, previewName, w } from "./words";
 
 const LEVELS = ["region", "station", "community", "building"] as const;
 const PARTS = ["joint", "heating", "hot-water"];
+const KEYS = ["", "home", "device"];
 
 const UNITS = ["", "l", "kg", "t", "m3", "kWh", "MWh"];
 
@@ -39,9 +40,9 @@ interface Props {
 }
 
 export function SetCost({ known, last, onSaved, onClose }: Props) {
-  const { name = "", part = "joint", kind = "", amount = "" } = known ?? {};
+  const { name = "", part = "joint", kind = "", amount = "", sharedBy = "" } = known ?? {};
   const { from = "", to = "", currency = "" } = known ?? last ?? {};
-  const [form, field] = useForm({ name, from, last: dayBefore(to), part, kind, amount, currency });
+  const [form, field] = useForm({ name, from, last: dayBefore(to), part, kind, amount, currency, sharedBy });
   const { quantity = "", unit = "", kwhPerUnit = "", co2Kg = "", co2Cost = "", labour = "", taxes = "" } = known ?? {};
   const [stated, detail] = useForm({ quantity, unit, kwhPerUnit, co2Kg, co2Cost, labour, taxes });
   const isStock = form.kind === "stock";
@@ -55,7 +56,7 @@ export function SetCost({ known, last, onSaved, onClose }: Props) {
     // The cluster would replace the other one.
     if (!known && (await api.billing.listCosts({ search, limit: 1000 })).costs.some(isSame)) throw new Error(w.costTaken);
     const cost = { place, name, from: form.from, to: dayAfter(form.last), part: form.part, kind: form.kind, amount, currency, ...stated };
-    onSaved(await api.billing.setCost(cost, because(reason)));
+    onSaved(await api.billing.setCost({ ...cost, sharedBy: form.sharedBy }, because(reason)));
   };
   return (
     <Ask title={known ? pathText(known) : w.costTitle} sub={w.costText} leave={billing.cancel} act={w.save} onAct={save} onClose={onClose}>
@@ -72,6 +73,7 @@ export function SetCost({ known, last, onSaved, onClose }: Props) {
           among={[["", w.kindByName], ...Object.keys(COST_KINDS).map((kind) => [kind, costKindName(kind)] as const)]}
           {...field("kind")}
         />
+        <Select label={previewName("shared_by")} among={KEYS.map((key) => [key, sharedByName(key)])} {...field("sharedBy")} />
       </div>
       <details class="billing-options ask" open={isStock || Boolean(quantity)}>
         <summary>{details.title}</summary>

@@ -10,6 +10,8 @@ import { Input, Lines, Select, useForm } from "../../../parts/Field";
 import { PlacePicker } from "../../../parts/PlacePicker";
 import { ValueInput } from "../../../parts/ValueInput";
 import { w as billing } from "../words";
+import { ClassField } from "./Facts";
+import { classWords } from "./SetClass";
 import { allocationName, HEAT_SOURCES, perName, ruleName, w } from "./words";
 
 const PRESETS = ["germany-2023", "germany", "china"];
@@ -20,6 +22,8 @@ function ruleOf(line: string): [string, string] {
   if (!name) throw new Error(w.ruleWrong(line));
   return [name.trim(), value.trim()];
 }
+
+const CLASS_TERM = "class=";
 
 interface Props {
   /** undefined: a new one. */
@@ -33,11 +37,14 @@ interface Props {
 
 export function SetTariff({ known, isFollowed, all, presets, onClose }: Props) {
   const isNew = !known || isFollowed;
-  const { $typeName, $unknown, homes, changes, to, preset, rules, information, isTaxIncluded, ...first } =
+  const { $typeName, $unknown, homes, changes, chargePrices, to, preset, rules, information, isTaxIncluded, ...first } =
     known ?? message(TariffSchema, { currency: all[0]?.currency });
   const allocation = first.allocation || (PRESETS.includes(preset) ? preset : "");
-  const [{ last, ...form }, field] = useForm({
+  const terms = first.selector.split(",");
+  const [{ last, homeClass, ...form }, field] = useForm({
     ...first,
+    selector: terms.filter((term) => !term.startsWith(CLASS_TERM)).join(","),
+    homeClass: terms.find((term) => term.startsWith(CLASS_TERM))?.slice(CLASS_TERM.length) ?? "",
     allocation,
     unit: first.unit || "kWh",
     per: first.per || "month",
@@ -69,6 +76,7 @@ export function SetTariff({ known, isFollowed, all, presets, onClose }: Props) {
   };
   const save = async (reason: string) => {
     const tariff = Object.fromEntries(Object.entries(form).map(([name, text]) => [name, text.trim()])) as typeof form;
+    tariff.selector = [tariff.selector, homeClass.trim() && CLASS_TERM + homeClass.trim()].filter(Boolean).join(",");
     // The cluster would replace the other one.
     if (isNew && all.some(({ name, from }) => name === tariff.name && from === tariff.from)) throw new Error(w.taken);
     // A preset that shares no costs has no field here.
@@ -89,6 +97,9 @@ export function SetTariff({ known, isFollowed, all, presets, onClose }: Props) {
         <ValueInput label={form.per === "term" ? billing.last : w.lastOpen} kind="day" required={form.per === "term"} min={form.from} {...field("last")} />
       </div>
       <PlacePicker label={w.whichHomes} class="ask" {...field("selector")} />
+      <div class="fields ask">
+        <ClassField hint={classWords.ofTariff} {...field("homeClass")} />
+      </div>
       <Select label={w.allocation} class="ask" among={options(["", "meters", "area", ...PRESETS], allocationName)} {...field("allocation")} />
       {isShared && (
         <div class="fields ask">
@@ -133,7 +144,7 @@ export function SetTariff({ known, isFollowed, all, presets, onClose }: Props) {
         <ValueInput label={w.areaPrice} kind="decimal" {...field("areaPrice")} />
         {!isShared && <ValueInput label={w.capPrice} kind="decimal" {...field("cap")} />}
       </div>
-      <Select label={w.per} class="ask" among={options(["month", "year", "term"], perName)} {...field("per")} />
+      <Select label={w.per} class="ask" among={options(["day", "month", "year", "term"], perName)} {...field("per")} />
       <div class="fields ask">
         <ValueInput label={w.taxPercent} kind="decimal" {...field("taxPercent")} />
         <Select

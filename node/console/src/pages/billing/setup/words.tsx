@@ -3,7 +3,12 @@ import { COST_KINDS } from "../../../codes/generated/words";
 import { counted, number } from "../../../format/number";
 import { type Translated, words } from "../../../language/words";
 
-export const perName = named({ month: ["month", "月", "Monat"], year: ["year", "年", "Jahr"], term: ["term", "供暖季", "Heizperiode"] });
+export const perName = named({
+  day: ["day", "日", "Tag"],
+  month: ["month", "月", "Monat"],
+  year: ["year", "年", "Jahr"],
+  term: ["term", "供暖季", "Heizperiode"],
+});
 
 export const allocationName = named({
   "": ["Each home pays for its own meters", "各户按户用热表计费", "Jede Nutzeinheit zahlt nach eigenen Zählern"],
@@ -65,6 +70,8 @@ export const previewName = named({
   flow_capacity: ["Contracted flow", "合同流量", "Vertragsdurchfluss"],
   climate_factor: ["Climate factor", "气候系数", "Klimafaktor"],
   heated_by: ["Heated by", "热源", "Beheizt mit"],
+  class: ["Class", "类别", "Klasse"],
+  shared_by: ["Shared", "分摊依据", "Verteilt"],
   kind: ["Kind", "类别", "Art"],
   fuel_quantity: ["Fuel", "燃料数量", "Brennstoffmenge"],
   kwh_per_unit: ["Calorific value", "热值", "Heizwert"],
@@ -252,6 +259,9 @@ export const w = words({
   byArea: ["By area", "基本热价", "Flächenpreis"],
   capPrice: ["Cap per m²", "封顶（每 m²）", "Höchstbetrag je m²"],
   cap: ["Cap", "封顶", "Höchstbetrag"],
+  newBuildings: ["Buildings without a meter", "没有热表的楼栋", "Gebäude ohne Zähler"],
+  areRefused: ["Are refused as typing errors", "视为输入错误并拒绝", "Gelten als Tippfehler"],
+  areAccepted: ["Are accepted", "接受", "Werden angenommen"],
   per: ["Fixed part, area and cap are per", "固定费用、基本热价和封顶的周期", "Grundpreis, Flächenpreis und Höchstbetrag je"],
   allocation: ["Allocation", "分摊方式", "Verteilung"],
 

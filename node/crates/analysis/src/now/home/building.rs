@@ -60,7 +60,7 @@ impl Building {
                 building.neighbours.push(*tally);
             }
         });
-        for it in Surveyed::read(store, registry, &mut paces, meters, now).await? {
+        for it in Surveyed::read(store, state, &mut paces, meters, now).await? {
             let path = paths.of(it.meter);
             let mut tally = it.tally(registry, &path, now);
             tally.values = it.last.map_or(tally.values, |last| last.values_alone(tally.values, it.pace));

@@ -1,8 +1,10 @@
 //! Puts what is known of a home into sentences, the likeliest cause of a cold home first.
 
 use base::timetable::{Zone, is_heated};
+use billing::Days;
 use heat::Kind;
 use heat::now::{Tally, Values};
+use jiff::civil::Date;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::{Message, verdict};
@@ -31,6 +33,8 @@ pub struct Circumstances<'a> {
     pub alarms: &'a [&'a Trouble],
     /// Its open ones.
     pub findings: &'a [api::Finding],
+    /// The span around today in which its heating is suspended.
+    pub suspension: Option<Days>,
     pub calendar: &'a Calendar,
     pub now: u64,
 }
@@ -38,6 +42,7 @@ pub struct Circumstances<'a> {
 /// Sentences are sorted by this.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Rank {
+    Suspended,
     Shut,
     OutOfSeason,
     NoSupply,
@@ -70,7 +75,7 @@ impl Rank {
         match self {
             Self::Shut | Self::NoSupply | Self::ColdRoom => "cold",
             Self::Unknown | Self::Remark => "unknown",
-            Self::OutOfSeason | Self::Idle => "idle",
+            Self::Suspended | Self::OutOfSeason | Self::Idle => "idle",
             Self::Heated => "heated",
         }
     }
@@ -80,6 +85,7 @@ impl Rank {
 pub fn judge(building: &Building, known: Circumstances<'_>) -> api::Home {
     let judge = Judge { building, known, zone: Zone::or_utc(&known.calendar.zone) };
     let mut sentences = Vec::from_iter(building.devices.iter().filter_map(|device| judge.valve(device)));
+    sentences.extend(judge.suspension());
     sentences.extend(judge.supply());
     sentences.extend(judge.cold_room());
     sentences.extend(judge.own_devices().filter_map(|device| judge.missing_reading(device)));
@@ -150,6 +156,16 @@ impl Judge<'_> {
     fn has_drawn_since(&self, moment: u64) -> bool {
         let power = self.building.tally.values.power;
         power.oldest >= moment && power.total().is_some_and(|power| kilowatts(power) >= POWER_MIN)
+    }
+
+    /// Says that the heating is suspended. If the home draws heat all the same, that is said first.
+    fn suspension(&self) -> Option<Sentence> {
+        let since = self.known.suspension?.from;
+        Some(match since {
+            _ if self.has_drawn_since(0) => Rank::Remark.says(coded!(verdict::HeatedWhileSuspended)),
+            Date::MIN => Rank::Suspended.says(coded!(verdict::Suspended)),
+            _ => Rank::Suspended.says(coded!(verdict::SuspendedSince { since })),
+        })
     }
 
     fn valve(&self, device: &Device) -> Option<Sentence> {

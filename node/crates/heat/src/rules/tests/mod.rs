@@ -114,6 +114,8 @@ struct Building {
     /// Each meter has a building of its own.
     is_street: bool,
     has_accounts: Option<bool>,
+    /// Those of [`HOME`].
+    suspensions: Vec<Range<Date>>,
 }
 
 impl Building {
@@ -126,6 +128,7 @@ impl Building {
             target_cooling: None,
             is_street: false,
             has_accounts: None,
+            suspensions: Vec::new(),
         }
     }
 
@@ -162,6 +165,7 @@ impl Building {
             target_cooling: self.target_cooling,
             is_vacant: self.has_accounts == Some(false),
             has_account: self.has_accounts == Some(true),
+            suspensions: if *place == places[HOME] { &self.suspensions } else { &[] },
             faulty_until: closed().filter(|told| told.0 == meter).map(|told| day_of(told.2.end - 1)).max(),
             open: open.get(meter).map_or(&[], Vec::as_slice),
         });
@@ -209,6 +213,19 @@ fn each_fault_is_found_within_four_days_as_one_finding_that_closes_after_the_rep
             *kind == fault.0 && (BEGIN + 1..=opened_by).contains(&days.start) && (41..=closed_by).contains(&days.end)
         };
         assert!(matches!(&story[..], [only] if is_told(only)), "{:?}, every {every} h: {story:?}", fault.0);
+    }
+}
+
+#[test]
+fn a_suspended_home_is_reported_only_if_it_draws_heat() {
+    let suspended = |building| Building { suspensions: Vec::from([day_of(BEGIN)..day_of(50)]), ..building };
+    for every in [1, 24] {
+        // The risers keep its pipes warm, as those of a stuck meter are.
+        let still = || Building::with_fault(every, (Kind::StuckMeter, HOME, |hour| scaled(hour, 0.0)), 50);
+        assert_eq!(still().story_of(HOME)[0].0, Kind::StuckMeter);
+        assert_eq!(suspended(still()).story_of(HOME), []);
+        let heated = suspended(Building::new(every, |_, _, hour| hour));
+        assert_eq!(heated.story(), [(HOME, Kind::HeatWhileSuspended, BEGIN + 1..52)]);
     }
 }
 

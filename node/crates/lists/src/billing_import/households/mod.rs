@@ -4,7 +4,7 @@ mod move_outs;
 
 use std::collections::{BTreeSet, HashMap};
 
-use billing::{HouseholdEntry, Households, Place};
+use billing::{CLASS, HouseholdEntry, Households, Place};
 use jiff::civil::Date;
 use move_outs::MoveOut;
 use protocol::api::admin::SetHouseholdRequest;
@@ -21,9 +21,9 @@ use crate::table::{Cell, Row, Table, Times, is_absent, key};
 
 const FORMAT: Format = Format {
     columns: &HOUSEHOLDS,
-    values: &["account", "name", "area", "to", "capacity", "flow_capacity", "heated_by", "climate_factor"],
+    values: &["account", "name", "area", "to", "capacity", "flow_capacity", "heated_by", "climate_factor", "class"],
     preview: &["place", "from", "account", "name", "area_m2"],
-    further: &["to", "capacity", "flow_capacity", "climate_factor", "heated_by"],
+    further: &["to", "capacity", "flow_capacity", "climate_factor", "heated_by", "class"],
     subject: |table| {
         let has_capacity = ["capacity", "flow_capacity"].iter().any(|column| table.columns.contains(column));
         Some(if has_capacity { Subject::Named } else { Subject::HomesWithoutCapacity })
@@ -152,7 +152,10 @@ fn preview(entries: &[HouseholdEntry], last_days: &LastDays, report: &mut Report
             let area = area.map(|area| area.to_string());
             let numbers = NUMBER_FACTS.map(|(fact, _, unit)| facts.get(fact).map(|number| with_unit(number, unit)));
             let own = [Some(place.path()), from, account.map(str::to_owned), name.clone(), area, to];
-            own.into_iter().chain(numbers).chain([facts.get("heated_by").cloned()]).map(Option::unwrap_or_default)
+            own.into_iter()
+                .chain(numbers)
+                .chain(["heated_by", CLASS].map(|fact| facts.get(fact).cloned()))
+                .map(Option::unwrap_or_default)
         });
     }
 }
@@ -200,6 +203,8 @@ fn facts(row: Row<'_>, numbers: &[Quantities<'_>], report: &mut Report) -> Optio
     let known = HEAT_SOURCES.iter().find(|(_, words)| words.contains(&key(&heated_by).as_str()));
     let heated_by = known.map_or(heated_by, |(source, _)| (*source).to_owned());
     facts.extend((!heated_by.is_empty()).then(|| ("heated_by".to_owned(), heated_by)));
+    let class = report.check(row, CLASS, row.cell(CLASS).text())?;
+    facts.extend((!class.is_empty()).then(|| (CLASS.to_owned(), class)));
     Some(facts)
 }
 
