@@ -23,7 +23,7 @@ pub const NEVER_NULL: [&str; 5] =
 /// line's labels too.
 pub const INLINE: [&str; 2] = ["Line.spec", "Meter.spec"];
 /// Left out where absent. Only a single line that listens has it, and lists get no column for it.
-const OMITTED_IF_ABSENT: [&str; 1] = ["Line.messages"];
+pub const OMITTED_IF_ABSENT: [&str; 1] = ["Line.messages"];
 /// For the nodes themselves; people are told by the problems of a status.
 pub const LEFT_OUT: [&str; 16] = [
     "StatusReply.state_digest",

@@ -2,6 +2,8 @@
 #![allow(clippy::disallowed_methods, reason = "a build script works on files")]
 
 mod catalogue;
+#[cfg(feature = "api")]
+mod filled;
 mod generate;
 #[cfg(feature = "api")]
 mod json;
@@ -58,6 +60,7 @@ fn grpc(out: &std::path::Path) -> Result<(), Box<dyn std::error::Error>> {
     let commented = compile(true)?.descriptor_pool();
     std::fs::write(out.join("openapi.json"), openapi::description(&commented)?.to_string())?;
     std::fs::write(out.join("json_calls.rs"), json::calls(&commented))?;
+    std::fs::write(out.join("filled.rs"), filled::implementations(&commented))?;
     std::fs::write(out.join("descriptors.bin"), compiler.encode_file_descriptor_set())?;
     std::fs::write(out.join("callers.rs"), callers(&compiler.descriptor_pool())?)?;
     let declarations: names::Declarations = toml::from_str(&std::fs::read_to_string("proto/names.toml")?)?;

@@ -2,6 +2,7 @@
 #![allow(missing_docs, unreachable_pub, clippy::all, clippy::pedantic)]
 
 pub mod client;
+pub mod filled;
 pub mod json_calls;
 mod method;
 pub mod names;

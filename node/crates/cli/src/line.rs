@@ -158,7 +158,8 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
                 ..Default::default()
             };
             let lines = list(session, &request).await?;
-            out.list(&List::of("lines", &lines), || lines_text(&lines, down, out))
+            let blank = api::Line { condition: Some(api::LineCondition::default()), ..Default::default() };
+            out.list(&List { blank, ..List::of("lines", &lines) }, || lines_text(&lines, down, out))
         }
         Command::Show { name } => {
             let line = get(session, name).await?;

@@ -8,6 +8,7 @@ use client::output;
 use client::output::{Format, List, Out};
 use client::session::Session;
 use protocol::api::admin as api;
+use protocol::api::filled::Filled as _;
 use protocol::codes::counted;
 
 use super::{completion, machines, status};
@@ -82,7 +83,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
                 eprintln!("warning: --wide is deprecated: use -o wide");
             }
             let table = if wide { Out::new(Format::Wide) } else { out };
-            let blank = api::Node { report: Some(api::NodeReport::default()), ..Default::default() };
+            let blank = api::Node::filled();
             out.list(&List { blank, ..List::of("nodes", &status.nodes) }, || nodes_text(&status, table))
         }
         Command::Drain { node } => {

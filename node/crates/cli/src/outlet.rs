@@ -14,7 +14,7 @@ pub const AFTER_HELP: &str = "\
 Examples:
   hearth outlet add erp https://erp.example.com/hearth
   hearth outlet add portal file:///srv/readings --for region=north --every 1h
-  hearth outlet add home mqtt://hearth@broker.example.com/hearth --secret-file password --for building=12 --home-assistant
+  hearth outlet add home mqtt://hearth@broker.example.com/hearth --secret-file password --home-assistant
 
 The leader sends every reading at least once, and goes on only when the receiver has acknowledged. A folder has to exist on every node.";
 
@@ -61,7 +61,7 @@ pub struct Options {
     /// Time between deliveries, such as 15m; by default 1m for a folder, else 0s
     #[arg(long, value_name = "TIME", value_parser = parse_seconds)]
     every: Option<u32>,
-    /// Announce the meters to Home Assistant; needs a broker and --for
+    /// Announce the meters to Home Assistant; needs a broker, and at most 1,000 meters
     #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
     home_assistant: Option<bool>,
 }
@@ -91,7 +91,8 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
         }
         Command::List => {
             let reply = outlets.list(api::ListOutletsRequest {}).await.map_err(Failure::of_read)?.into_inner();
-            out.list(&List::of("outlets", &reply.outlets), || outlets_text(&reply.outlets))
+            let blank = api::Outlet { progress: Some(api::OutletProgress::default()), ..Default::default() };
+            out.list(&List { blank, ..List::of("outlets", &reply.outlets) }, || outlets_text(&reply.outlets))
         }
         Command::Remove { name } => {
             outlets.remove(api::RemoveOutletRequest { name: name.clone() }).await.map_err(Failure::of_change)?;

@@ -128,12 +128,16 @@ pub const ADDED_FIELDS: [(&str, &str); 101] = [
     ("unit", "weather_celsius"),
 ];
 /// Objects that are written as one cell, name=value;name=value.
-const LABELS: [&str; 4] = ["labels", "requires", "parameters", "place"];
+const LABELS: [&str; 6] = ["labels", "requires", "parameters", "place", "why_parameters", "result_parameters"];
 
 /// Column, value, and the place of its field among those that were added.
 type Cells = Vec<(String, String, Option<usize>)>;
 
 fn added(fields: &Map<String, Value>, name: &str) -> Option<usize> {
+    // These once had a column for each parameter that a row had. Their one column came with this added field.
+    if ["why_parameters", "result_parameters"].contains(&name) {
+        return ADDED_FIELDS.iter().position(|(_, added)| *added == "weather_celsius");
+    }
     ADDED_FIELDS.iter().position(|(older, added)| *added == name && fields.contains_key(*older))
 }
 
@@ -160,12 +164,25 @@ pub fn answer_table(value: &Value) -> CsvTable {
     table(if rows.is_empty() && !beside.is_empty() { vec![beside] } else { rows })
 }
 
-/// A row for each of `items`. Without any it has the columns of `blank`.
-pub fn list_table(items: &[Value], blank: &Value, first: &[&str]) -> CsvTable {
-    if items.is_empty() {
-        return CsvTable { rows: Vec::new(), ..table(vec![ordered_cells(blank, first)]) };
+/// A row for each of `items`. Whatever they are, it has the columns of `blank`, and then those that `filled` has beyond them.
+pub fn list_table(items: &[Value], blank: &Value, filled: &Value, first: &[&str]) -> CsvTable {
+    let columns_of = |item: &Value| table(Vec::from_iter(item.is_object().then(|| ordered_cells(item, first)))).columns;
+    let mut columns = columns_of(blank);
+    let inner = Vec::from_iter(columns_of(filled).into_iter().filter(|column| !columns.contains(column)));
+    columns.extend(inner);
+    let found = table(items.iter().map(|item| ordered_cells(item, first)).collect());
+    let mut place = 0;
+    for column in &found.columns {
+        let prefix = format!("{column}.");
+        if let Some(fixed) = columns.iter().position(|fixed| fixed == column) {
+            place = fixed + 1;
+        } else if !columns.iter().any(|fixed| fixed.starts_with(&prefix)) {
+            // It is named by the data, as the amount of a currency is, and stays behind its neighbour.
+            columns.insert(place, column.clone());
+            place += 1;
+        }
     }
-    table(items.iter().map(|item| ordered_cells(item, first)).collect())
+    found.with_columns(&columns)
 }
 
 pub fn item_table(value: &Value) -> CsvTable {
@@ -291,10 +308,12 @@ impl CsvTable {
 #[cfg(test)]
 mod tests {
     use protocol::api::admin as api;
+    use protocol::api::filled::Filled;
     use serde_json::json;
 
     use super::*;
     use crate::json;
+    use crate::output::List;
 
     #[test]
     fn added_fields_come_last_and_an_added_list_changes_no_shape() {
@@ -333,15 +352,39 @@ mod tests {
         let value = |quantity: &str, value| api::Value { quantity: quantity.to_owned(), value, unit: String::new() };
         let values = vec![value("volume", -7), value("energy", i64::MAX)];
         let reading = api::Reading { values, doubts: vec!["jump".into(), "rounded".into()], ..Default::default() };
-        let table = list_table(&[json::message(&reading)], &Value::Null, FIRST_COLUMNS);
+        let table = list_table(&[json::message(&reading)], &Value::Null, &Value::Null, FIRST_COLUMNS);
         let cell = |name: &str| {
             let at = table.columns.iter().position(|column| column == name).expect("the column");
             table.rows.first().and_then(|row| row.get(at)).cloned().expect("a row")
         };
         assert_eq!(cell("energy [J]"), "9223372036854775807");
         assert_eq!([cell("volume [mL]"), cell("power [mW]"), cell("doubts")], ["-7", "", "jump+rounded"]);
-        let empty = list_table(&[], &json::message(&api::Reading::default()), FIRST_COLUMNS);
+        let empty = list_table(&[], &json::message(&api::Reading::default()), &Value::Null, FIRST_COLUMNS);
         assert_eq!((empty.columns, empty.rows.len()), (table.columns, 0));
+    }
+
+    #[test]
+    fn the_columns_of_a_list_do_not_depend_on_its_rows() {
+        fn columns<T: serde::Serialize + Default + Filled>(items: &[T]) -> Vec<String> {
+            List::of("items", items).csv().columns
+        }
+        let why_parameters = [("node".to_owned(), "2".to_owned())].into();
+        let lines = [api::Line::default(), api::Line { why_parameters, ..Filled::filled() }];
+        for rows in [&lines[..], &lines[..1], &lines[1..]] {
+            assert_eq!(columns(rows), columns::<api::Line>(&[]));
+        }
+        assert!(List::of("lines", &lines).csv().rows[1].contains(&"node=2".to_owned()));
+        let result_parameters = [("name".to_owned(), "x".to_owned())].into();
+        assert_eq!(columns(&[api::Act { result_parameters, ..Default::default() }]), columns::<api::Act>(&[]));
+        assert_eq!(columns(&[api::Command::filled()]), columns(&[api::Command::default()]));
+        assert_eq!(columns(&[api::Statement::filled()]), columns(&[api::Statement::default()]));
+    }
+
+    #[test]
+    fn a_column_that_the_data_name_stays_behind_its_neighbour() {
+        let blank = json!({"a": 0, "amounts": {}, "z": 0});
+        let item = json!({"a": 1, "amounts": {"EUR": "2"}, "z": 3});
+        assert_eq!(list_table(&[item], &blank, &blank, &[]).columns, ["a", "amounts.EUR", "z"]);
     }
 
     #[test]

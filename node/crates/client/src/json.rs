@@ -18,13 +18,14 @@ pub fn ledger(by: &[String], reply: &LedgerSummaryReply) -> Value {
 #[cfg(test)]
 mod tests {
     use protocol::api::admin as api;
+    use protocol::api::filled::Filled;
     use serde::Serialize;
 
     use super::*;
     use crate::output::List;
     use crate::testing;
 
-    fn list<T: Serialize + Default>(name: &'static str, items: &[T]) -> Value {
+    fn list<T: Serialize + Default + Filled>(name: &'static str, items: &[T]) -> Value {
         List::of(name, items).json()
     }
 

@@ -4,6 +4,7 @@ use std::io::{ErrorKind, IsTerminal as _, Write as _};
 use std::sync::OnceLock;
 
 use comfy_table::{CellAlignment, ContentArrangement, Table, presets};
+use protocol::api::filled::Filled;
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -48,16 +49,18 @@ pub struct List<'a, T> {
     /// Of its field in JSON.
     pub name: &'static str,
     pub items: &'a [T],
-    /// It gives an empty list its CSV columns.
+    /// It gives the CSV columns their places: an item with the inner messages that nearly every item has.
     pub blank: T,
+    /// It gives the further columns, which come last.
+    pub filled: T,
     pub json: &'a dyn Fn(&T) -> Value,
     /// The CSV columns that come first.
     pub first: &'static [&'static str],
 }
 
-impl<'a, T: Serialize + Default> List<'a, T> {
+impl<'a, T: Serialize + Default + Filled> List<'a, T> {
     pub fn of(name: &'static str, items: &'a [T]) -> Self {
-        Self { name, items, blank: T::default(), json: &message, first: csv::FIRST_COLUMNS }
+        Self { name, items, blank: T::default(), filled: T::filled(), json: &message, first: csv::FIRST_COLUMNS }
     }
 }
 
@@ -71,7 +74,7 @@ impl<T> List<'_, T> {
     }
 
     pub fn csv(&self) -> CsvTable {
-        csv::list_table(&self.values(), &(self.json)(&self.blank), self.first)
+        csv::list_table(&self.values(), &(self.json)(&self.blank), &(self.json)(&self.filled), self.first)
     }
 }
 

@@ -33,7 +33,9 @@ const LOOK_EVERY: Duration = Duration::from_millis(500);
 pub(super) async fn list(session: &Session, out: Out) -> Result<(), Failure> {
     let reply = session.commands().list_batches(api::ListBatchesRequest { limit: 0 }).await;
     let batches = reply.map_err(Failure::of_read)?.into_inner().batches;
-    out.list(&List::of("batches", &batches), || batches_table(&batches))
+    let blank =
+        api::Batch { states: STATES.iter().map(|state| ((*state).to_owned(), 0)).collect(), ..Default::default() };
+    out.list(&List { blank, ..List::of("batches", &batches) }, || batches_table(&batches))
 }
 
 /// `order` is pause, resume or cancel.

@@ -134,7 +134,8 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
     match command {
         Command::List { filter, limit } => {
             let findings = list(filter.request(), limit, session).await?;
-            out.list(&List::of("findings", &findings), || findings_table(&findings, out.is_wide()))
+            let blank = api::Finding { evidence: Some(api::Evidence::default()), ..Default::default() };
+            out.list(&List { blank, ..List::of("findings", &findings) }, || findings_table(&findings, out.is_wide()))
         }
         Command::Show { number, unit } => {
             let request = api::GetFindingRequest { id: number, unit: unit.unwrap_or_default() };

@@ -94,7 +94,8 @@ pub(super) async fn run(command: Command, session: &Session, out: Out) -> Result
                 Ok((reply.scopes, reply.next_page_token))
             });
             let scopes = scopes.await?;
-            out.list(&List::of("scopes", &scopes), || text(&scopes))
+            let blank = api::KeyCount { scope: Some(api::KeyScope::default()), ..Default::default() };
+            out.list(&List { blank, ..List::of("scopes", &scopes) }, || text(&scopes))
         }
         Command::Remove { scope } => {
             let reply = session.radio().remove_keys(api::RemoveKeysRequest { scope: Some(scope.into()) }).await;
