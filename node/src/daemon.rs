@@ -86,8 +86,6 @@ pub enum DaemonError {
     Identity(#[from] IdentityError),
     #[error("{setting} = {address}: {source}: choose a free port, or stop what holds this one")]
     Port { setting: &'static str, address: SocketAddr, source: std::io::Error },
-    #[error("{0}: correct node.certificate_file and node.key_file, which hearth's user has to be able to read")]
-    PublicCertificate(TlsError),
     #[error("dialin.listen = {address}: {source}: choose a free port, or stop what holds this one")]
     DialIn { address: SocketAddr, source: std::io::Error },
     #[error(transparent)]
@@ -241,7 +239,6 @@ impl Node {
             .certificate_file
             .as_deref()
             .map(|file| PublicCertificate::load(file, config.node.key_file.as_deref()));
-        let public_certificate = public_certificate.transpose().map_err(DaemonError::PublicCertificate)?;
         let listener = run_in(&urgent, TcpListener::bind(address)).await;
         let listeners = Listeners {
             node: listener.map_err(|source| DaemonError::Port { setting: "node.listen", address, source })?,

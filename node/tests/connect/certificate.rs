@@ -1,20 +1,28 @@
 use std::path::{Path, PathBuf};
+use std::time::{Duration, SystemTime};
 
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, DnType, IsCa, KeyPair};
 
 use super::{anonymous_curl, fetch, plain_curl};
-use crate::harness::{Node, access, complaint, eventually, free_port, run};
+use crate::harness::{Node, access, eventually, free_port};
 
 const NAME: &str = "hearth.example.com";
+const DAY: Duration = Duration::from_secs(86_400);
+
+type Change = fn(&mut CertificateParams);
 
 /// Writes `fullchain.pem` and `privkey.pem` for [`NAME`] and `localhost`, as certbot does. Returns the file of their new authority.
-fn issue(dir: &Path, authority: &str, days_left: u64) -> PathBuf {
+fn issue(dir: &Path, authority: &str, days_left: u32) -> PathBuf {
+    issue_with(dir, authority, |params| params.not_after = (SystemTime::now() + DAY * days_left).into())
+}
+
+fn issue_with(dir: &Path, authority: &str, change: impl FnOnce(&mut CertificateParams)) -> PathBuf {
     let mut params = CertificateParams::default();
     params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
     params.distinguished_name.push(DnType::CommonName, authority);
     let issuer = CertifiedIssuer::self_signed(params, KeyPair::generate().expect("a key")).expect("an authority");
     let mut params = CertificateParams::new([NAME.to_owned(), "localhost".to_owned()]).expect("names");
-    params.not_after = (std::time::SystemTime::now() + std::time::Duration::from_secs(days_left * 86_400)).into();
+    change(&mut params);
     let key = KeyPair::generate().expect("a key");
     let chain = params.signed_by(&key, &issuer).expect("a certificate").pem() + &issuer.pem();
     for (name, text) in [("fullchain.pem", chain), ("privkey.pem", key.serialize_pem()), (authority, issuer.pem())] {
@@ -46,13 +54,19 @@ async fn clients_that_ask_for_its_name_get_the_public_certificate_and_its_renewa
     );
     std::fs::write(&node.config, std::fs::read_to_string(&node.config).expect("a file").replace("[node]\n", &settings))
         .expect("written");
-    let refused = run(&["serve", "--config", node.config.to_str().expect("text")]);
-    assert!(complaint(&refused).contains("correct node.certificate_file"), "{refused:?}");
-    let first = issue(dir.path(), "first-ca.pem", 3);
+    let wrong_key = || {
+        let key = KeyPair::generate().expect("a key").serialize_pem();
+        std::fs::write(dir.path().join("privkey.pem"), key).expect("written");
+    };
+    issue(dir.path(), "first-ca.pem", 3);
+    wrong_key();
     node.start();
-    node.ready().await;
+    eventually("a problem", async || has_problem(&node, "public-certificate-missing").await.then_some(())).await;
+    assert!(!has_problem(&node, "public-certificate-ends").await);
+    assert_eq!(fetch(&mut anonymous_curl(&node, "/healthz")).0, 200);
+    let first = issue(dir.path(), "first-ca.pem", 3);
+    eventually("it is shown", async || (status(&first, node.port, "/healthz", &[]) == 200).then_some(())).await;
 
-    assert_eq!(status(&first, node.port, "/healthz", &[]), 200);
     assert_eq!(fetch(&mut anonymous_curl(&node, "/healthz")).0, 200);
     let by_grpc = access::encrypted([127, 0, 0, 1].into(), &node.data_dir, &node.address(), b"h2").await;
     by_grpc.expect("a gRPC client that asks for localhost is shown the cluster's certificate");
@@ -64,10 +78,19 @@ async fn clients_that_ask_for_its_name_get_the_public_certificate_and_its_renewa
     }
 
     eventually("a warning", async || has_problem(&node, "public-certificate-ends").await.then_some(())).await;
-    std::fs::write(dir.path().join("privkey.pem"), KeyPair::generate().expect("a key").serialize_pem())
-        .expect("written");
+    wrong_key();
     eventually("a warning", async || has_problem(&node, "public-certificate-unreadable").await.then_some(())).await;
     assert_eq!(status(&first, node.port, "/healthz", &[]), 200);
+    let useless: [(&str, Change); 3] = [
+        ("has expired", |params| params.not_after = (SystemTime::now() - DAY).into()),
+        ("not valid yet", |params| params.not_before = (SystemTime::now() + DAY).into()),
+        ("is not for hearth.example.com", |params| params.subject_alt_names.clear()),
+    ];
+    for (flaw, change) in useless {
+        issue_with(dir.path(), "useless-ca.pem", change);
+        eventually(flaw, async || node.ready().await.problems.into_iter().find(|it| it.what.contains(flaw))).await;
+        assert_eq!(status(&first, node.port, "/healthz", &[]), 200, "{flaw}");
+    }
     let second = issue(dir.path(), "second-ca.pem", 80);
     eventually("the renewed one", async || (status(&second, node.port, "/healthz", &[]) == 200).then_some(())).await;
     let is_quiet = async || node.ready().await.problems.iter().all(|problem| !problem.code.starts_with("public-"));

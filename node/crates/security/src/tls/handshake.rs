@@ -38,7 +38,7 @@ fn choose(
     own: &Present,
     public: Option<&PublicCertificate>,
 ) -> Arc<ServerConfig> {
-    let public = public.map(PublicCertificate::present).filter(|public| match hello.server_name() {
+    let public = public.and_then(PublicCertificate::present).filter(|public| match hello.server_name() {
         Some(name) => public.is_valid_for(name) && !is_grpc_client_of_cluster(hello, name, own),
         None => clients == Clients::Gateways,
     });

@@ -9,10 +9,11 @@ use protocol::api::admin as api;
 use rustls::ServerConfig;
 use rustls::client::verify_server_name;
 use rustls::pki_types::pem::PemObject as _;
-use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
+use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
 use rustls::server::ParsedCertificate;
 use rustls::version::{TLS12, TLS13};
 use tokio::task::spawn_blocking;
+use x509_parser::extensions::GeneralName;
 
 use super::credentials::without_client_certificates;
 use super::{TlsError, read_certificates};
@@ -23,7 +24,8 @@ const READ_EVERY: Duration = Duration::from_secs(2);
 #[derive(Debug, Clone)]
 pub struct PublicCertificate {
     files: Files,
-    present: Arc<RwLock<Arc<Loaded>>>,
+    /// `None` until the files could be used.
+    present: Arc<RwLock<Option<Arc<Loaded>>>>,
 }
 
 #[derive(Debug, Clone)]
@@ -38,50 +40,57 @@ pub(super) struct Loaded {
     /// Also with TLS 1.2.
     pub for_gateways: Arc<ServerConfig>,
     chain: Vec<CertificateDer<'static>>,
+    /// The DNS names that it is for, in lower case.
+    names: Vec<String>,
     /// Unix ms.
     begins_at: u64,
     ends_at: u64,
 }
 
 impl PublicCertificate {
-    /// Without a `key` file, the key is in that of the `certificate`.
-    pub fn load(certificate: &Path, key: Option<&Path>) -> Result<Self, TlsError> {
+    /// Without a `key` file, the key is in that of the `certificate`. If they cannot be used, [`Self::follow_files`] reports it.
+    pub fn load(certificate: &Path, key: Option<&Path>) -> Self {
         let files = Files { certificate: certificate.to_owned(), key: key.unwrap_or(certificate).to_owned() };
-        let present = Arc::new(RwLock::new(Arc::new(files.load()?)));
-        Ok(Self { files, present })
+        let public = Self { files, present: Arc::default() };
+        if let Err(error) = public.read_files() {
+            tracing::warn!(%error, "the public certificate cannot be used: clients are shown the cluster's");
+        }
+        public
     }
 
-    pub(super) fn present(&self) -> Arc<Loaded> {
-        Arc::clone(&self.present.read().unwrap_or_else(PoisonError::into_inner))
+    pub(super) fn present(&self) -> Option<Arc<Loaded>> {
+        self.present.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// Uses a renewed certificate for new connections. While the files cannot be used, the earlier one stays.
     pub async fn follow_files(self, metrics: Metrics) {
         loop {
-            let files = self.files.clone();
-            let error = match spawn_blocking(move || files.load()).await {
-                Ok(Ok(loaded)) => {
-                    self.replace(loaded);
-                    String::new()
-                }
+            let public = self.clone();
+            let error = match spawn_blocking(move || public.read_files()).await {
+                Ok(Ok(())) => String::new(),
                 Ok(Err(error)) => error.to_string(),
                 Err(error) => error.to_string(),
             };
-            let present = self.present();
-            metrics.set_public_certificate(api::PublicCertificate {
-                begins_at: present.begins_at,
-                ends_at: present.ends_at,
-                error,
-            });
+            let (begins_at, ends_at) = self.present().map_or((0, 0), |present| (present.begins_at, present.ends_at));
+            metrics.set_public_certificate(api::PublicCertificate { begins_at, ends_at, error });
             tokio::time::sleep(READ_EVERY).await;
         }
     }
 
-    fn replace(&self, loaded: Loaded) {
-        if loaded.chain != self.present().chain {
-            tracing::info!(file = %self.files.certificate.display(), "the renewed public certificate is in use");
-            *self.present.write().unwrap_or_else(PoisonError::into_inner) = Arc::new(loaded);
+    /// Puts the certificate of the files into use, unless it would serve clients worse than the present one.
+    fn read_files(&self) -> Result<(), TlsError> {
+        let loaded = self.files.load()?;
+        let present = self.present();
+        if present.as_ref().is_some_and(|present| present.chain == loaded.chain) {
+            return Ok(());
         }
+        let file = self.files.certificate.display().to_string();
+        if let Some(flaw) = loaded.flaw_beside(present.as_deref()) {
+            return Err(TlsError::unusable(file, flaw));
+        }
+        tracing::info!(file, "the public certificate is in use");
+        *self.present.write().unwrap_or_else(PoisonError::into_inner) = Some(Arc::new(loaded));
+        Ok(())
     }
 }
 
@@ -97,11 +106,13 @@ impl Files {
             TlsError::unusable(self.key.display().to_string(), "holds no private key without a passphrase")
         })?;
         let first = chain.first().and_then(|first| x509_parser::parse_x509_certificate(first).ok());
-        let validity = first
-            .ok_or_else(|| TlsError::unusable(&name, "its first certificate cannot be read"))?
-            .1
-            .validity()
-            .clone();
+        let (_, first) = first.ok_or_else(|| TlsError::unusable(&name, "its first certificate cannot be read"))?;
+        let validity = first.validity().clone();
+        let alternatives = first.subject_alternative_name().ok().flatten().map(|it| it.value.general_names.as_slice());
+        let names = Vec::from_iter(alternatives.unwrap_or_default().iter().filter_map(|name| match name {
+            GeneralName::DNSName(name) => Some(name.to_ascii_lowercase()),
+            _ => None,
+        }));
         let unix_ms = |time: x509_parser::time::ASN1Time| u64::try_from(time.timestamp()).unwrap_or(0) * 1_000;
         let server = |versions: &[&'static rustls::SupportedProtocolVersion]| {
             let config = without_client_certificates(versions, chain.clone(), key.clone_key());
@@ -117,12 +128,32 @@ impl Files {
             for_gateways: server(&[&TLS13, &TLS12])?,
             begins_at: unix_ms(validity.not_before),
             ends_at: unix_ms(validity.not_after),
+            names,
             chain,
         })
     }
 }
 
 impl Loaded {
+    /// Why it is not to take the place of the `present` one.
+    fn flaw_beside(&self, present: Option<&Self>) -> Option<String> {
+        let now = UnixTime::now().as_secs() * 1_000;
+        if now < self.begins_at {
+            return Some("its certificate is not valid yet".to_owned());
+        }
+        let present = present.filter(|present| now < present.ends_at)?;
+        if self.ends_at <= now {
+            return Some("its certificate has expired".to_owned());
+        }
+        let is_related = present.names.is_empty() || self.serves_a_name_of(present) || present.serves_a_name_of(self);
+        let names = present.names.join(", ");
+        (!is_related).then(|| format!("its certificate is not for {names}; if that is meant, restart the node"))
+    }
+
+    fn serves_a_name_of(&self, other: &Self) -> bool {
+        other.names.iter().any(|name| self.names.contains(name) || self.is_valid_for(name))
+    }
+
     pub(super) fn is_valid_for(&self, name: &str) -> bool {
         let certificate = self.chain.first().and_then(|first| ParsedCertificate::try_from(first).ok());
         let name = ServerName::try_from(name).ok();

@@ -1,6 +1,6 @@
 //! Problems of logins and certificates.
 
-use protocol::api::admin::{Node, NodeReport, Problem};
+use protocol::api::admin::{Node, NodeReport, Problem, PublicCertificate};
 use protocol::coded;
 use raft_store::state::UnixMillis;
 use security::tls::authority;
@@ -41,7 +41,7 @@ fn certificate(view: &ClusterView<'_>, node: &Node) -> Option<Problem> {
 }
 
 fn public_certificate_ends(view: &ClusterView<'_>, node: &Node) -> Option<Problem> {
-    let certificate = report(node).public_certificate?;
+    let certificate = report(node).public_certificate.filter(|certificate| certificate.ends_at > 0)?;
     let ends_at = certificate.ends_at;
     // ACME clients renew a certificate when a third of its life is left.
     let notice_ms = ENDS_SOON_MS.min(ends_at.saturating_sub(certificate.begins_at) / 4);
@@ -55,10 +55,16 @@ fn public_certificate_ends(view: &ClusterView<'_>, node: &Node) -> Option<Proble
 }
 
 fn public_certificate_unreadable(node: &Node) -> Option<Problem> {
-    let error = report(node).public_certificate?.error;
+    let PublicCertificate { error, ends_at, .. } = report(node).public_certificate.filter(|it| !it.error.is_empty())?;
+    if ends_at == 0 {
+        let coded = coded!(problem::PublicCertificateMissing { node: node.id, name: node.name, error });
+        let what = format!("{} shows the cluster's certificate in place of its public one: {error}", node_text(node));
+        let remedy = "correct node.certificate_file and node.key_file, which hearth's user has to be able to read";
+        return Some(critical(coded, what, remedy));
+    }
     let coded = coded!(problem::PublicCertificateUnreadable { node: node.id, name: node.name, error });
     let what = format!("{} still shows its earlier public certificate: {error}", node_text(node));
-    (!error.is_empty()).then(|| warning(coded, what, "correct the files before the node restarts"))
+    Some(warning(coded, what, "correct the files before the node restarts"))
 }
 
 pub(super) fn authority(view: &ClusterView<'_>) -> Option<Problem> {
