@@ -86,7 +86,7 @@ pub fn run_once(cli: Cli, out: Out) -> Result<(), Failure> {
         Command::Schedule(schedule::Command::Check(args)) => schedule::check(&args, out),
         Command::Schedule(command) => with_session(global, async |session| schedule::run(command, session, out).await),
         Command::Calendar(command) => with_session(global, async |session| calendar::run(command, session, out).await),
-        Command::Reading(command) => with_session(global, async |session| reading::run(command, session, out).await),
+        Command::Reading(command) => with_runtime(reading::run(command, &global.login()?, out)),
         Command::Outlet(command) => with_session(global, async |session| cli::outlet::run(command, session, out).await),
         Command::Ledger(args) => with_session(global, async |session| ledger::run(args, session, out).await),
         Command::Report(command) => with_session(global, async |session| report::run(command, session, out).await),

@@ -1,6 +1,7 @@
 //! `hearth reading`: list, watch, export, follow and edit readings, and the long series of a meter.
 
 use clap::Subcommand;
+use client::contexts::Login;
 use client::failure::Failure;
 use client::json;
 use client::output::{List, Out};
@@ -73,31 +74,32 @@ pub enum Command {
     Void(edits::Void),
 }
 
-pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Failure> {
+pub async fn run(command: Command, login: &Login, out: Out) -> Result<(), Failure> {
+    let connect = || Session::open(login);
     match command {
         Command::List { meter, selector, from, to, limit, flagged, flags } => {
             let is_searched = flagged || !flags.is_empty() || !selector.is_empty();
             let default_from = if is_searched { days_ago(SEARCHED_DAYS) } else { 0 };
             let (from, to) = (from.unwrap_or(default_from), to.unwrap_or(0));
             let request = api::ListReadingsRequest { meter, from, to, limit, flagged, flags, selector };
-            let reply = session.readings().list(request).await.map_err(Failure::of_read)?.into_inner();
+            let reply = connect().await?.readings().list(request).await.map_err(Failure::of_read)?.into_inner();
             out.list(&List::of("readings", &reply.readings), || readings_table(&reply.readings))
         }
         Command::Watch { meter } => {
             let request = api::WatchReadingsRequest { meter };
-            let mut stream = session.readings().watch(request).await.map_err(Failure::of_read)?.into_inner();
+            let mut stream = connect().await?.readings().watch(request).await.map_err(Failure::of_read)?.into_inner();
             while let Some(reading) = stream.message().await.map_err(Failure::of_read)? {
                 out.item(|| json::message(&reading), || row(&reading).join("  ").trim_end().to_owned())?;
             }
             Ok(())
         }
-        Command::Series(args) => series::run(args, session, out).await,
-        Command::Export(args) => export::run(args, session).await,
-        Command::Feed(args) => feed::run(args, session, out).await,
-        Command::Redecode(args) => redecode::run(args, session, out).await,
-        Command::Enter(args) => edits::reading("reading", args, session, out).await,
-        Command::Correct(args) => edits::reading("correction", args, session, out).await,
-        Command::Void(args) => edits::void(args, session, out).await,
+        Command::Series(args) => series::run(args, &connect().await?, out).await,
+        Command::Export(args) => export::run(args, &connect().await?).await,
+        Command::Feed(args) => feed::run(args, login.clone(), out).await,
+        Command::Redecode(args) => redecode::run(args, &connect().await?, out).await,
+        Command::Enter(args) => edits::reading("reading", args, &connect().await?, out).await,
+        Command::Correct(args) => edits::reading("correction", args, &connect().await?, out).await,
+        Command::Void(args) => edits::void(args, &connect().await?, out).await,
     }
 }
 

@@ -61,7 +61,9 @@ enum Call {
 impl Failure {
     fn of_call(status: &Status, call: Call) -> Self {
         let text = status.message().to_owned();
-        match (status.code(), call) {
+        // The status of a connection that broke in mid-answer has a cause, which one from a node never has.
+        let is_broken_off = status.code() == Code::Internal && std::error::Error::source(status).is_some();
+        match (if is_broken_off { Code::Unknown } else { status.code() }, call) {
             (Code::Unavailable, _) => Self::Unreachable(text),
             (Code::Unknown | Code::DeadlineExceeded | Code::Cancelled, Call::Read) => Self::Unreachable(text),
             (Code::Unknown | Code::DeadlineExceeded | Code::Cancelled, Call::Change) => Self::Unknown(text),

@@ -5,20 +5,24 @@
 //!                     +--> next page, meanwhile
 //! ```
 
+mod nodes;
+mod output;
+
 use std::fs::File;
-use std::io::{ErrorKind, Seek as _, Write as _};
+use std::io::{ErrorKind, Write as _};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use client::bom;
+use client::contexts::Login;
 use client::failure::Failure;
 use client::output::Out;
 use client::session::Session;
 use client::target::Target;
 use client::time::Zone;
-use lists::reading_export::{csv, json_lines};
+use nodes::Nodes;
+use output::Output;
 use protocol::api::admin as api;
-use protocol::codes::error::{FeedExpired, FeedRestored};
+use protocol::codes::error::{FeedExpired, FeedRestored, FeedSelectorChanged};
 use protocol::codes::{Message, counted};
 use tokio::sync::mpsc::{self, Receiver, Sender};
 use tonic::{Response, Status};
@@ -32,6 +36,7 @@ It prints a JSON object for each reading, or with -o csv the columns of `hearth 
 reading can come more than once: it replaces an earlier one with the same meter_id, slot and kind.
 
 The cursor is saved after each page is written. Write to a file: what a pipe has taken counts as delivered, even if its reader fails.
+A file that is appended to keeps the columns of its header, and loses half a line that an interrupted run has left.
 
 A script needs no login if it sets HEARTH_AT, HEARTH_TOKEN, and HEARTH_AUTHORITY (the cluster's authorities.pem, or its path).";
 
@@ -49,33 +54,36 @@ pub struct Args {
     /// Where the first run begins
     #[arg(long, default_value = "oldest", value_parser = ["oldest", "now"])]
     start: String,
-    /// Keep printing new readings, until Ctrl-C or an error
+    /// Keep printing new readings, until Ctrl-C; waits while no node or no database answers
     #[arg(long)]
     follow: bool,
-    /// Continue although the cursor has expired, or the database was restored; first export what the error names
+    /// Skip a gap: the cursor has expired or has another selector, or the database was restored. This exports nothing
     #[arg(long)]
     accept_gap: bool,
 }
 
-pub async fn run(args: Args, session: &Session, out: Out) -> Result<(), Failure> {
+pub async fn run(args: Args, login: Login, out: Out) -> Result<(), Failure> {
     let cursor_file = CursorFile::lock(&args.cursor_file)?;
-    let output = Output::open(session, out).await?;
+    let mut nodes = Nodes::new(login, args.follow);
+    let zone = if out.is_csv() { Some(nodes.ask(async |session| Zone::of_plant(session).await).await?) } else { None };
+    let output = Output::open(zone.as_ref())?;
     let cursor = cursor_file.read()?;
     let (sender, pages) = mpsc::channel(1);
     let printing = tokio::task::spawn_blocking(move || print(pages, output, &cursor_file));
-    let fetched = fetch(args, session, cursor, sender).await;
+    let fetched = fetch(args, nodes, cursor, sender).await;
     printing.await.map_err(anyhow::Error::from)??;
     fetched
 }
 
 /// Sends each page that moves the cursor. Ends early if `pages` is closed.
-async fn fetch(args: Args, session: &Session, cursor: String, pages: Sender<api::FeedPage>) -> Result<(), Failure> {
+async fn fetch(args: Args, mut nodes: Nodes, cursor: String, pages: Sender<api::FeedPage>) -> Result<(), Failure> {
     let mut request = api::FeedRequest { cursor, selector: args.selector, start: args.start, limit: PAGE_ROWS };
     while let Ok(room) = pages.reserve().await {
-        let page = match session.readings().feed(request.clone()).await.map(Response::into_inner) {
-            Ok(page) => page,
-            Err(status) => after_gap(status, args.accept_gap)?,
+        let next_page = async |session: &Session| {
+            let page = session.readings().feed(request.clone()).await;
+            page.map(Response::into_inner).or_else(|status| after_gap(status, args.accept_gap))
         };
+        let page = nodes.ask(next_page).await?;
         let has_more = page.has_more;
         if page.cursor != request.cursor {
             request.cursor.clone_from(&page.cursor);
@@ -107,7 +115,7 @@ fn print(mut pages: Receiver<api::FeedPage>, mut output: Output, cursor_file: &C
 /// An empty page that leads over the gap, if `status` is one and it `is_accepted`.
 fn after_gap(status: Status, is_accepted: bool) -> Result<api::FeedPage, Failure> {
     let message = Message::from(&status);
-    let is_gap = [FeedExpired::CODE, FeedRestored::CODE].contains(&message.code.as_str());
+    let is_gap = [FeedExpired::CODE, FeedRestored::CODE, FeedSelectorChanged::CODE].contains(&message.code.as_str());
     let Some(cursor) = message.parameter("cursor").filter(|_| is_gap) else { return Err(Failure::of_read(status)) };
     if !is_accepted {
         return Err(Failure::Refused(format!("{}: --accept-gap continues, and exports nothing", message.text)));
@@ -147,47 +155,4 @@ impl CursorFile {
 
 fn refused(path: &Path, why: &dyn std::fmt::Display) -> Failure {
     Failure::Refused(format!("{}: {why}", path.display()))
-}
-
-struct Output {
-    stdout: File,
-    is_file: bool,
-    /// For CSV.
-    zone: Option<Zone>,
-}
-
-impl Output {
-    async fn open(session: &Session, out: Out) -> Result<Self, Failure> {
-        let stdout = Target::Stdout.file()?;
-        let file = stdout.metadata().ok().filter(std::fs::Metadata::is_file);
-        let zone = if out.is_csv() { Some(Zone::of_plant(session).await?) } else { None };
-        let mut output = Self { stdout, is_file: file.is_some(), zone };
-        // A file that is appended to has its header.
-        if let Some(zone) = output.zone.as_ref().filter(|_| file.is_none_or(|file| file.len() == 0)) {
-            let header = bom::begin(&mut output.stdout).and_then(|stdout| csv::write_header(stdout, zone.rules()));
-            header.map_err(|error| not_written(&error))?;
-        }
-        Ok(output)
-    }
-
-    fn write(&mut self, rows: &[api::ExportRow]) -> Result<(), Failure> {
-        if rows.is_empty() {
-            return Ok(());
-        }
-        let length = self.stdout.metadata().map(|file| file.len());
-        let written = match &self.zone {
-            Some(zone) => csv::write_rows(&mut self.stdout, zone.rules(), rows),
-            None => json_lines::write_rows(&mut self.stdout, rows),
-        };
-        let synced = written.and_then(|()| if self.is_file { self.stdout.sync_data() } else { Ok(()) });
-        if let (Err(_), Ok(length)) = (&synced, length) {
-            // The next run would append to half a line.
-            let _ = self.stdout.set_len(length).and_then(|()| self.stdout.seek(std::io::SeekFrom::End(0)));
-        }
-        synced.map_err(|error| not_written(&error))
-    }
-}
-
-fn not_written(error: &std::io::Error) -> Failure {
-    Failure::Refused(format!("stdout: {error}: the next run prints this page again"))
 }
