@@ -15,6 +15,8 @@ use super::failure::Failure;
 use crate::session::Session;
 
 const UTC: &str = "UTC";
+/// From 1980 until 2200. Dates with a time in digits only, such as 202701311200, lie outside.
+const PLAUSIBLE_UNIX_MS: std::ops::Range<u64> = 315_532_800_000..7_258_118_400_000;
 
 /// A moment as it was written on the command line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -107,6 +109,17 @@ impl Zone {
     }
 }
 
+/// A moment in a URL, as Unix ms: what the command line takes, or Unix ms themselves. `None` for any other number, such as a year or
+/// Unix seconds, which would select nothing or everything.
+pub fn url_moment(text: &str, zone: &Zone) -> Option<u64> {
+    // A plus sign that was not escaped arrives as a space.
+    let with_offset = || text.rsplit_once(' ').and_then(|(time, offset)| format!("{time}+{offset}").parse().ok());
+    match parse_moment(text).ok().or_else(|| with_offset().map(Moment::Exact)) {
+        Some(moment) => moment.unix_ms(&zone.rules),
+        None => text.parse().ok().filter(|unix_ms| *unix_ms == 0 || PLAUSIBLE_UNIX_MS.contains(unix_ms)),
+    }
+}
+
 /// Such as `30s`, `2h` or `7d`. A day has 24 hours.
 pub fn duration(text: &str) -> Option<SignedDuration> {
     text.parse::<Span>().ok()?.to_duration(SpanRelativeTo::days_are_24_hours()).ok()
@@ -143,6 +156,18 @@ mod tests {
         let now = u64::try_from(Timestamp::now().as_millisecond()).expect("after 1970");
         assert!((7_199_000..=7_201_000).contains(&(now - ago)));
         assert!(parse_utc_ms("yesterday").is_err_and(|text| text.contains("2026-01-31")));
+    }
+
+    #[test]
+    fn a_url_has_the_dates_of_the_command_line_and_no_number_that_is_not_unix_ms() {
+        let zone = Zone::named("Asia/Shanghai").expect("a zone");
+        for text in ["20260101", "2026-01-01", "2026-01-01 00:00", "2025-12-31T17:00:00 01:00", "1767196800000"] {
+            assert_eq!(url_moment(text, &zone), Some(1_767_196_800_000), "{text}");
+        }
+        assert_eq!(url_moment("0", &zone), Some(0));
+        for text in ["2026", "202601", "20261301", "1767196800", "202601011200", "20260101120000", "1767196800000000"] {
+            assert_eq!(url_moment(text, &zone), None, "{text}");
+        }
     }
 
     #[test]

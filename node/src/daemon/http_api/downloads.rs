@@ -3,7 +3,7 @@
 use axum::body::Body;
 use axum::http::header::CONTENT_TYPE;
 use axum::response::{IntoResponse as _, Response};
-use client::time::{Zone, parse_moment};
+use client::time::{Zone, url_moment};
 use futures::{StreamExt as _, stream};
 use lists::reading_export::{csv, json_lines};
 use prost::Message as _;
@@ -90,7 +90,7 @@ async fn feed(grpc: &Grpc, fields: Map<String, Value>, format: &Format) -> Resul
 async fn export(grpc: &Grpc, mut fields: Map<String, Value>, format: Format) -> Result<Response, Status> {
     for name in ["from", "to"] {
         if let Some(time) = fields.get_mut(name) {
-            let unix_ms = time.as_str().and_then(|text| unix_ms(text, &format.zone));
+            let unix_ms = time.as_str().and_then(|text| url_moment(text, &format.zone));
             *time = unix_ms.ok_or_else(|| request::wrong(name, time, TIMES).invalid_argument())?.into();
         }
     }
@@ -105,8 +105,4 @@ async fn export(grpc: &Grpc, mut fields: Map<String, Value>, format: Format) -> 
         Ok(part.total.is_none().then_some((text, (parts, format))))
     });
     Ok(([(CONTENT_TYPE, content_type)], Body::from_stream(header.chain(rows))).into_response())
-}
-
-fn unix_ms(text: &str, zone: &Zone) -> Option<u64> {
-    text.parse().ok().or_else(|| zone.unix_ms("", Some(parse_moment(text).ok()?)).ok())
 }
