@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use base::change_limits::ChangeLimits;
 use mysql::{SlotSpan, TelegramStore};
 use protocol::api::admin as api;
 use protocol::coded;
@@ -13,7 +14,7 @@ use protocol::meter::MeterId;
 use raft_store::state::State;
 use raft_store::state::registry::Meter;
 use tonic::Status;
-use writer::change_marks::ChangeLimits;
+
 use writer::redecode::{Outcome, Redecode};
 
 use super::Admin;

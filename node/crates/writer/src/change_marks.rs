@@ -15,50 +15,11 @@
 //! history. An earlier one than the last is compared the other way round, and never counts as changed. Nothing is
 //! dropped or corrected.
 
-use base::config;
+use base::change_limits::ChangeLimits;
 use mysql::LastReading;
 use protocol::api::peer::spool_record::Content;
 use protocol::api::peer::{SpoolRecord, SpooledReading};
 use protocol::meter::{Device, Quality, Quantity, Shape, true_at};
-
-const MILLIS_PER_HOUR: i128 = 3_600_000;
-/// A counter may move by a whole step (a GJ, a MWh, ten m3) between two readings however close they are.
-const MIN_ELAPSED_MS: i128 = MILLIS_PER_HOUR;
-/// Over a longer time the power or flow that a meter shows says nothing about what it has counted.
-const OWN_RATE_MS: i128 = 24 * MILLIS_PER_HOUR;
-const JOULES_PER_KILOWATT_HOUR: i128 = 3_600_000;
-const MILLIWATTS_PER_KILOWATT: i128 = 1_000_000;
-const MILLILITRES_PER_M3: i128 = 1_000_000;
-
-/// What a connection can carry.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct ChangeLimits {
-    energy: HourlyLimit,
-    volume: HourlyLimit,
-    /// A counter may move by so many times what its meter shows as power or flow.
-    own_factor: i128,
-}
-
-/// The most a counter may move in an hour, in its fixed unit.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct HourlyLimit {
-    max: i128,
-    /// Up to here a counter may move whatever its meter shows as power or flow.
-    floor: i128,
-}
-
-impl From<&config::Sanity> for ChangeLimits {
-    fn from(settings: &config::Sanity) -> Self {
-        let limit =
-            |max: u32, floor: u32, unit| HourlyLimit { max: i128::from(max) * unit, floor: i128::from(floor) * unit };
-        let config::Sanity { power_max_kw, own_power_floor_kw, flow_max_m3h, own_flow_floor_m3h, .. } = *settings;
-        Self {
-            energy: limit(power_max_kw, own_power_floor_kw, JOULES_PER_KILOWATT_HOUR),
-            volume: limit(flow_max_m3h, own_flow_floor_m3h, MILLILITRES_PER_M3),
-            own_factor: settings.own_factor.into(),
-        }
-    }
-}
 
 /// Gives `record` the marks that it has beside the `last` reading of its meter, and no others of these.
 pub fn mark_changes(last: Option<&LastReading>, record: &mut SpoolRecord, limits: &ChangeLimits) {
@@ -100,31 +61,21 @@ pub fn changes(last: Option<&LastReading>, record: &SpoolRecord, limits: &Change
 
 /// `elapsed` ms lie between the two; negative: `reading` is the earlier one.
 fn counter_changes(last: &LastReading, reading: &SpooledReading, elapsed: i128, limits: &ChangeLimits) -> Quality {
-    let rate = |quantity, unit| value(reading, quantity).map(|rate| i128::from(rate).abs() * unit);
-    let power = rate(Quantity::Power, JOULES_PER_KILOWATT_HOUR).map(|rate| rate / MILLIWATTS_PER_KILOWATT);
-    let flow = rate(Quantity::Flow, 1);
     let counters = [
-        (last.energy, Quantity::Energy, limits.energy, power),
-        (last.cooling, Quantity::CoolingEnergy, limits.energy, power),
-        (last.volume, Quantity::Volume, limits.volume, flow),
+        (last.energy, Quantity::Energy, Quantity::Power),
+        (last.cooling, Quantity::CoolingEnergy, Quantity::Power),
+        (last.volume, Quantity::Volume, Quantity::Flow),
     ];
-    counters.into_iter().fold(Quality::default(), |marks, (before, quantity, limit, own_rate)| {
-        let (Some(before), Some(value)) = (before, value(reading, quantity)) else { return marks };
-        let moved = i128::from(value) - i128::from(before);
+    counters.into_iter().fold(Quality::default(), |marks, (before, quantity, rate)| {
+        let (Some(before), Some(now)) = (before, value(reading, quantity)) else { return marks };
+        let moved = i128::from(now) - i128::from(before);
         let rise = if elapsed < 0 { -moved } else { moved };
-        let own_limit = own_rate.filter(|rate| *rate > 0).map(|rate| rate * limits.own_factor);
-        marks.with(counter_change(rise, elapsed.abs(), limit, own_limit))
+        let rate = value(reading, rate);
+        marks.with(match quantity {
+            Quantity::Volume => limits.volume_change(rise, elapsed.abs(), rate),
+            _ => limits.energy_change(rise, elapsed.abs(), rate),
+        })
     })
-}
-
-/// The mark of one counter that rose by `rise` in `elapsed` ms. `own_limit` is the most in an hour by what its meter shows.
-fn counter_change(rise: i128, elapsed: i128, limit: HourlyLimit, own_limit: Option<i128>) -> Quality {
-    if rise < 0 {
-        return Quality::INDEX_BACK;
-    }
-    let own_limit = own_limit.filter(|_| elapsed <= OWN_RATE_MS);
-    let max = own_limit.map_or(limit.max, |own| own.max(limit.floor).min(limit.max));
-    if rise * MILLIS_PER_HOUR > max * elapsed.max(MIN_ELAPSED_MS) { Quality::JUMP } else { Quality::default() }
 }
 
 fn value(reading: &SpooledReading, wanted: Quantity) -> Option<i64> {

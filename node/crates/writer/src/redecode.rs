@@ -9,6 +9,7 @@
 //! A row keeps its meter's clock, its identity and `clock-off`. The flags that compare it with the reading before are set again,
 //! also on the first reading behind the span.
 
+use base::change_limits::ChangeLimits;
 use mysql::{Correction, DatabaseError, LastReading, SlotSpan, StoredRecord, TelegramStore};
 use protocol::api::peer::spool_record::Content;
 use protocol::api::peer::{SpoolRecord, SpooledReading, SpooledValue};
@@ -21,7 +22,7 @@ use raft_store::state::radio::{FORMATS_MAX, Radio};
 use raft_store::state::registry::Meter;
 use spool::spooled_values;
 
-use crate::change_marks::{ChangeLimits, mark_changes};
+use crate::change_marks::mark_changes;
 
 /// How telegrams are decoded again.
 #[derive(Debug, Clone)]

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use base::change_limits::ChangeLimits;
 use mysql::LastReading;
 use protocol::MissReason;
 use protocol::api::peer::spool_record::Content;
@@ -12,7 +13,7 @@ use raft_store::state::by_meter::ByMeter;
 use raft_store::state::registry::{Meter, Registry};
 use status::meter_marks::MeterMarks;
 
-use crate::change_marks::{ChangeLimits, mark_changes};
+use crate::change_marks::mark_changes;
 
 #[derive(Debug, Default)]
 pub(super) struct LastReadings {

@@ -10,6 +10,7 @@
 use std::collections::HashSet;
 use std::time::Duration;
 
+use base::change_limits::ChangeLimits;
 use base::clock::cluster_now;
 use base::config::{self, Config};
 use base::metrics::Metrics;
@@ -28,7 +29,6 @@ use super::checkpoints::{Checkpoints, commit};
 use super::database_report::DatabaseReport;
 use super::last_readings::LastReadings;
 use super::retries::{Retries, tolerate_refused_rows};
-use crate::change_marks::ChangeLimits;
 
 /// How often `reading_latest` is updated while batches wait.
 const LATEST_EVERY: Duration = Duration::from_secs(1);
