@@ -93,7 +93,7 @@ async fn curl_gets_the_json_of_the_command_line_and_the_files_of_exports() {
     let (status, csv) = fetch(&mut curl(node, "/api/v1/readings.csv?from=2020-01-01&to=2020-01-02&missed=true"));
     assert_eq!((status, csv.lines().count()), (200, 451));
     assert_eq!(csv, printed(node, "reading export - --format csv --from 2020-01-01 --to 2020-01-02 --missed"));
-    assert!(csv.lines().nth(1).is_some_and(|row| row.ends_with(",1.5,21.25,,,,,,,,,,4711,1,,")), "{csv}");
+    assert!(csv.lines().nth(1).is_some_and(|row| row.ends_with(",1.5,21.25,,,,,,,,,,4711,1,,,,,,")), "{csv}");
     let as_password = format!("excel:{}", access::token(&node.data_dir));
     let (_, lines) =
         fetch(anonymous_curl(node, "/api/v1/readings.jsonl?meters=M0&to=1577836860000").args(["--user", &as_password]));

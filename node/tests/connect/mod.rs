@@ -3,8 +3,10 @@
 mod certificate;
 mod feed;
 mod followers;
+mod home_assistant;
 mod http;
 mod outlets;
+mod pacing;
 mod restores;
 
 use std::collections::BTreeSet;
@@ -47,7 +49,7 @@ fn plain_curl() -> Command {
 }
 
 /// Returns the port of `app`. It has a thread of its own, since a test blocks while it runs a command.
-fn serve(app: axum::Router) -> u16 {
+pub fn serve(app: axum::Router) -> u16 {
     let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("a port");
     listener.set_nonblocking(true).expect("it can be polled");
     let port = listener.local_addr().expect("it is bound").port();

@@ -1,14 +1,15 @@
 //! Pages of the feed, within the caller's area.
 
 use ::feed::{FeedError, FeedQuery, Start};
+use imports::fields;
 use protocol::api::admin as api;
 use protocol::coded;
-use protocol::codes::escaped;
+use protocol::codes::{Message, escaped};
 use tonic::Status;
 
 use super::Admin;
 use super::errors::{cluster_error, database_error};
-use super::selection::selector;
+use super::selection::check_names;
 
 const ROWS: u32 = 5_000;
 const ROWS_MAX: u32 = 10_000;
@@ -22,10 +23,14 @@ impl Admin {
         };
         let first = start(&request.start, Start::Oldest)?;
         let start = if request.cursor.is_empty() { first } else { Start::After(&request.cursor) };
-        let asked = selector(&self.read().await?.state, &request.selector)?;
-        let selectors = Vec::from_iter(asked.into_iter().chain(self.area().cloned()));
-        let page = self.feed.page(FeedQuery { start, selectors: &selectors, limit: limit as usize }).await;
-        let page = page.map_err(feed_error)?;
+        let state = self.read().await?.state;
+        let selector = fields::selector(&request.selector).map_err(Message::invalid_argument)?;
+        // A selector that has led to the cursor has no typing error, even if the last meter with its label is gone.
+        if let Some(selector) = selector.as_ref().filter(|selector| !start.belongs_to(Some(selector))) {
+            check_names(&state, selector)?;
+        }
+        let query = FeedQuery { start, selector: selector.as_ref(), area: self.area(), limit: limit as usize };
+        let page = self.feed.page(query).await.map_err(feed_error)?;
         Ok(api::FeedPage { rows: page.rows, cursor: page.cursor, has_more: page.has_more, deleted: page.deleted })
     }
 }

@@ -5,7 +5,10 @@
 
 mod text;
 
+use std::collections::BTreeSet;
+
 use mysql::feed::FeedPosition;
+use raft_store::state::plant::Selector;
 
 /// More are merged. With so many, a cursor has at most 255 characters.
 const MARKS_MAX: usize = 8;
@@ -19,6 +22,20 @@ pub struct Cursor {
     pub position: FeedPosition,
     /// By batch. The first is where the reader began. Empty if it is not known what the reader has got.
     marks: Vec<Mark>,
+    /// The selector whose pages have led here. Cursors of earlier releases, and those before a first page, have none.
+    pub selection: Option<Selection>,
+}
+
+/// A checksum that tells one selector from another, whatever the order of their terms.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Selection(u32);
+
+impl Selection {
+    pub fn of(selector: Option<&Selector>) -> Self {
+        let terms = BTreeSet::from_iter(selector.into_iter().flat_map(Selector::terms));
+        let text = String::from_iter(terms.into_iter().map(|(name, value)| format!("{name}={value},")));
+        Self(crc32c::crc32c(text.as_bytes()))
+    }
 }
 
 /// Stands for the pages that were read while the newest batch was behind that of the mark before, and not behind `batch`.
@@ -65,12 +82,12 @@ impl Mark {
 impl Cursor {
     /// That of a reader that has got nothing yet.
     pub fn beginning_at(position: FeedPosition) -> Self {
-        Self { position, marks: vec![Mark::new(position, u64::MAX)] }
+        Self { position, marks: vec![Mark::new(position, u64::MAX)], selection: None }
     }
 
     /// One that does not know what its reader has got.
     pub const fn unmarked(position: FeedPosition) -> Self {
-        Self { position, marks: Vec::new() }
+        Self { position, marks: Vec::new(), selection: None }
     }
 
     /// One that fits no database, so that its reader is told to replace all that it has.
@@ -79,7 +96,7 @@ impl Cursor {
     }
 
     pub fn at(&self, position: FeedPosition) -> Self {
-        Self { position, marks: self.marks.clone() }
+        Self { position, ..self.clone() }
     }
 
     /// The numbers of the batches that [`Self::fork`] asks for.

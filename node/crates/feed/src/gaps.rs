@@ -52,11 +52,23 @@ pub(crate) async fn follow(
     Ok(Err(gap))
 }
 
-/// Whether the database or the whole plant may have lost what was committed at `moment`.
+/// For a cursor that has come to `resume` with another selector.
+pub(crate) fn selector_changed(session: &Session, state: &State, resume: &Cursor) -> Gap {
+    let from = oldest_kept(session);
+    let cursor = text(resume, state);
+    let message = with_times(|time| coded!(error::FeedSelectorChanged { from: time(from), cursor }));
+    Gap { message, resume: cursor }
+}
+
+/// When the database or the whole plant last lost what was committed before, Unix ms.
+pub(crate) fn went_back_at(state: &State) -> Option<u64> {
+    let rollback = state.database.rollback.as_ref().map(|rollback| rollback.until.0);
+    rollback.max(state.restores.last.map(|restore| restore.at.0))
+}
+
+/// Whether what was committed at `moment` may be lost.
 fn went_back_since(state: &State, moment: u64) -> bool {
-    let rollback = state.database.rollback.as_ref().map(|rollback| rollback.until);
-    let restore = state.restores.last.map(|restore| restore.at);
-    rollback.max(restore).is_some_and(|until| moment <= until.0.saturating_add(CLOCK_TOLERANCE_MS))
+    went_back_at(state).is_some_and(|until| moment <= until.saturating_add(CLOCK_TOLERANCE_MS))
 }
 
 async fn expired(session: &mut Session, state: &State, mut resume: Cursor, from: u64) -> Result<Gap, DatabaseError> {
@@ -87,6 +99,7 @@ async fn restored(
         None => feed::end_before(session, cursor.first_batch()).await?,
     };
     let mut resume = if common.is_some() { kept.at(position) } else { Cursor::beginning_at(position) };
+    resume.selection = cursor.selection;
     // An export lacks what retention has deleted, and the reader is not to delete that too.
     let from = from_slot.max(oldest_kept(session));
     resume.mark(feed::newest(session).await?, from);

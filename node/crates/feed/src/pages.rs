@@ -16,7 +16,7 @@ use raft_store::state::level::FeatureLevel;
 use raft_store::state::plant::Selector;
 use std::sync::Arc;
 
-use crate::cursor::Cursor;
+use crate::cursor::{Cursor, Selection};
 use crate::gaps::{self, Gap};
 use crate::rows::MeterNames;
 
@@ -39,11 +39,21 @@ pub enum Start<'a> {
     After(&'a str),
 }
 
+impl Start<'_> {
+    /// Whether it is a cursor that pages of `selector` have led to.
+    pub fn belongs_to(self, selector: Option<&Selector>) -> bool {
+        let Self::After(text) = self else { return false };
+        Cursor::parse(text.trim()).is_some_and(|cursor| cursor.selection == Some(Selection::of(selector)))
+    }
+}
+
 #[derive(Debug, Clone, Copy)]
 pub struct FeedQuery<'a> {
     pub start: Start<'a>,
-    /// Only meters that all of them name.
-    pub selectors: &'a [Selector],
+    /// Only these meters. A cursor belongs to it.
+    pub selector: Option<&'a Selector>,
+    /// The meters that the reader may see.
+    pub area: Option<&'a Selector>,
     /// The most rows.
     pub limit: usize,
 }
@@ -101,7 +111,7 @@ impl Feed {
         self.require_feed()?;
         let read = async |session: &mut Session| for_connection(Box::pin(self.read_page(session, query)).await);
         let (mut page, rows) = self.reader.in_session(read).await??;
-        page.rows = MeterNames::new(self.cluster.state().state).messages(&self.reader, rows).await?;
+        page.rows = MeterNames::new(self.state()).messages(&self.reader, rows).await?;
         Ok(page)
     }
 
@@ -110,29 +120,22 @@ impl Feed {
         self.require_feed()?;
         let read = async |session: &mut Session| for_connection(self.batches(session, start, 0).await);
         let (cursor, _) = self.reader.in_session(read).await??;
-        Ok(gaps::text(&cursor, &self.cluster.state().state))
+        Ok(gaps::text(&cursor, &self.state()))
     }
 
-    /// The key of the newest reading of each of `meters`, as far as the database knows yet.
-    pub(crate) async fn newest_keys(&self, meters: &[u64]) -> Result<Vec<SlotKey>, FeedError> {
-        Ok(self.reader.newest_keys(meters).await?)
+    pub(crate) const fn reader(&self) -> &Reader {
+        &self.reader
     }
 
-    /// The newest reading of each registered meter that `selector` names.
-    pub(crate) async fn newest_rows(&self, selector: &Selector) -> Result<Vec<api::ExportRow>, FeedError> {
-        let state = self.cluster.state().state;
-        let selected = state.registry.meters.values().filter(|meter| state.registry.is_selected(meter, selector));
-        let meters = Vec::from_iter(selected.map(|meter| meter.id.0));
-        let keys = BTreeSet::from_iter(self.newest_keys(&meters).await?);
-        let rows = self.reader.in_session(async |session| feed::readings_with(session, &keys).await).await?;
-        Ok(MeterNames::new(state).messages(&self.reader, rows).await?)
+    pub(crate) fn state(&self) -> Arc<State> {
+        self.cluster.state().state
     }
 
     fn require_feed(&self) -> Result<(), FeedError> {
         if !self.has_database {
             return Err(FeedError::Unavailable(coded!(error::NoDatabase)));
         }
-        let level = self.cluster.state().state.level;
+        let level = self.state().level;
         level.require(FeatureLevel::FEED, "the feed").map_err(|refused| FeedError::Unavailable(refused.message()))
     }
 
@@ -143,17 +146,22 @@ impl Feed {
         query: FeedQuery<'_>,
     ) -> Result<(Page, Vec<ExportedRow>), FeedError> {
         let at = cluster_now().0;
-        let wanted = if query.selectors.is_empty() { query.limit } else { KEYS_SEARCHED };
+        let selectors = Vec::from_iter(query.selector.into_iter().chain(query.area).cloned());
+        let wanted = if selectors.is_empty() { query.limit } else { KEYS_SEARCHED };
         let (mut cursor, FeedBatches { batches, backlog }) = self.batches(session, query.start, wanted).await?;
+        let selection = Selection::of(query.selector);
+        if cursor.selection.replace(selection).is_some_and(|before| before != selection) {
+            return Err(FeedError::Gap(Box::new(gaps::selector_changed(session, &self.state(), &cursor))));
+        }
         let Some(first) = batches.first() else {
-            let cursor = gaps::text(&cursor, &self.cluster.state().state);
+            let cursor = gaps::text(&cursor, &self.state());
             let unacknowledged_cursor = cursor.clone();
             let page = Page { cursor, unacknowledged_cursor, has_more: backlog > 0, at, ..Page::default() };
             return Ok((page, Vec::new()));
         };
         // After the keys, so that it knows all their meters.
         let state = self.cluster.read().await?.state;
-        let selected = selected_meters(session, &state, &batches, query.selectors).await?;
+        let selected = selected_meters(session, &state, &batches, &selectors).await?;
         let is_selected = |meter: u64| selected.as_ref().is_none_or(|selected| selected.contains(&meter));
         let taken = take(cursor.position, &batches, is_selected, query.limit);
         let rows = feed::readings_with(session, &taken.keys).await?;
@@ -187,7 +195,7 @@ impl Feed {
             Start::Now => Cursor::beginning_at(feed::newest(session).await?),
             Start::After(text) => Cursor::parse(text.trim()).ok_or_else(|| wrong_cursor(text))?,
         };
-        let batches = Box::pin(gaps::follow(session, &self.cluster.state().state, &cursor, keys)).await?;
+        let batches = Box::pin(gaps::follow(session, &self.state(), &cursor, keys)).await?;
         Ok((cursor, batches.map_err(|gap| FeedError::Gap(Box::new(gap)))?))
     }
 }

@@ -1,6 +1,7 @@
 //! Publishes messages to an MQTT broker with QoS 1, and waits for its acknowledgements.
 //!
-//! Version 5 is tried first: only there does a broker say that it denies a message.
+//! Version 5 is tried first: only there does a broker say that it denies a message, and what its limits are. One that takes only
+//! QoS 0 gets that, and a ping in place of the acknowledgements.
 
 mod publisher;
 mod terms;

@@ -1,10 +1,12 @@
 //! A connection in the newest version that the broker speaks.
 
+use std::time::Duration;
+
 use security::tls::service::{self, ServiceStream};
 use tokio::net::TcpStream;
 use tokio_util::either::Either;
 
-use crate::terms::{Broker, Message, MqttError};
+use crate::terms::{Broker, KEEP_ALIVE_S, Message, MqttError};
 use crate::{v5, v311};
 
 pub struct Publisher(Version);
@@ -25,6 +27,15 @@ impl Publisher {
     /// Otherwise the broker may acknowledge a message that it denies.
     pub const fn is_version_5(&self) -> bool {
         matches!(self.0, Version::V5(_))
+    }
+
+    /// A connection that has idled for longer may have been closed by the broker.
+    pub fn idle_max(&self) -> Duration {
+        let keep_alive_s = match &self.0 {
+            Version::V5(connection) => connection.keep_alive_s.min(KEEP_ALIVE_S),
+            Version::V311(_) => KEEP_ALIVE_S,
+        };
+        Duration::from_secs(keep_alive_s.into()) * 3 / 4
     }
 
     /// Waits until all are acknowledged. Returns those that the broker has denied to this user.

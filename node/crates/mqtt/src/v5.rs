@@ -3,10 +3,11 @@
 use std::time::Duration;
 
 use futures::{SinkExt as _, StreamExt as _};
-use rumqttc::v5::mqttbytes::QoS;
 use rumqttc::v5::mqttbytes::v5::{
-    Codec, Connect, ConnectReturnCode, Disconnect, DisconnectReasonCode, Login, Packet, PubAck, PubAckReason, Publish,
+    Codec, Connect, ConnectReturnCode, Disconnect, DisconnectReasonCode, Login, Packet, PingReq, PubAck, PubAckReason,
+    Publish,
 };
+use rumqttc::v5::mqttbytes::{Error, QoS};
 use security::tls::service::ServiceStream;
 use tokio::time::timeout;
 use tokio_util::codec::Framed;
@@ -15,12 +16,18 @@ use crate::terms::{Broker, KEEP_ALIVE_S, Message, MqttError, PACKET_BYTES_MAX};
 
 /// An older broker may ignore a version that it does not know.
 const CONNACK_LIMIT: Duration = Duration::from_secs(5);
+/// The reason code Packet too large. Mosquitto also puts it into an acknowledgement, where the library knows none such.
+const TOO_LARGE: u8 = 0x95;
 
 pub(crate) struct Connection {
     packets: Framed<ServiceStream, Codec>,
     /// Messages that may wait for their acknowledgement.
     in_flight: u16,
     retains: bool,
+    /// Whether the broker takes QoS 1.
+    acknowledges: bool,
+    packet_bytes_max: usize,
+    pub(crate) keep_alive_s: u16,
 }
 
 impl Connection {
@@ -44,19 +51,32 @@ impl Connection {
             ConnectReturnCode::ServerUnavailable | ConnectReturnCode::ServerBusy => return Err(MqttError::Unavailable),
             _ => return Ok(None),
         }
-        let in_flight = answer.properties.as_ref().and_then(|offered| offered.receive_max).unwrap_or(u16::MAX).max(1);
-        let retains = answer.properties.as_ref().and_then(|offered| offered.retain_available) != Some(0);
-        Ok(Some(Self { packets, in_flight, retains }))
+        let offered = answer.properties.as_ref();
+        let packet_bytes_max = offered.and_then(|offered| offered.max_packet_size).unwrap_or(u32::MAX);
+        Ok(Some(Self {
+            packets,
+            in_flight: offered.and_then(|offered| offered.receive_max).unwrap_or(u16::MAX).max(1),
+            retains: offered.and_then(|offered| offered.retain_available) != Some(0),
+            acknowledges: offered.and_then(|offered| offered.max_qos) != Some(0),
+            packet_bytes_max: packet_bytes_max as usize,
+            keep_alive_s: offered
+                .and_then(|offered| offered.server_keep_alive)
+                .filter(|it| *it > 0)
+                .unwrap_or(KEEP_ALIVE_S),
+        }))
     }
 
     /// Returns the messages that the user may not publish.
     pub(crate) async fn publish<'m>(&mut self, messages: &'m [Message]) -> Result<Vec<&'m Message>, MqttError> {
         let mut denied = Vec::new();
         for messages in messages.chunks(self.in_flight.into()) {
-            for (pkid, Message { topic, is_retained, payload }) in (1..=u16::MAX).zip(messages) {
-                let publish = Publish::new(topic, QoS::AtLeastOnce, payload.clone(), None);
-                let publish = Publish { retain: *is_retained && self.retains, pkid, ..publish };
-                self.packets.feed(Packet::Publish(publish)).await.map_err(MqttError::broken)?;
+            for (pkid, message) in (1..=u16::MAX).zip(messages) {
+                let packet = self.packet(message, pkid)?;
+                self.packets.feed(packet).await.map_err(MqttError::broken)?;
+            }
+            if !self.acknowledges {
+                self.ping().await?;
+                continue;
             }
             self.packets.flush().await.map_err(MqttError::broken)?;
             for _ in messages {
@@ -80,16 +100,48 @@ impl Connection {
         let _ = self.packets.send(Packet::Disconnect(Disconnect::new(DisconnectReasonCode::NormalDisconnection))).await;
     }
 
+    fn packet(&self, message: &Message, pkid: u16) -> Result<Packet, MqttError> {
+        let Message { topic, is_retained, payload } = message;
+        let (qos, pkid) = if self.acknowledges { (QoS::AtLeastOnce, pkid) } else { (QoS::AtMostOnce, 0) };
+        let publish = Publish::new(topic, qos, payload.clone(), None);
+        let publish = Publish { retain: *is_retained && self.retains, pkid, ..publish };
+        if publish.size() > self.packet_bytes_max {
+            return Err(MqttError::Other(format!(
+                "the message for {topic} has {} bytes, and the broker takes at most {}: raise its maximum packet size",
+                publish.size(),
+                self.packet_bytes_max
+            )));
+        }
+        Ok(Packet::Publish(publish))
+    }
+
+    /// Returns when the broker has read all that was sent before.
+    async fn ping(&mut self) -> Result<(), MqttError> {
+        self.packets.send(Packet::PingReq(PingReq)).await.map_err(MqttError::broken)?;
+        while !matches!(self.next_packet().await?, Packet::PingResp(_)) {}
+        Ok(())
+    }
+
     async fn acknowledgement(&mut self) -> Result<PubAck, MqttError> {
         loop {
-            match self.packets.next().await.transpose().map_err(MqttError::broken)? {
-                Some(Packet::PubAck(acknowledgement)) => return Ok(acknowledgement),
-                Some(Packet::Disconnect(end)) if end.reason_code != DisconnectReasonCode::NotAuthorized => {
-                    return Err(MqttError::Other(format!("the broker ends the connection: {:?}", end.reason_code)));
-                }
-                Some(Packet::Disconnect(_)) | None => return Err(MqttError::Unconfirmed),
-                Some(_) => {}
+            if let Packet::PubAck(acknowledgement) = self.next_packet().await? {
+                return Ok(acknowledgement);
             }
+        }
+    }
+
+    async fn next_packet(&mut self) -> Result<Packet, MqttError> {
+        match self.packets.next().await {
+            Some(Ok(Packet::Disconnect(end))) if end.reason_code != DisconnectReasonCode::NotAuthorized => {
+                Err(MqttError::Other(format!("the broker ends the connection: {:?}", end.reason_code)))
+            }
+            Some(Ok(Packet::Disconnect(_))) | None => Err(MqttError::Unconfirmed),
+            Some(Ok(packet)) => Ok(packet),
+            Some(Err(Error::InvalidConnectReturnCode(TOO_LARGE))) => Err(MqttError::Other(
+                "the broker refuses a message as too large: raise its limit, which is message_size_limit in Mosquitto"
+                    .to_owned(),
+            )),
+            Some(Err(error)) => Err(MqttError::broken(error)),
         }
     }
 }

@@ -9,6 +9,7 @@
 
 mod batches;
 mod expiry;
+pub mod home_assistant;
 mod keys;
 mod rows;
 

@@ -67,6 +67,7 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (33, "price lists", include_str!("../../../../migrations/0033_price_lists.sql")),
     (34, "ambiguous values", include_str!("../../../../migrations/0034_ambiguous_values.sql")),
     (35, "measured weather", include_str!("../../../../migrations/0035_measured_weather.sql")),
+    (36, "home assistant", include_str!("../../../../migrations/0036_home_assistant.sql")),
 ];
 
 /// The feature level that each migration waits for: the lowest at which every node can work with its result.
@@ -111,6 +112,7 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     FeatureLevel::AMBIGUOUS_VALUES,
     // A node below this level would estimate without these days.
     FeatureLevel::ALARM_RULES,
+    FeatureLevel::FEED_MARKS,
 ];
 
 /// Of migration 1 of release 0.1.0, which numbered its migrations differently.

@@ -5,7 +5,7 @@ use axum::http::header::{RETRY_AFTER, WWW_AUTHENTICATE};
 use axum::http::{Method, StatusCode};
 use axum::response::{IntoResponse as _, Response};
 use protocol::codes::Message;
-use protocol::codes::error::{FeedExpired, FeedRestored};
+use protocol::codes::error::{FeedExpired, FeedRestored, FeedSelectorChanged};
 use serde_json::{Value, json};
 use tonic::{Code, Status};
 
@@ -49,7 +49,7 @@ const fn meaning(code: Code) -> Meaning {
 }
 
 fn is_gap(message: &Message) -> bool {
-    [FeedExpired::CODE, FeedRestored::CODE].contains(&message.code.as_str())
+    [FeedExpired::CODE, FeedRestored::CODE, FeedSelectorChanged::CODE].contains(&message.code.as_str())
 }
 
 pub(super) fn body(status: &Status) -> Value {

@@ -5,12 +5,12 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use mysql::feed::FeedPosition;
 use prost::Message;
 
-use super::{Cursor, MARKS_MAX, Mark};
+use super::{Cursor, MARKS_MAX, Mark, Selection};
 
 const UNMARKED: &str = "f1-";
 const MARKED: &str = "f2-";
 
-/// Four for the position, and four for each mark.
+/// Four for the position, four for each mark, and perhaps one for the selection.
 #[derive(Message)]
 struct Numbers {
     #[prost(uint64, repeated, tag = "1")]
@@ -20,7 +20,7 @@ struct Numbers {
 impl Cursor {
     pub fn text(&self) -> String {
         let FeedPosition { batch, token, offset, at } = self.position;
-        let fields = if self.marks.is_empty() {
+        let fields = if self.marks.is_empty() && self.selection.is_none() {
             format!("{UNMARKED}{batch:x}-{offset:x}-{token:x}-{at:x}")
         } else {
             let mut all = vec![batch, offset.into(), token, at];
@@ -29,6 +29,7 @@ impl Cursor {
                 all.extend([batch - previous, token.into(), at_s, at_s - oldest_slot_s]);
                 previous = batch;
             }
+            all.extend(self.selection.map(|Selection(checksum)| u64::from(checksum)));
             format!("{MARKED}{}", URL_SAFE_NO_PAD.encode(Numbers { all }.encode_to_vec()))
         };
         format!("{fields}-{:08x}", crc32c::crc32c(fields.as_bytes()))
@@ -52,6 +53,7 @@ impl Cursor {
             cursor.marks.push(Mark { batch, token: token.try_into().ok()?, at_s, oldest_slot_s });
             rest = further;
         }
+        cursor.selection = rest.first().and_then(|checksum| u32::try_from(*checksum).ok()).map(Selection);
         Some(cursor).filter(|cursor| cursor.marks.len() <= MARKS_MAX && cursor.text() == text)
     }
 }
@@ -69,7 +71,10 @@ mod tests {
     fn the_cursors_of_all_releases_stay_readable() {
         let mut marked = Cursor::beginning_at(POSITION);
         marked.mark(FeedPosition { batch: 4_800, token: 7, ..POSITION }, POSITION.at - 900_000);
+        let selection = Some(Selection::of("building=12,station=S1".parse().ok().as_ref()));
+        assert_eq!(selection, Some(Selection::of("station=S1, building=12".parse().ok().as_ref())));
         for (cursor, text) in [
+            (Cursor { selection, ..Cursor::unmarked(POSITION) }, "f2-ChLnJAzu_4MGgKiv9Kw0mvfPtwU-a489bd4c"),
             (Cursor::unmarked(POSITION), "f1-1267-c-c0ffee-1a2ce8bd400-21823007"),
             (marked, "f2-CiLnJAzu_4MGgKiv9Kw05yTu_4MGgNnb2QYAWQeA2dvZBoQH-f3c09cc1"),
         ] {
@@ -82,6 +87,7 @@ mod tests {
     fn a_cursor_of_a_plant_with_billions_of_batches_fits_into_255_characters() {
         let batch = |number: u64| FeedPosition { batch: number << 31, token: u64::MAX, offset: 1 << 20, ..POSITION };
         let mut cursor = Cursor::beginning_at(batch(1));
+        cursor.selection = Some(Selection(u32::MAX));
         (2..12).for_each(|number| cursor.mark(batch(number), POSITION.at - 200_000_000_000));
         assert!(cursor.text().len() <= 255, "{}", cursor.text());
     }
@@ -95,8 +101,10 @@ mod tests {
             pages in prop::collection::vec(any::<[u64; 4]>(), 0..12),
             place: prop::sample::Index,
             other: char,
+            selection: Option<u32>,
         ) {
             let mut cursor = Cursor::unmarked(FeedPosition { batch, token, offset, at });
+            cursor.selection = selection.map(Selection);
             for [batch, token, at, slot] in pages {
                 cursor.mark(FeedPosition { batch, token, offset, at }, slot);
             }

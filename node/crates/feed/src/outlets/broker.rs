@@ -12,16 +12,17 @@ use tokio::time::{Instant, timeout};
 
 use super::delivery::Delivery;
 use super::home_assistant::HomeAssistant;
+use super::pacing::{PageSize, Setback};
+use crate::FeedError;
 
 const DELIVERY_LIMIT: Duration = Duration::from_secs(60);
-/// A connection that has idled for longer is replaced: the broker may have closed it.
-const IDLE_MAX: Duration = Duration::from_secs(45);
 
 pub(super) struct Broker {
     broker: mqtt::Broker,
     topic: String,
     home_assistant: Option<HomeAssistant>,
     connection: Option<Connection>,
+    page_size: PageSize,
 }
 
 struct Connection {
@@ -31,37 +32,62 @@ struct Connection {
 
 impl Broker {
     pub(super) const fn new(broker: mqtt::Broker, topic: String, home_assistant: Option<HomeAssistant>) -> Self {
-        Self { broker, topic, home_assistant, connection: None }
+        Self { broker, topic, home_assistant, connection: None, page_size: PageSize::down_to(1) }
     }
 
-    pub(super) async fn deliver(&mut self, delivery: &Delivery<'_>) -> Result<(), String> {
-        let published = timeout(DELIVERY_LIMIT, self.publish(delivery)).await;
-        published
-            .unwrap_or_else(|_| Err(format!("the broker has not acknowledged within {} s", DELIVERY_LIMIT.as_secs())))
+    pub(super) const fn readings_at_once(&self) -> usize {
+        self.page_size.readings()
     }
 
-    async fn publish(&mut self, delivery: &Delivery<'_>) -> Result<(), String> {
-        let mut messages = self.messages(delivery).map_err(|error| error.to_string())?;
-        let open = self.connection.take().filter(|connection| connection.used_at.elapsed() < IDLE_MAX);
+    pub(super) async fn deliver(&mut self, delivery: &Delivery<'_>) -> Result<(), Setback> {
+        let messages = self.messages(delivery).map_err(|error| error.to_string())?;
+        self.publish(&messages, delivery.readings.len()).await?;
         if let Some(home_assistant) = &mut self.home_assistant {
-            // A broker that has restarted may have lost what it retained.
-            let is_new_connection = open.is_none();
-            messages
-                .extend(home_assistant.messages(delivery, is_new_connection).await.map_err(|error| error.to_string())?);
+            home_assistant.note_readings(delivery.readings);
         }
+        Ok(())
+    }
+
+    /// Publishes all that Home Assistant lacks.
+    pub(super) async fn update_home_assistant(&mut self) -> Result<(), Setback> {
+        let failed = |error: FeedError| error.to_string();
+        while let Some(home_assistant) = &mut self.home_assistant
+            && let Some(update) = home_assistant.next_update(self.page_size.readings()).await.map_err(failed)?
+        {
+            self.publish(&update.messages, update.meters.len()).await?;
+            if let Some(home_assistant) = &mut self.home_assistant {
+                home_assistant.confirm(update).await.map_err(failed)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// `messages` are those of so many `readings`.
+    async fn publish(&mut self, messages: &[Message], readings: usize) -> Result<(), Setback> {
         if messages.is_empty() {
-            self.connection = open;
             return Ok(());
         }
-        let mut publisher = match open {
-            Some(connection) => connection.publisher,
-            None => Publisher::connect(&self.broker).await.map_err(|error| with_remedy(&error))?,
-        };
-        if let Some(denied) = publisher.publish(&messages).await.map_err(|error| with_remedy(&error))?.first() {
-            return Err(format!("the broker denies {}: let the user publish there", denied.topic));
+        let mut publisher = self.take_publisher().await?;
+        // A broker with a limit on its rate refuses a message, hangs up, or slows down.
+        let denied = in_time(publisher.publish(messages)).await;
+        let denied = denied.map_err(|text| Setback { text, retry: self.page_size.shrink_below(readings) })?;
+        if let Some(denied) = denied.first() {
+            return Err(format!("the broker denies {}: let the user publish there", denied.topic).into());
         }
+        self.page_size.grow();
         self.connection = Some(Connection { publisher, used_at: Instant::now() });
         Ok(())
+    }
+
+    async fn take_publisher(&mut self) -> Result<Publisher, String> {
+        if let Some(open) = self.connection.take().filter(|open| open.used_at.elapsed() < open.publisher.idle_max()) {
+            return Ok(open.publisher);
+        }
+        let publisher = in_time(Publisher::connect(&self.broker)).await?;
+        if let Some(home_assistant) = &mut self.home_assistant {
+            home_assistant.note_new_connection();
+        }
+        Ok(publisher)
     }
 
     fn messages(&self, delivery: &Delivery<'_>) -> serde_json::Result<Vec<Message>> {
@@ -76,6 +102,11 @@ impl Broker {
         }
         Ok(messages)
     }
+}
+
+async fn in_time<T>(exchange: impl Future<Output = Result<T, MqttError>>) -> Result<T, String> {
+    let late = |_| format!("the broker has not acknowledged within {} s", DELIVERY_LIMIT.as_secs());
+    timeout(DELIVERY_LIMIT, exchange).await.map_err(late)?.map_err(|error| with_remedy(&error))
 }
 
 fn with_remedy(error: &MqttError) -> String {

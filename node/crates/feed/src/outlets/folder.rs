@@ -3,6 +3,7 @@
 //! ```text
 //!   OUTLET_TIME_FROM_CURSOR.csv   readings. FROM is a checksum of the cursor before them, CURSOR the one after them
 //!   OUTLET_TIME_gap.json          what is missing, and what to fetch
+//!   .OUTLET.zone                  the time zone of all its files
 //! ```
 //!
 //! The names tell a new leader about a file whose cursor did not reach the replicated log, so that it does not write those rows again.
@@ -12,7 +13,7 @@ use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
 use jiff::Timestamp;
-use jiff::tz::TimeZone;
+use jiff::tz::{TimeZone, TimeZoneDatabase};
 use lists::reading_export::csv;
 use tokio::task::spawn_blocking;
 
@@ -34,6 +35,7 @@ impl Folder {
         let mut files =
             Vec::from_iter(delivery.notice().map(|notice| (format!("{prefix}_gap.json"), notice.into_bytes())));
         if !delivery.readings.is_empty() {
+            let zone = &self.first_zone(delivery.outlet, zone).await?;
             let mut text = Vec::new();
             let written =
                 csv::write_header(&mut text, zone).and_then(|()| csv::write_rows(&mut text, zone, delivery.readings));
@@ -42,6 +44,28 @@ impl Folder {
             files.push((format!("{prefix}{start}{}.csv", unmarked(delivery.cursor)), text));
         }
         self.blocking(move |folder| files.iter().try_for_each(|(name, bytes)| write(folder, name, bytes))).await
+    }
+
+    /// The zone of the outlet's first file, which was the `plant`'s then. Another zone has other columns.
+    async fn first_zone(&self, outlet: &str, plant: &TimeZone) -> Result<TimeZone, String> {
+        let name = format!(".{outlet}.zone");
+        let plant = plant.clone();
+        let read_or_write = move |folder: &Path| {
+            match base::encoding::read_file(&folder.join(&name)) {
+                Ok(text) => {
+                    if let Ok(zone) = TimeZoneDatabase::bundled().get(text.trim()) {
+                        return Ok(zone);
+                    }
+                }
+                Err(error) if error.kind() == io::ErrorKind::NotFound => {}
+                Err(error) => return Err(error),
+            }
+            // No draft: one that a crash had left under this constant name would be in the way.
+            let mut file = File::create(folder.join(&name))?;
+            writeln!(file, "{}", plant.iana_name().unwrap_or("UTC"))?;
+            file.sync_all().map(|()| plant)
+        };
+        self.blocking(read_or_write).await
     }
 
     /// The cursor at the end of each file that begins at `from`.

@@ -8,6 +8,7 @@ mod broker;
 mod delivery;
 mod folder;
 mod home_assistant;
+mod pacing;
 mod receiver;
 mod sender;
 pub mod settings;
@@ -57,7 +58,8 @@ pub async fn run(cluster: Cluster, leader_status: LeaderStatus, config: Arc<Conf
         leader_status.retain_outlets(|name| running.contains_key(name));
         for (name, outlet) in outlets {
             running.entry(name).or_insert_with_key(|name| {
-                let sender = Sender::new(name, &outlet.settings, cluster.clone(), leader_status.clone(), &config);
+                let sender =
+                    Sender::new(name, &outlet.settings, cluster.clone(), leader_status.clone(), Arc::clone(&config));
                 Running { settings: outlet.settings, task: AbortOnDropHandle::new(tokio::spawn(sender.run())) }
             });
         }

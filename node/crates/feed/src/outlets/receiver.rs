@@ -1,5 +1,6 @@
 //! The three kinds of receiver.
 
+use base::config::Config;
 use jiff::tz::TimeZone;
 use raft_store::state::outlets::OutletSettings;
 
@@ -7,6 +8,7 @@ use super::broker::Broker;
 use super::delivery::Delivery;
 use super::folder::Folder;
 use super::home_assistant::HomeAssistant;
+use super::pacing::Setback;
 use super::settings::{Target, authority_path};
 use super::webhook::Webhook;
 use crate::Feed;
@@ -18,7 +20,7 @@ pub(super) enum Receiver {
 }
 
 impl Receiver {
-    pub(super) fn new(settings: &OutletSettings, feed: &Feed) -> Result<Self, String> {
+    pub(super) fn new(outlet: &str, settings: &OutletSettings, feed: &Feed, config: &Config) -> Result<Self, String> {
         if settings.secrets.is_none() {
             return Err("its URL and secret were not in the backup, which was not encrypted: set both again".to_owned());
         }
@@ -27,8 +29,8 @@ impl Receiver {
                 Self::Webhook(Webhook::new(url, secret, authority_path(settings).as_deref())?)
             }
             Target::Broker { broker, topic } => {
-                let selector = settings.selector.clone().filter(|_| settings.home_assistant);
-                let home_assistant = selector.map(|selector| HomeAssistant::new(feed.clone(), selector, &topic));
+                let home_assistant =
+                    settings.home_assistant.then(|| HomeAssistant::new(feed.clone(), outlet, settings, &topic, config));
                 Self::Broker(Box::new(Broker::new(broker, topic, home_assistant)))
             }
             Target::Folder(path) => Self::Folder(Folder::new(path)),
@@ -39,17 +41,24 @@ impl Receiver {
     pub(super) const fn readings_at_once(&self) -> usize {
         match self {
             Self::Webhook(webhook) => webhook.readings_at_once(),
-            Self::Broker(_) => 1_000,
+            Self::Broker(broker) => broker.readings_at_once(),
             Self::Folder(_) => 20_000,
         }
     }
 
     /// Returns once the receiver has acknowledged it. `zone` is the plant's.
-    pub(super) async fn deliver(&mut self, delivery: &Delivery<'_>, zone: &TimeZone) -> Result<(), String> {
+    pub(super) async fn deliver(&mut self, delivery: &Delivery<'_>, zone: &TimeZone) -> Result<(), Setback> {
         match self {
             Self::Webhook(webhook) => webhook.deliver(delivery).await,
             Self::Broker(broker) => broker.deliver(delivery).await,
-            Self::Folder(folder) => folder.deliver(delivery, zone).await,
+            Self::Folder(folder) => Ok(folder.deliver(delivery, zone).await?),
+        }
+    }
+
+    pub(super) async fn update_home_assistant(&mut self) -> Result<(), Setback> {
+        match self {
+            Self::Broker(broker) => Box::pin(broker.update_home_assistant()).await,
+            Self::Webhook(_) | Self::Folder(_) => Ok(()),
         }
     }
 }

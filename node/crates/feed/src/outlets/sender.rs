@@ -1,5 +1,6 @@
 //! Hands the feed to the receiver of one outlet, page by page.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use base::clock::cluster_now;
@@ -16,6 +17,7 @@ use tokio::time::{Instant, sleep};
 
 use super::delivery::Delivery;
 use super::folder::Folder;
+use super::pacing::{Retry, Setback};
 use super::receiver::Receiver;
 use crate::{Feed, FeedError, FeedQuery, Gap, Page, Start};
 
@@ -31,7 +33,7 @@ pub(super) struct Sender {
     cluster: Cluster,
     leader_status: LeaderStatus,
     feed: Feed,
-    retry_max: Duration,
+    config: Arc<Config>,
     /// The cursor in the replicated state, and when it was put there.
     stored: String,
     stored_at: Instant,
@@ -46,15 +48,15 @@ impl Sender {
         settings: &OutletSettings,
         cluster: Cluster,
         leader_status: LeaderStatus,
-        config: &Config,
+        config: Arc<Config>,
     ) -> Self {
         Self {
             name: name.to_owned(),
             settings: settings.clone(),
-            feed: Feed::new(cluster.clone(), config),
+            feed: Feed::new(cluster.clone(), &config),
             cluster,
             leader_status,
-            retry_max: config.alarms.retry_max,
+            config,
             stored: String::new(),
             stored_at: Instant::now(),
             cursor: String::new(),
@@ -65,23 +67,27 @@ impl Sender {
     /// Until it is dropped.
     pub(super) async fn run(mut self) {
         let mut receiver = None;
-        let mut retry = RETRY_MIN;
+        let mut backoff = RETRY_MIN;
         loop {
             let pause = match self.step(&mut receiver).await {
                 Ok(pause) => {
-                    retry = RETRY_MIN;
+                    backoff = RETRY_MIN;
                     self.progress.error.clear();
                     self.progress.failing_since = 0;
                     pause
                 }
-                Err(error) => {
+                Err(Setback { text: error, retry }) => {
                     if self.progress.failing_since == 0 {
                         tracing::warn!(outlet = self.name, error, "an outlet fails: it is tried again");
                         self.progress.failing_since = cluster_now().0;
                     }
                     self.progress.error = error;
-                    let doubled = (retry * 2).min(self.retry_max);
-                    std::mem::replace(&mut retry, doubled)
+                    let doubled = (backoff * 2).min(self.config.alarms.retry_max);
+                    match retry {
+                        Retry::Backoff => std::mem::replace(&mut backoff, doubled),
+                        Retry::Smaller => RETRY_MIN,
+                        Retry::After(asked) => std::mem::replace(&mut backoff, doubled).max(asked),
+                    }
                 }
             };
             self.report();
@@ -90,11 +96,11 @@ impl Sender {
     }
 
     /// Returns the pause before the next step.
-    async fn step(&mut self, receiver: &mut Option<Receiver>) -> Result<Duration, String> {
+    async fn step(&mut self, receiver: &mut Option<Receiver>) -> Result<Duration, Setback> {
         let is_first = self.progress.failing_since > 0 || receiver.is_none();
         let receiver = match receiver {
             Some(receiver) => receiver,
-            None => receiver.insert(Receiver::new(&self.settings, &self.feed)?),
+            None => receiver.insert(Receiver::new(&self.name, &self.settings, &self.feed, &self.config)?),
         };
         self.follow_state();
         if is_first {
@@ -109,14 +115,16 @@ impl Sender {
         if has_news && page.unacknowledged_cursor != self.stored {
             self.store(&page.unacknowledged_cursor).await?;
         }
-        // Home Assistant need not wait for the next reading.
-        if has_news || is_first && self.settings.home_assistant {
+        // Readings wait while this fails, so that the outlet is reported as behind.
+        receiver.update_home_assistant().await?;
+        if has_news {
             self.deliver(receiver, &page).await?;
         }
         if page.cursor != self.stored && (has_news || self.stored_at.elapsed() >= STORE_EVERY) {
             self.store(&page.cursor).await?;
         }
         self.cursor = page.cursor;
+        receiver.update_home_assistant().await?;
         if page.has_more {
             return Ok(Duration::ZERO);
         }
@@ -128,14 +136,14 @@ impl Sender {
 
     /// Passes any gap before the page. A step that ended at a gap would clear the error before the backlog is known, and the
     /// outlet would seem to have caught up.
-    async fn next_page(&mut self, receiver: &mut Receiver) -> Result<Page, String> {
+    async fn next_page(&mut self, receiver: &mut Receiver) -> Result<Page, Setback> {
         loop {
             let start = Start::After(&self.cursor);
-            let selectors = self.settings.selector.as_slice();
-            match self.feed.page(FeedQuery { start, selectors, limit: receiver.readings_at_once() }).await {
+            let selector = self.settings.selector.as_ref();
+            match self.feed.page(FeedQuery { start, selector, area: None, limit: receiver.readings_at_once() }).await {
                 Ok(page) => return Ok(page),
                 Err(FeedError::Gap(gap)) => self.pass_gap(receiver, &gap).await?,
-                Err(error) => return Err(error.to_string()),
+                Err(error) => return Err(error.to_string().into()),
             }
         }
     }
@@ -178,7 +186,7 @@ impl Sender {
         }
     }
 
-    async fn deliver(&mut self, receiver: &mut Receiver, page: &Page) -> Result<(), String> {
+    async fn deliver(&mut self, receiver: &mut Receiver, page: &Page) -> Result<(), Setback> {
         let cluster = self.cluster_id();
         let delivered = receiver.deliver(&self.delivery(&cluster).with_page(page), &self.zone()).await;
         if !Bug::OutletUnacknowledged.is_planted() {
@@ -191,7 +199,7 @@ impl Sender {
         Ok(())
     }
 
-    async fn pass_gap(&mut self, receiver: &mut Receiver, gap: &Gap) -> Result<(), String> {
+    async fn pass_gap(&mut self, receiver: &mut Receiver, gap: &Gap) -> Result<(), Setback> {
         let cluster = self.cluster_id();
         receiver.deliver(&self.delivery(&cluster).with_gap(gap), &self.zone()).await?;
         self.store(&gap.resume).await?;

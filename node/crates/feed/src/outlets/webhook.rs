@@ -1,57 +1,61 @@
-//! Deliveries as signed HTTP requests. Only the status of the response is looked at.
+//! Deliveries as signed HTTP requests. The body of the response is not looked at.
 
 use std::path::Path;
 use std::time::Duration;
 
+use jiff::Timestamp;
+use reqwest::header::RETRY_AFTER;
 use reqwest::{Client, StatusCode};
 use security::http_client::{HttpClient, HttpError, SIGNATURE, signature};
 use url::Url;
 
 use super::delivery::Delivery;
+use super::pacing::{PageSize, Retry, Setback};
 
 const RESPONSE_LIMIT: Duration = Duration::from_secs(30);
-/// About 1 MB.
-const READINGS_MAX: usize = 1_000;
 const READINGS_MIN: usize = 10;
+/// The receiver, or a proxy before it, may take a smaller delivery.
+const TOO_MUCH: [StatusCode; 3] =
+    [StatusCode::PAYLOAD_TOO_LARGE, StatusCode::REQUEST_TIMEOUT, StatusCode::GATEWAY_TIMEOUT];
 
 pub(super) struct Webhook {
     client: Client,
     url: Url,
     secret: String,
-    readings_at_once: usize,
+    page_size: PageSize,
 }
 
 impl Webhook {
     pub(super) fn new(url: Url, secret: String, authority_file: Option<&Path>) -> Result<Self, String> {
         let client = HttpClient::plain(authority_file, RESPONSE_LIMIT);
         let client = client.map_err(|error| format!("{error}: provide the outlet's authority file on every node"))?;
-        Ok(Self { client, url, secret, readings_at_once: READINGS_MAX })
+        Ok(Self { client, url, secret, page_size: PageSize::down_to(READINGS_MIN) })
     }
 
     pub(super) const fn readings_at_once(&self) -> usize {
-        self.readings_at_once
+        self.page_size.readings()
     }
 
-    pub(super) async fn deliver(&mut self, delivery: &Delivery<'_>) -> Result<(), String> {
+    pub(super) async fn deliver(&mut self, delivery: &Delivery<'_>) -> Result<(), Setback> {
         let body = serde_json::to_vec(delivery).map_err(|error| error.to_string())?;
         let request = self.client.post(self.url.clone()).header("content-type", "application/json");
         let request = request.header(SIGNATURE, signature(&self.secret, &body)).body(body);
-        let status = match request.send().await {
-            Ok(response) => response.status(),
+        let response = match request.send().await {
+            Ok(response) => response,
             Err(error) => {
                 // A receiver that is too slow, or hangs up on a large body, may take a smaller one.
-                if !error.is_connect() {
-                    self.send_fewer_than(delivery);
-                }
-                return Err(HttpError::from(error.without_url()).to_string());
+                let retry = if error.is_connect() {
+                    Retry::Backoff
+                } else {
+                    self.page_size.shrink_below(delivery.readings.len())
+                };
+                return Err(Setback { text: HttpError::from(error.without_url()).to_string(), retry });
             }
         };
-        if status == StatusCode::PAYLOAD_TOO_LARGE {
-            self.send_fewer_than(delivery);
-        }
+        let status = response.status();
         let remedy = match status.as_u16() {
             200..=299 => {
-                self.readings_at_once = (self.readings_at_once + self.readings_at_once / 50 + 1).min(READINGS_MAX);
+                self.page_size.grow();
                 return Ok(());
             }
             300..=399 => ": set the outlet's URL to where that leads",
@@ -59,13 +63,13 @@ impl Webhook {
             404 | 405 | 410 => ": correct the outlet's URL",
             _ => "",
         };
-        Err(format!("the receiver answers {status}{remedy}"))
-    }
-
-    fn send_fewer_than(&mut self, delivery: &Delivery<'_>) {
-        // A delivery that was small anyway has failed for another reason.
-        if delivery.readings.len() >= READINGS_MIN {
-            self.readings_at_once = (delivery.readings.len() / 2).max(READINGS_MIN);
+        let mut retry = Retry::Backoff;
+        if TOO_MUCH.contains(&status) {
+            retry = self.page_size.shrink_below(delivery.readings.len());
         }
+        if let Some(asked) = response.headers().get(RETRY_AFTER).and_then(|value| value.to_str().ok()) {
+            retry = Retry::of_header(asked, Timestamp::now());
+        }
+        Err(Setback { text: format!("the receiver answers {status}{remedy}"), retry })
     }
 }

@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use sql::connection::{Cell, DatabaseError, Session, civil_moment, push_literal};
 
+use crate::ExportedRow;
 use crate::archive::{ArchiveQuery, archived, merged};
 use crate::read::export_page::{archived_row, exported_row, reading_columns};
 use crate::slot_key::SlotKey;
-use crate::{ExportedRow, Reader, last_readings};
 
 pub(crate) const DAY_MS: u64 = 86_400_000;
 /// With more, a server may give up the list's ranges and scan the day.
@@ -15,14 +15,6 @@ const KEYS_AT_ONCE: usize = 1_000;
 /// Fewer keys of one slot are not worth a round trip.
 const KEYS_OF_SLOT_MIN: usize = 100;
 const ARCHIVED_AT_ONCE: usize = 20_000;
-
-impl Reader {
-    /// The key of the newest reading of each of `meters` that has one. It can be a second behind the feed.
-    pub async fn newest_keys(&self, meters: &[u64]) -> Result<Vec<SlotKey>, DatabaseError> {
-        let found = self.connection.run(async |session| last_readings(session, meters).await).await?;
-        Ok(found.into_iter().map(|(meter, last)| SlotKey { meter, slot: last.slot, kind: last.kind }).collect())
-    }
-}
 
 /// In key order, each once. A reading that was deleted is left out.
 pub async fn readings_with(session: &mut Session, keys: &BTreeSet<SlotKey>) -> Result<Vec<ExportedRow>, DatabaseError> {

@@ -62,6 +62,9 @@ async fn migrating_twice_or_from_two_nodes_at_once_makes_the_tables_once() {
             "fewer counts|0",
             "feed|0",
             "price lists|0",
+            "ambiguous values|0",
+            "measured weather|0",
+            "home assistant|0",
         ]
     );
     let tables = db.sql("SELECT table_name FROM information_schema.tables WHERE table_schema = DATABASE()").await;
@@ -182,6 +185,9 @@ async fn a_later_migration_adds_to_tables_that_are_in_use_and_the_release_before
             "fewer counts|0",
             "feed|0",
             "price lists|0",
+            "ambiguous values|0",
+            "measured weather|0",
+            "home assistant|0",
             "later|0"
         ]
     );
