@@ -6,7 +6,8 @@ use std::path::PathBuf;
 use client::confirm::confirm;
 use client::failure::Failure;
 use client::output::Out;
-use mysql::{ArchiveComparison, FileFault, SessionPurpose};
+use mysql::archive::Fault;
+use mysql::{ArchiveComparison, FileFault, KnownFaults, SessionPurpose};
 use protocol::codes::counted;
 use serde_json::json;
 
@@ -41,33 +42,44 @@ pub async fn run(Command::Verify(args): Command, out: Out) -> Result<(), Failure
     let session = &mut mysql::connect(&config.mysql, SessionPurpose::Maintain).await.map_err(refused)?;
     mysql::require_checkpoint(session, 1).await.map_err(refused)?;
     let marked = mysql::mark_archive(session, true).await;
+    let known = &mut KnownFaults::default();
     let ArchiveComparison { listed, mut faults, unlisted } =
-        mysql::compare_archive(session, |_, _| true).await.map_err(refused)?;
+        mysql::compare_archive(session, known, |_| true).await.map_err(refused)?;
     faults.iter().for_each(|fault| eprintln!("{fault}"));
     let sound = listed - faults.len();
     if args.accept_loss {
-        confirm(&extent(&faults), "be given up, and exports and bills go on without their readings", args.yes)?;
-        let paths: Vec<_> = faults.iter().map(|fault| fault.path.as_str()).collect();
+        let lost = Vec::from_iter(faults.extract_if(.., |fault| !is_unreadable(fault)));
+        confirm(&extent(&lost), "be given up, and exports and bills go on without their readings", args.yes)?;
+        let paths: Vec<_> = lost.iter().map(|fault| fault.path.as_str()).collect();
         mysql::give_up_files(session, &paths).await.map_err(refused)?;
-        faults.clear();
     } else {
         marked.map_err(refused)?;
     }
-    let damaged = mysql::take_back_files(session, &unlisted).await.map_err(refused)?;
+    let damaged = mysql::take_back_files(session, known, &unlisted).await.map_err(refused)?;
     damaged.iter().for_each(|fault| eprintln!("{fault}, and is in no list: restore or delete it"));
     let taken_back = unlisted.len() - damaged.len();
     faults.extend(damaged);
     let paths: Vec<_> = faults.iter().map(|fault| &fault.path).collect();
+    let unreadable = faults.iter().filter(|fault| is_unreadable(fault)).count();
+    let faulty = faults.len() - unreadable;
+    let unreadable = if unreadable > 0 { format!(", {unreadable} unreadable") } else { String::new() };
     out.show(
         || json!({ "sound": sound, "taken_back": taken_back, "faulty": paths }),
-        || format!("{sound} sound, {taken_back} listed again, {} missing or damaged", paths.len()),
+        || format!("{sound} sound, {taken_back} listed again, {faulty} missing or damaged{unreadable}"),
     )?;
     if faults.is_empty() {
         return Ok(());
     }
-    Err(Failure::Refused(
-        "restore these files from a copy; if there is none, run this again with --accept-loss".to_owned(),
-    ))
+    let remedy = if faults.iter().all(is_unreadable) {
+        "make these files readable; --accept-loss gives one up only after you have deleted it"
+    } else {
+        "restore these files from a copy; if there is none, run this again with --accept-loss"
+    };
+    Err(Failure::Refused(remedy.to_owned()))
+}
+
+const fn is_unreadable(file: &FileFault) -> bool {
+    matches!(file.fault, Fault::Unreadable { .. })
 }
 
 /// `3 files of 2 days (2025-11-10 to 2025-11-12)`

@@ -9,12 +9,12 @@ use jiff::ToSpan as _;
 use super::office::{NOVEMBER, Office, Reading, daily, reading};
 use crate::harness::{complaint, eventually, free_port, run};
 
-const ARCHIVE: &str = "[archive]\nevery = '200ms'\n";
+pub(super) const ARCHIVE: &str = "[archive]\nevery = '200ms'\nverify_every = '1s'\n";
 const TOOLS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../.tools/s3/bin");
 const SECRET: &str = "a secret/with+signs";
 
 /// With partitions for the last months of 2025.
-async fn with_old_days(settings: &str) -> Option<Office> {
+pub(super) async fn with_old_days(settings: &str) -> Option<Office> {
     let office = Office::open_with(&["good,Elm,1,1,", "jump,Elm,1,2,"].map(str::to_owned), settings).await?;
     let partition = |day: jiff::civil::Date| {
         format!("PARTITION {} VALUES LESS THAN ('{}'), ", day.strftime("p%Y%m%d"), day + 1.day())

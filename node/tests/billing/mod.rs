@@ -1,6 +1,7 @@
 //! Billing as a clerk does it: with the command line, on a real node and database. The month is November 2025 in Berlin.
 
 mod archive;
+mod bucket;
 mod buildings;
 mod case;
 mod charges;

@@ -16,4 +16,4 @@ pub use cache::FileCache;
 pub use file::{FileWriter, read_file};
 pub use parquet::errors::ParquetError;
 pub use reading::{COLUMNS, Column, Field, Kind, Reading};
-pub use store::{Store, StoreError};
+pub use store::{ListedFile, Store, StoreError};

@@ -12,12 +12,12 @@ use std::time::Duration;
 use base::config::{self, ArchivePlace};
 use bytes::Bytes;
 use futures::TryStreamExt as _;
-use object_store::aws::AmazonS3Builder;
+use object_store::aws::{AmazonS3Builder, Checksum};
 use object_store::client::{HttpClient, HttpConnector};
 use object_store::local::LocalFileSystem;
 use object_store::path::Path;
 use object_store::prefix::PrefixStore;
-use object_store::{ClientOptions, ObjectStore, ObjectStoreExt as _, RetryConfig};
+use object_store::{ClientOptions, ObjectMeta, ObjectStore, ObjectStoreExt as _, RetryConfig};
 
 /// The file with the id of the cluster.
 const MARK: &str = "hearth-cluster";
@@ -35,6 +35,13 @@ pub enum StoreError {
     Unmarked { url: String },
     #[error("archive {url}: {cause}")]
     Failed { url: String, cause: String },
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ListedFile {
+    pub bytes: u64,
+    /// It changes when the file is written again.
+    pub version: String,
 }
 
 /// Clones share it.
@@ -74,6 +81,9 @@ impl Store {
         match read.await.as_deref().map(String::from_utf8_lossy) {
             Ok(cluster) if cluster.trim() == self.cluster => Ok(()),
             Ok(other) => Err(self.failed(format!("it belongs to cluster {}", other.trim()))),
+            Err(error @ object_store::Error::NotFound { .. }) if error.to_string().contains("NoSuchBucket") => {
+                Err(self.failed("there is no such bucket: create it, or correct archive.url"))
+            }
             Err(object_store::Error::NotFound { .. }) => Err(StoreError::Unmarked { url: self.url.clone() }),
             Err(error) => Err(self.failed(error)),
         }
@@ -124,10 +134,18 @@ impl Store {
         Ok(files.iter().filter_map(|file| Some(file.location.filename()?.to_owned())).collect())
     }
 
-    /// The bytes of each file below `folder`, by its path.
-    pub async fn sizes(&self, folder: &str) -> Result<BTreeMap<String, u64>, StoreError> {
-        let files = self.files.list(Some(&Path::from(folder))).map_ok(|file| (file.location.to_string(), file.size));
+    /// Each file below `folder`, by its path.
+    pub async fn list(&self, folder: &str) -> Result<BTreeMap<String, ListedFile>, StoreError> {
+        let listed = |file: ObjectMeta| ListedFile {
+            bytes: file.size,
+            version: format!("{} {}", file.last_modified, file.e_tag.unwrap_or_default()),
+        };
+        let files = self.files.list(Some(&Path::from(folder))).map_ok(|file| (file.location.to_string(), listed(file)));
         files.try_collect().await.map_err(|error| self.failed(error))
+    }
+
+    pub const fn is_bucket(&self) -> bool {
+        self.folder.is_none()
     }
 
     /// An error about this archive.
@@ -158,6 +176,9 @@ fn bucket(settings: &config::Archive, name: &str, prefix: &str) -> Result<Arc<dy
         .with_disable_bulk_delete(true)
         .with_virtual_hosted_style_request(settings.virtual_hosted)
         .with_http_connector(Connector(HttpClient::new(client)));
+    if settings.object_lock {
+        builder = builder.with_checksum_algorithm(Checksum::SHA256);
+    }
     if let Some(endpoint) = &settings.endpoint {
         // The library takes an endpoint as it is.
         let host = if settings.virtual_hosted { format!("://{name}.") } else { "://".to_owned() };

@@ -9,6 +9,7 @@
 
 mod catalogue;
 mod comparison;
+mod faults;
 mod mark;
 mod moving;
 mod query;
@@ -19,7 +20,8 @@ mod taking_back;
 mod writing;
 
 use archive::StoreError;
-pub use comparison::{ArchiveComparison, FileFault, compare_archive};
+pub use comparison::{ArchiveComparison, compare_archive};
+pub use faults::{Fault, FileFault, KnownFaults};
 pub use mark::{give_up_files, mark_archive};
 pub use moving::{ArchivedDay, archive_next_day};
 pub use query::ArchiveQuery;

@@ -93,6 +93,6 @@ pub use write::{
 pub use write::{PlantLabels, update_last_readings, write_acts, write_commands};
 
 pub use self::archive::{
-    ArchiveComparison, ArchivedDay, FileFault, archive_next_day, compare_archive, give_up_files, mark_archive,
-    take_back_files,
+    ArchiveComparison, ArchivedDay, FileFault, KnownFaults, archive_next_day, compare_archive, give_up_files,
+    mark_archive, take_back_files,
 };

@@ -1,12 +1,14 @@
 //! Compares the archive with its list of files, and moves closed days of readings to it, on a connection of its own.
 
+use std::ops::Range;
 use std::sync::Arc;
+use std::time::Duration;
 
 use base::clock::cluster_now;
 use base::config::Config;
 use cluster::Cluster;
 use cluster::ticks::Ticks;
-use mysql::{ArchivedDay, Clocks, DatabaseError, FileFault, Session, SessionPurpose};
+use mysql::{ArchivedDay, Clocks, DatabaseError, FileFault, KnownFaults, Session, SessionPurpose};
 use protocol::api::admin::database_status::State as DatabaseState;
 use protocol::coded;
 use raft_store::state::inventory::InventoryChange;
@@ -16,10 +18,15 @@ use status::leader_status::LeaderStatus;
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
-/// Files whose checksums are compared at each look, in turn.
-const FILES_READ: usize = 16;
 /// Faults that the status names.
 const NAMED: usize = 10;
+
+/// What one look leaves for the next.
+struct Checks {
+    /// The files whose turn was before this moment have been read, Unix ms.
+    done_until: u64,
+    faults: KnownFaults,
+}
 
 /// Tells `archived` of each day that has moved.
 pub(super) async fn run(
@@ -33,8 +40,12 @@ pub(super) async fn run(
         return stop.cancelled().await;
     }
     let (mut ticks, mut last_error) = (Ticks::every(config.archive.every), String::new());
+    let mut checks = Checks { done_until: cluster_now().0, faults: KnownFaults::default() };
     while ticks.next(&stop).await {
-        let Some(result) = stop.run_until_cancelled(look(&cluster, &status, &config, &archived)).await else { return };
+        let Some(result) = stop.run_until_cancelled(look(&cluster, &status, &config, &archived, &mut checks)).await
+        else {
+            return;
+        };
         let error = result.err().map(|error| error.to_string()).unwrap_or_default();
         if !error.is_empty() && error != last_error {
             let text = format!("readings cannot be archived, and stay in the database: {error}");
@@ -50,13 +61,14 @@ async fn look(
     status: &LeaderStatus,
     config: &Config,
     archived: &Notify,
+    checks: &mut Checks,
 ) -> Result<(), DatabaseError> {
     // The writer creates the tables, at a level that no node has which cannot read the archive.
     while status.database().state() != DatabaseState::Ok || cluster.state().state.level < FeatureLevel::RECOVERY {
         tokio::time::sleep(config.mysql.retry_min).await;
     }
     let mut session = mysql::connect(&config.mysql, SessionPurpose::Maintain).await?;
-    compare(cluster, config, &mut session).await?;
+    compare(cluster, config, &mut session, checks).await?;
     // After a rollback, files are taken back before any day moves.
     while let state = cluster.state().state
         && !state.awaits_comparison()
@@ -74,24 +86,31 @@ async fn look(
 /// Lists the files again that the database does not know.
 pub async fn take_back(session: &mut Session, state: &State) -> Result<(), DatabaseError> {
     mysql::mark_archive(session, state.inventory.is_archive_marked).await?;
-    let unlisted = mysql::compare_archive(session, |_, _| false).await?.unlisted;
-    mysql::take_back_files(session, &unlisted).await.map(drop)
+    let known = &mut KnownFaults::default();
+    let unlisted = mysql::compare_archive(session, known, |_| false).await?.unlisted;
+    mysql::take_back_files(session, known, &unlisted).await.map(drop)
 }
 
-async fn compare(cluster: &Cluster, config: &Config, session: &mut Session) -> Result<(), DatabaseError> {
+async fn compare(
+    cluster: &Cluster,
+    config: &Config,
+    session: &mut Session,
+    checks: &mut Checks,
+) -> Result<(), DatabaseError> {
     let state = cluster.state().state;
     let inventory = &state.inventory;
     mysql::require_checkpoint(session, state.database.checkpoint.number).await?;
     let marked = mysql::mark_archive(session, inventory.is_archive_marked).await;
-    // By the time, so that the next leader goes on where this one was.
-    let turn = (u128::from(cluster_now().0) / config.archive.every.as_millis().max(1)) as usize;
-    let is_read = |(place, all): (usize, usize), path: &str| {
-        let turns = all.div_ceil(FILES_READ);
-        place % turns == turn % turns || inventory.archive_faults.iter().any(|fault| fault.starts_with(path))
+    let now = cluster_now().0;
+    // A look that fails does not download its files again.
+    let span = std::mem::replace(&mut checks.done_until, now)..now;
+    let is_read = |path: &str| {
+        has_turn_in(&span, path, config.archive.verify_every)
+            || inventory.archive_faults.iter().any(|fault| fault.starts_with(path))
     };
-    let mut compared = mysql::compare_archive(session, is_read).await?;
+    let mut compared = mysql::compare_archive(session, &mut checks.faults, is_read).await?;
     if marked.is_ok() {
-        compared.faults.extend(mysql::take_back_files(session, &compared.unlisted).await?);
+        compared.faults.extend(mysql::take_back_files(session, &mut checks.faults, &compared.unlisted).await?);
     }
     let mut faults: Vec<String> = compared.faults.iter().take(NAMED).map(FileFault::to_string).collect();
     faults.extend((compared.faults.len() > NAMED).then(|| format!("{} more", compared.faults.len() - NAMED)));
@@ -103,4 +122,33 @@ async fn compare(cluster: &Cluster, config: &Config, session: &mut Session) -> R
         }
     }
     marked
+}
+
+/// Whether the file's turn is within `span`. It has one moment in each `period`, the same under every leader.
+fn has_turn_in(span: &Range<u64>, path: &str, period: Duration) -> bool {
+    let period = period.as_millis();
+    let offset = (u128::from(crc32c::crc32c(path.as_bytes())) * period) >> 32;
+    let turns_until = |moment: u64| (u128::from(moment) + offset).checked_div(period);
+    turns_until(span.end) > turns_until(span.start)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_file_is_read_once_in_a_period_and_few_at_a_look() {
+        const LOOK_MS: u64 = 600_000;
+        let period = base::config::Archive::default().verify_every;
+        let paths = Vec::from_iter((0..50).map(|number| format!("readings/day=2026-01-01/1-{number:05}.parquet")));
+        let mut read = Vec::new();
+        for look in 0..period.as_secs() * 1_000 / LOOK_MS {
+            let span = look * LOOK_MS..(look + 1) * LOOK_MS;
+            let due = Vec::from_iter(paths.iter().filter(|path| has_turn_in(&span, path, period)).cloned());
+            assert!(due.len() <= 2 && !has_turn_in(&span, &paths[0], Duration::ZERO));
+            read.extend(due);
+        }
+        read.sort();
+        assert_eq!(read, paths);
+    }
 }

@@ -55,7 +55,7 @@ pub(super) async fn examine_archive(config: &Config) -> Option<Finding> {
 /// `None` where the database cannot tell, which other findings say.
 async fn compare(settings: &config::Mysql) -> Option<ArchiveComparison> {
     let mut session = mysql::connect(settings, SessionPurpose::Read).await.ok()?;
-    mysql::compare_archive(&mut session, |_, _| false).await.ok()
+    mysql::compare_archive(&mut session, &mut mysql::KnownFaults::default(), |_| false).await.ok()
 }
 
 async fn try_archive(settings: &config::Mysql) -> Result<(), StoreError> {

@@ -31,6 +31,10 @@ settings! {
         secret_key_file: Option<PathBuf> = None,
         /// A PEM file with the certificate authorities that may have signed the service's certificate; absent: the public ones.
         authority_file: Option<PathBuf> = None,
+        /// Send a SHA-256 checksum with each upload, as a bucket with Object Lock requires.
+        object_lock: bool = false,
+        /// How often each file is downloaded to compare its checksum; 0s: never. Names and sizes are always compared.
+        verify_every: Duration as "humantime_serde" = days(30),
         /// Also keep the automatic backups there. It needs `backup.passphrase_file`.
         backups: bool = false,
     }

@@ -19,7 +19,7 @@ pub async fn mark_archive(session: &mut Session, was_marked: bool) -> Result<(),
         checked => return checked.map_err(|error| unusable(session, &error)),
     };
     let listed = catalogue::files(session, "is_verified = 1", Vec::new()).await?;
-    let present = store.sizes(super::FOLDER).await.map_err(|error| unusable(session, &error))?;
+    let present = store.list(super::FOLDER).await.map_err(|error| unusable(session, &error))?;
     let is_ours =
         if listed.is_empty() { !was_marked } else { listed.iter().any(|file| present.contains_key(&file.path)) };
     let marked = if is_ours || Bug::ArchiveMarkIgnored.is_planted() { store.mark().await } else { Err(unmarked) };

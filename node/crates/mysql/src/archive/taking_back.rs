@@ -14,23 +14,30 @@ use sql::schema::progress;
 use tokio::task::spawn_blocking;
 
 use super::catalogue::{self, ArchiveFile};
-use super::comparison::FileFault;
+use super::faults::{FileFault, KnownFaults};
 use super::{mark, rows, unusable};
 use crate::plant_zone::PlantZone;
 use crate::rollup::{RollupSpan, request};
 use crate::slot_key::SlotKey;
 use crate::{feed, flagged};
 
-/// `paths` are [unlisted](super::ArchiveComparison::unlisted). Returns those that are damaged.
-pub async fn take_back_files(session: &mut Session, paths: &[String]) -> Result<Vec<FileFault>, DatabaseError> {
+/// `paths` are [unlisted](super::ArchiveComparison::unlisted). Returns those that are damaged or cannot be read.
+pub async fn take_back_files(
+    session: &mut Session,
+    known: &mut KnownFaults,
+    paths: &[String],
+) -> Result<Vec<FileFault>, DatabaseError> {
     let (store, mut faults) = (mark::open(session)?, Vec::new());
     for (path, named) in paths.iter().filter_map(|path| Some((path, ArchiveFile::named(path)?))) {
         store.require_mark().await.map_err(|error| unusable(session, &error))?;
-        let bytes = store.get(path).await.map_err(|error| unusable(session, &error))?;
         let day = named.day;
-        let Some((file, readings)) = spawn_blocking(move || read(named, bytes)).await.ok().flatten() else {
-            faults.push(FileFault { path: path.clone(), day, is_missing: false });
-            continue;
+        let parse = async move |bytes| spawn_blocking(move || read(named, bytes)).await.ok().flatten();
+        let (file, readings) = match known.read(&store, path, parse).await.map_err(|error| unusable(session, &error))? {
+            Ok(sound) => sound,
+            Err(fault) => {
+                faults.push(FileFault { path: path.clone(), day, fault });
+                continue;
+            }
         };
         flagged::note_archived(session, &readings).await?;
         if catalogue::state(session).await?.is_none_or(|state| state.before_day <= file.day) {

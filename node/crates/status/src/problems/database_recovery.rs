@@ -37,8 +37,7 @@ fn missing(inventory: &Inventory) -> Option<Problem> {
 
 fn archive_faults(inventory: &Inventory) -> Option<Problem> {
     let files = Some(inventory.archive_faults.join("; ")).filter(|files| !files.is_empty())?;
-    let remedy =
-        "mount the archive, or restore the files from a copy; `hearth archive verify` names all, and can give them up";
+    let remedy = "mount the archive, make the files readable, or restore them from a copy; `hearth archive verify` names all, and can give them up";
     Some(critical(coded!(problem::ArchiveDamaged { files }), format!("in the archive, {files}"), remedy))
 }
 

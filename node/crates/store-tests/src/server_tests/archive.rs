@@ -14,8 +14,8 @@ use super::{QUARTER, WriteAll as _, miss, reading};
 use billing_store::BillingStore;
 use mysql::testing::{Galera, TestDatabase};
 use mysql::{
-    DatabaseError, ExportQuery, PlantZone, Reader, ReadingQuery, RecordWriter, Retention, Session, SessionPurpose,
-    archive_next_day, connect, drop_old_days, empty_old_frames, roll_up,
+    DatabaseError, ExportQuery, KnownFaults, PlantZone, Reader, ReadingQuery, RecordWriter, Retention, Session,
+    SessionPurpose, archive_next_day, connect, drop_old_days, empty_old_frames, roll_up,
 };
 
 const DAY: u64 = 86_400_000;
@@ -315,14 +315,14 @@ async fn files_that_the_database_does_not_know_come_back_with_every_value_and_th
     }
     plant.db.sql("DELETE FROM flag_bitmap WHERE slot < (SELECT MIN(slot) FROM reading)").await;
     let mut session = connect(&plant.config, SessionPurpose::Maintain).await.unwrap();
-    let unlisted = mysql::compare_archive(&mut session, |_, _| true).await.unwrap().unlisted;
+    let unlisted = mysql::compare_archive(&mut session, &mut KnownFaults::default(), |_| true).await.unwrap().unlisted;
     let damaged = plant.dir.path().join(&unlisted[0]);
     let sound = std::fs::read(plant.dir.path().join(&unlisted[0])).unwrap();
     std::fs::write(&damaged, sound.iter().enumerate().map(|(at, byte)| byte ^ u8::from(at == 99)).collect::<Vec<_>>())
         .unwrap();
-    assert_eq!(mysql::take_back_files(&mut session, &unlisted).await.unwrap().len(), 1);
+    assert_eq!(mysql::take_back_files(&mut session, &mut KnownFaults::default(), &unlisted).await.unwrap().len(), 1);
     std::fs::write(&damaged, sound).unwrap();
-    assert_eq!(mysql::take_back_files(&mut session, &unlisted).await, Ok(Vec::new()));
+    assert_eq!(mysql::take_back_files(&mut session, &mut KnownFaults::default(), &unlisted).await, Ok(Vec::new()));
     // Unlike a dump, this table has one partition for these days, so an export has them in another order.
     let lines = |text: &str| {
         let mut lines = Vec::from_iter(text.lines().map(str::to_owned));
@@ -345,9 +345,9 @@ async fn files_that_release_0_2_0_named_without_a_checksum_come_back_too() {
     }
     plant.db.sql("DELETE FROM archive_file").await;
     let mut session = connect(&plant.config, SessionPurpose::Maintain).await.unwrap();
-    let unlisted = mysql::compare_archive(&mut session, |_, _| true).await.unwrap().unlisted;
+    let unlisted = mysql::compare_archive(&mut session, &mut KnownFaults::default(), |_| true).await.unwrap().unlisted;
     assert!(unlisted.len() == 7 && unlisted[0].ends_with("-00001.parquet"), "{unlisted:?}");
-    assert_eq!(mysql::take_back_files(&mut session, &unlisted).await, Ok(Vec::new()));
+    assert_eq!(mysql::take_back_files(&mut session, &mut KnownFaults::default(), &unlisted).await, Ok(Vec::new()));
     assert_eq!(plant.answers().await.unwrap(), answers);
 }
 
