@@ -21,6 +21,7 @@ mod http_api;
 mod metrics_page;
 mod openid_login;
 mod quorum_alarm;
+mod request_limits;
 mod self_check;
 mod server;
 mod service_manager;

@@ -16,7 +16,7 @@ otherwise. A later release may add codes, so show the text of one that you do no
 
 | where | code | parameters |
 |---|---|---|
-| The error of a call | metadata `hearth-code` | metadata `hearth-parameters-bin`: a JSON object, each value cut at 1,024 bytes |
+| The error of a call | metadata `hearth-code` | metadata `hearth-parameters-bin`: a JSON object, each value shortened to 1,024 bytes |
 | Messages of the API, and `-o json` | field `code` | field `parameters` |
 | The result of an audit log entry | `result_code` | `result_parameters` |
 | Why a line is with its node | `why_code` | `why_parameters` |

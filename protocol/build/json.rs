@@ -15,7 +15,7 @@ const ENUMS: [(&str, &str); 7] = [
     ("LineCondition.state", "line_condition::State"),
     ("TracePiece.direction", "trace_piece::Direction"),
 ];
-const BYTES: [&str; 3] = ["Reading.raw", "BillReading.raw", "TracePiece.data"];
+const BYTES: [&str; 4] = ["Reading.raw", "BillReading.raw", "Issuer.logo", "TracePiece.data"];
 /// Written as an empty message where absent, so that programs always find its fields.
 pub const NEVER_NULL: [&str; 5] =
     ["Run.totals", "StatusReply.lines", "StatusReply.database", "StatusReply.commands", "LedgerSummaryReply.total"];
@@ -46,6 +46,32 @@ pub const LEFT_OUT: [&str; 16] = [
 /// A stream of these is a file, whose bytes are in the field `data`.
 const FILE_PARTS: [&str; 2] = ["ListPart", "BackupPart"];
 
+/// A call whose name begins with one of these only reads, and so answers GET.
+const READING_VERBS: [&str; 6] = ["Explain", "Export", "Find", "Get", "List", "Watch"];
+/// The other calls that only read. Those that take a file are left out, since no query holds one.
+const READING_CALLS: [&str; 20] = [
+    "Access/WhoAmI",
+    "Billing/CheckRun",
+    "Cluster/Status",
+    "Delivery/PreviewMessage",
+    "Delivery/PrintMailing",
+    "Fleet/CheckCloud",
+    "Heat/Compare",
+    "Ledger/Recent",
+    "Ledger/Summary",
+    "Ledger/Unread",
+    "Lines/Trace",
+    "Plant/Upcoming",
+    "Radio/Decode",
+    "Readings/Feed",
+    "Readings/Series",
+    "Reports/Bill",
+    "Reports/Day",
+    "Workbooks/Bill",
+    "Workbooks/Commands",
+    "Workbooks/Readings",
+];
+
 pub fn derive(config: &mut prost_build::Config) {
     let helper = |name: &str| format!("serialize_with = \"crate::api::json::{name}\"");
     let enums = ENUMS.map(|(field, name)| (field, helper(&format!("enum_name::<{name}, _>"))));
@@ -73,10 +99,20 @@ pub fn returns_file(method: &MethodDescriptor) -> bool {
     FILE_PARTS.contains(&method.output().name())
 }
 
+/// `Service/Method`
+fn name(method: &MethodDescriptor) -> String {
+    format!("{}/{}", method.parent_service().name(), method.name())
+}
+
+pub fn only_reads(method: &MethodDescriptor) -> bool {
+    READING_VERBS.iter().any(|verb| method.name().starts_with(verb)) || READING_CALLS.contains(&name(method).as_str())
+}
+
 /// The table of `src/api/json_calls.rs`.
 pub fn calls(pool: &DescriptorPool) -> String {
     let call = |method: &MethodDescriptor| {
-        let name = format!("{}/{}", method.parent_service().name(), method.name());
+        let name = name(method);
+        let only_reads = only_reads(method);
         let request = method.input().full_name().to_owned();
         let reply = format!("admin::{}", method.output().name().to_upper_camel_case());
         let reply = if returns_file(method) {
@@ -86,7 +122,7 @@ pub fn calls(pool: &DescriptorPool) -> String {
         } else {
             format!("Reply::Message(json::<{reply}>)")
         };
-        format!("JsonCall {{ name: {name:?}, request: {request:?}, reply: {reply} }},\n")
+        format!("JsonCall {{ name: {name:?}, request: {request:?}, reply: {reply}, only_reads: {only_reads} }},\n")
     };
     format!("[{}]", methods(pool).iter().map(call).collect::<String>())
 }

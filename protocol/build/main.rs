@@ -12,6 +12,8 @@ mod names;
 #[cfg(feature = "api")]
 mod openapi;
 #[cfg(feature = "api")]
+mod schemas;
+#[cfg(feature = "api")]
 mod services;
 #[path = "../src/codes/template.rs"]
 mod template;

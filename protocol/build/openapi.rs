@@ -2,19 +2,18 @@
 
 use std::error::Error;
 
-use heck::ToUpperCamelCase as _;
-use protox::prost_reflect::{
-    DescriptorPool, FieldDescriptor, FileDescriptor, Kind, MessageDescriptor, MethodDescriptor,
-};
+use heck::ToSnakeCase as _;
+use protox::prost_reflect::{DescriptorPool, FieldDescriptor, Kind, MessageDescriptor, MethodDescriptor};
 use serde_json::{Map, Value, json};
 
-use super::json::{INLINE, LEFT_OUT, NEVER_NULL, methods, returns_file};
+use super::json::{methods, only_reads, returns_file};
+use super::schemas::{Direction, Schemas, comment};
 
-type Schemas = Map<String, Value>;
+const TIME: &str = "2026-11-01 in the plant's zone, 2026-11-01T06:00:00Z, 24h (ago), or Unix ms.";
 
 pub fn description(pool: &DescriptorPool) -> Result<Value, Box<dyn Error>> {
     let mut paths = Map::new();
-    let mut schemas = Schemas::new();
+    let mut schemas = Schemas::new(pool)?;
     for method in methods(pool) {
         let path = format!("/api/v1/{}/{}", method.parent_service().name(), method.name());
         paths.insert(path, operations(&method, &caller(pool, &method)?, &mut schemas));
@@ -22,7 +21,7 @@ pub fn description(pool: &DescriptorPool) -> Result<Value, Box<dyn Error>> {
     let mut description: Value = toml::from_str(&std::fs::read_to_string("proto/openapi.toml")?)?;
     object(&mut description, "/info")?.insert("version".to_owned(), std::env::var("CARGO_PKG_VERSION")?.into());
     object(&mut description, "/paths")?.extend(paths);
-    object(&mut description, "/components/schemas")?.extend(schemas);
+    object(&mut description, "/components/schemas")?.extend(schemas.into_components());
     Ok(description)
 }
 
@@ -39,127 +38,77 @@ fn caller(pool: &DescriptorPool, method: &MethodDescriptor) -> Result<String, &'
     Ok(value.ok_or("rules.proto has no enum `Caller`")?.name().to_lowercase())
 }
 
+/// POST, and for a call that only reads also GET.
 fn operations(method: &MethodDescriptor, caller: &str, schemas: &mut Schemas) -> Value {
     let service = method.parent_service().name().to_owned();
-    let bytes = json!({ "type": "string", "format": "binary" });
-    let content = if returns_file(method) {
-        json!({ "application/octet-stream": { "schema": bytes } })
-    } else if method.is_server_streaming() {
-        // `schema` describes the whole body: with a message there, a generated client would parse all lines as one.
-        json!({ "application/x-ndjson": { "schema": bytes, "x-oai-itemSchema": reference(&method.output(), schemas) } })
-    } else {
-        json!({ "application/json": { "schema": reference(&method.output(), schemas) } })
-    };
-    let responses = json!({
-        "200": { "description": method.output().name(), "content": content },
-        "default": { "$ref": "#/components/responses/Error" },
-    });
+    let id = format!("{service}_{}", method.name());
     let comment = comment(&method.parent_file(), method.path());
-    let mut operations = Map::new();
-    let post = json!({
-        "operationId": format!("{service}_{}", method.name()),
-        "tags": [service],
-        "description": format!("{comment} Who may call it: {caller}.").trim(),
-        "requestBody": {
-            "required": true,
-            "content": { "application/json": { "schema": reference(&method.input(), schemas) } },
-        },
-        "responses": responses,
-    });
-    operations.insert("post".to_owned(), post);
-    if returns_file(method) && caller == "viewer" {
-        let parameters: Vec<_> = method.input().fields().filter_map(|field| parameter(&field, schemas)).collect();
-        let get = json!({
-            "operationId": format!("{service}_{}_Download", method.name()),
-            "tags": [service],
-            "description": comment,
-            "parameters": parameters,
-            "responses": responses,
-        });
-        operations.insert("get".to_owned(), get);
+    let mut shared = Map::from_iter([
+        ("tags".to_owned(), json!([service])),
+        ("summary".to_owned(), format!("{service}: {}", method.name().to_snake_case().replace('_', " ")).into()),
+        ("description".to_owned(), format!("{comment} Who may call it: {caller}.").trim().into()),
+        ("responses".to_owned(), responses(method, schemas)),
+    ]);
+    if caller == "anyone" {
+        shared.insert("security".to_owned(), json!([{}]));
+    }
+    let operation = |id: String, key: &str, request: Value| {
+        let own = [("operationId".to_owned(), id.into()), (key.to_owned(), request)];
+        Value::from_iter(shared.clone().into_iter().chain(own))
+    };
+    let request = schemas.reference(&method.input(), Direction::Request);
+    let body = json!({ "required": true, "content": { "application/json": { "schema": request } } });
+    let mut operations = Map::from_iter([("post".to_owned(), operation(id.clone(), "requestBody", body))]);
+    if only_reads(method) {
+        let mut parameters = parameters(&method.input(), "", schemas);
+        if returns_file(method) {
+            parameters.push(json!({ "$ref": "#/components/parameters/bom" }));
+        }
+        let id = format!("{id}_{}", if returns_file(method) { "Download" } else { "Query" });
+        operations.insert("get".to_owned(), operation(id, "parameters", parameters.into()));
     }
     operations.into()
 }
 
-/// `None` for a field that a query cannot hold.
-fn parameter(field: &FieldDescriptor, schemas: &mut Schemas) -> Option<Value> {
-    let is_plain = !matches!(field.kind(), Kind::Message(_));
-    is_plain.then(|| json!({ "name": field.name(), "in": "query", "schema": property(field, schemas) }))
-}
-
-/// Adds the schema of `message` to `schemas`, and those of the messages in it.
-fn reference(message: &MessageDescriptor, schemas: &mut Schemas) -> Value {
-    let name = message.full_name().trim_start_matches(message.package_name()).to_upper_camel_case();
-    if !schemas.contains_key(&name) {
-        // A message may contain itself.
-        schemas.insert(name.clone(), Value::Null);
-        let description = comment(&message.parent_file(), message.path());
-        let schema =
-            json!({ "type": "object", "description": description, "properties": properties(message, schemas) });
-        schemas.insert(name.clone(), schema);
-    }
-    json!({ "$ref": format!("#/components/schemas/{name}") })
-}
-
-fn properties(message: &MessageDescriptor, schemas: &mut Schemas) -> Map<String, Value> {
-    let mut all = Map::new();
-    for field in message.fields().filter(|field| !is_among(field, &LEFT_OUT)) {
-        match field.kind() {
-            Kind::Message(inner) if is_among(&field, &INLINE) => all.extend(properties(&inner, schemas)),
-            _ => drop(all.insert(field.name().to_owned(), property(&field, schemas))),
-        }
-    }
-    all
-}
-
-fn is_among(field: &FieldDescriptor, names: &[&str]) -> bool {
-    names.contains(&format!("{}.{}", field.parent_message().name(), field.name()).as_str())
-}
-
-fn property(field: &FieldDescriptor, schemas: &mut Schemas) -> Value {
-    let mut schema = match field.kind() {
-        Kind::Message(entry) if field.is_map() => {
-            json!({ "type": "object", "additionalProperties": value(&entry.map_entry_value_field().kind(), schemas) })
-        }
-        kind if field.is_list() => json!({ "type": "array", "items": value(&kind, schemas) }),
-        // Keys beside a reference are ignored. With a `type` beside `allOf`, a generator overlooks `nullable`.
-        Kind::Message(inner) => json!({ "allOf": [reference(&inner, schemas)] }),
-        kind => value(&kind, schemas),
+fn responses(method: &MethodDescriptor, schemas: &mut Schemas) -> Value {
+    let bytes = json!({ "type": "string", "format": "binary" });
+    let mut description = method.output().name().to_owned();
+    let content = if returns_file(method) {
+        "A file. The headers Content-Type and Content-Disposition have its type and name.".clone_into(&mut description);
+        // Generators know only the first of these.
+        json!({ "application/octet-stream": { "schema": bytes }, "*/*": { "schema": bytes } })
+    } else if method.is_server_streaming() {
+        // `schema` describes the whole body: with a message there, a generated client would parse all lines as one.
+        let message = schemas.reference(&method.output(), Direction::Reply);
+        let item = json!({ "anyOf": [message, { "$ref": "#/components/schemas/Error" }] });
+        json!({ "application/x-ndjson": { "schema": bytes, "x-oai-itemSchema": item } })
+    } else {
+        json!({ "application/json": { "schema": schemas.reference(&method.output(), Direction::Reply) } })
     };
-    if let Some(keys) = schema.as_object_mut() {
-        if field.supports_presence() && !is_among(field, &NEVER_NULL) {
-            keys.insert("nullable".to_owned(), true.into());
-        }
-        let comment = comment(&field.parent_file(), field.path());
-        if !comment.is_empty() {
-            keys.insert("description".to_owned(), comment.into());
-        }
-    }
-    schema
+    json!({
+        "200": { "description": description, "content": content },
+        "default": { "$ref": "#/components/responses/Error" },
+    })
 }
 
-fn value(kind: &Kind, schemas: &mut Schemas) -> Value {
-    match kind {
-        Kind::Message(message) => reference(message, schemas),
-        // No list of values: a generated client would refuse those of a later release.
-        Kind::Enum(choices) => {
-            let prefix = format!("{}_", heck::AsShoutySnakeCase(choices.name()));
-            let word = |name: &str| name.strip_prefix(&prefix).unwrap_or(name).to_lowercase();
-            let words: Vec<_> = choices.values().map(|value| word(value.name())).collect();
-            json!({ "type": "string", "x-extensible-enum": words })
+/// The fields of `message` in a query. Those of an inner message have its name and a dot as their `prefix`.
+fn parameters(message: &MessageDescriptor, prefix: &str, schemas: &mut Schemas) -> Vec<Value> {
+    let of_field = |field: FieldDescriptor| {
+        let name = format!("{prefix}{}", field.name());
+        match field.kind() {
+            Kind::Message(inner) if !field.is_map() && !field.is_list() => {
+                parameters(&inner, &format!("{name}."), schemas)
+            }
+            Kind::Message(_) => {
+                let content = json!({ "application/json": { "schema": schemas.property(&field, Direction::Request) } });
+                vec![json!({ "name": name, "in": "query", "content": content })]
+            }
+            Kind::Uint64 if ["from", "to", "after"].contains(&field.name()) => {
+                let schema = json!({ "type": ["integer", "string"] });
+                vec![json!({ "name": name, "in": "query", "schema": schema, "description": TIME })]
+            }
+            _ => vec![json!({ "name": name, "in": "query", "schema": schemas.property(&field, Direction::Request) })],
         }
-        Kind::String => json!({ "type": "string" }),
-        Kind::Bytes => json!({ "type": "string", "format": "hex" }),
-        Kind::Bool => json!({ "type": "boolean" }),
-        Kind::Double | Kind::Float => json!({ "type": "number", "format": "double" }),
-        _ => json!({ "type": "integer", "format": "int64" }),
-    }
-}
-
-/// The comment above the item with this `path`, in one line.
-fn comment(file: &FileDescriptor, path: &[i32]) -> String {
-    let locations = file.file_descriptor_proto().source_code_info.iter().flat_map(|info| &info.location);
-    let found =
-        locations.filter(|location| location.path == path).find_map(|location| location.leading_comments.as_ref());
-    found.map(|text| Vec::from_iter(text.split_whitespace()).join(" ")).unwrap_or_default()
+    };
+    message.fields().flat_map(of_field).collect()
 }

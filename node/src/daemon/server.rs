@@ -54,7 +54,7 @@ use writer::missing_freezes::MissingFreezeService;
 
 use super::gate::{self, Gate};
 use super::metrics_page::MetricsPage;
-use super::{RunningPart, Shared, browser_login, console, http_api, openid_login};
+use super::{RunningPart, Shared, browser_login, console, http_api, openid_login, request_limits};
 
 /// From look to look whether the node is ready.
 const HEALTH_INTERVAL: Duration = Duration::from_millis(500);
@@ -88,6 +88,7 @@ pub(super) fn serve(listeners: Listeners, identity: &Identity, shared: &Shared, 
     let guarded = add_node_services(routes, identity, shared)
         .into_axum_router()
         .reset_fallback()
+        .layer(from_fn(request_limits::check))
         .merge(browser_routes(admin))
         .route("/metrics", get(move || async move { metrics_page.answer() }))
         .route("/healthz", get(|| async { "ok\n" }))
@@ -96,7 +97,7 @@ pub(super) fn serve(listeners: Listeners, identity: &Identity, shared: &Shared, 
         .merge(urgent_services(shared).into_axum_router().reset_fallback())
         .fallback(unknown)
         .layer(from_fn_with_state(Gate::new(identity, shared), gate::check));
-    let json = http_api::routes(guarded.clone(), shared.cluster.clone());
+    let json = http_api::routes(guarded.clone(), shared.cluster.clone(), Arc::clone(&shared.config));
     let app = guarded
         .layer(from_fn(console::translate))
         .merge(json.layer(from_fn_with_state(node_threads.clone(), answer_on)))

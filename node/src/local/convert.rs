@@ -154,7 +154,7 @@ fn create_keys(args: &Args, config: &Config, identity: &Identity) -> Result<Foun
 
 fn read_keys(file: &Path, identity: &Identity) -> Result<Founding> {
     let shown = file.display();
-    let text = std::fs::read_to_string(file).with_context(|| shown.to_string())?;
+    let text = base::encoding::read_file(file).with_context(|| shown.to_string())?;
     // The parser's error would show a line of the file.
     let keys = toml::from_str::<Keys>(&text).ok();
     let Keys { cluster_id, founding } =

@@ -2,7 +2,7 @@
 
 mod chat;
 pub mod receivers;
-mod refusals;
+pub mod refusals;
 pub mod rules;
 
 use std::collections::BTreeSet;

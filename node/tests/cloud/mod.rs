@@ -3,14 +3,14 @@
 //! `make openstack-faults` does the same on a real OpenStack.
 
 mod deletion;
-mod test_cloud;
+pub mod test_cloud;
 
 use serde_json::Value;
 
 use crate::harness::{Node, cluster, complaint, eventually, import_lines, run};
 use test_cloud::TestCloud;
 
-fn settings(cloud: &TestCloud) -> String {
+pub fn settings(cloud: &TestCloud) -> String {
     let file = cloud.file.display();
     format!(
         "[cloud]\nclouds_file = \"{file}\"\nimage = \"lab\"\nflavor = \"lab\"\nnetwork = \"lab\"\nevery = \"200ms\"\n\

@@ -19,7 +19,7 @@ fn printed(node: &Node, command: &str) -> String {
     String::from_utf8_lossy(&output.stdout).into_owned()
 }
 
-fn client(node: &Node) -> reqwest::Client {
+pub(super) fn client(node: &Node) -> reqwest::Client {
     let authorities = node.data_dir.join("certificates/authorities.pem");
     let tls = security::tls::to_services(Some(&authorities)).expect("the authorities");
     reqwest::Client::builder().tls_backend_preconfigured(tls).no_proxy().build().expect("a client")
@@ -144,4 +144,59 @@ async fn what_a_browser_sends_by_itself_counts_only_for_the_console_s_own_site()
     let (status, response) =
         fetch(preflight.args(["--include", "--request", "OPTIONS", "--header", "origin: https://other.example"]));
     assert!(status == 405 && !response.contains("access-control"), "{response}");
+}
+
+#[tokio::test]
+async fn a_download_has_a_name_a_type_compression_and_on_request_a_byte_order_mark() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let Some((server, nodes)) = plant(dir.path(), "").await else { return };
+    let node = &nodes[0];
+    fill(&server, 150);
+    let get = |path: &str, options: &[&str]| fetch(curl(node, &format!("/api/v1/{path}")).args(options)).1;
+    for (path, name, kind) in [
+        ("readings.csv", "readings.csv", "text/csv; charset=utf-8"),
+        ("feed.jsonl", "feed.jsonl", "application/x-ndjson"),
+        ("Lists/Export?kind=meters", "list-meters.csv", "text/csv; charset=utf-8"),
+        ("Workbooks/List?kind=lines", "list-lines.xlsx", "application/vnd.openxmlformats"),
+        ("Readings/ExportParquet?meters=M0", "readings.parquet", "application/vnd.apache.parquet"),
+        ("Heat/ExportFindings?format=csv&findings.state=all", "findings.csv", "text/csv"),
+    ] {
+        let head = get(path, &["--head", "--compressed"]);
+        assert!(head.contains(&format!("attachment; filename=\"{name}\"")) && head.contains(kind), "{path}: {head}");
+        assert_eq!(head.contains("content-encoding: gzip"), !kind.contains("vnd"), "{path}: {head}");
+    }
+    assert!(get("Workbooks/Readings?from=2020", &[]).contains("request-field-wrong"));
+    let listed = json(&get("Readings/List?meter=M0&from=20200101&to=2020-01-01T00:03:00Z", &[]));
+    assert_eq!(listed["readings"].as_array().map(Vec::len), Some(3), "{listed}");
+    let plain = get("readings.csv", &[]);
+    assert!(plain.starts_with("meter") && plain.lines().count() > 400, "{plain}");
+    assert_eq!(get("readings.csv?bom=true", &["--compressed"]), format!("\u{FEFF}{plain}"));
+    assert_eq!(get("readings.csv", &["--header", "accept-encoding: br, gzip;q=0"]), plain);
+    for path in ["feed.csv?bom=true", "Lists/Export?kind=meters&bom=true", "Heat/ExportFindings?format=csv&bom=true"] {
+        assert_eq!(get(path, &[]).matches('\u{FEFF}').count(), 1, "{path}");
+    }
+}
+
+#[tokio::test]
+async fn a_page_of_an_allowed_origin_reads_by_get_with_a_token_and_with_nothing_else() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let nodes = cluster(dir.path(), 1, "[access]\nallowed_origins = ['https://portal.example']\n").await;
+    let token = access::token(&nodes[0].data_dir);
+    let ask = |origin: &str, options: &[&str]| {
+        let mut curl = anonymous_curl(&nodes[0], "/api/v1/Meters/List?limit=1");
+        fetch(curl.args(["--include", "--header", &format!("origin: https://{origin}")]).args(options))
+    };
+    let preflight = ["--request", "OPTIONS", "--header", "access-control-request-method: GET"];
+    for (options, expected) in [
+        (&preflight[..], 204),
+        (&["--oauth2-bearer", &token], 200),
+        (&["--cookie", &format!("__Host-hearth={token}")], 401),
+        (&["--user", &format!("x:{token}")], 401),
+    ] {
+        let (status, response) = ask("portal.example", options);
+        assert_eq!(status, expected, "{response}");
+        assert!(response.contains("access-control-allow-origin: https://portal.example\r\n"), "{response}");
+        assert!(!response.contains("allow-credentials") && !response.contains("hearth login"), "{response}");
+        assert!(!ask("portal.example.other.example", options).1.contains("access-control"));
+    }
 }

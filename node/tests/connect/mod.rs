@@ -3,8 +3,12 @@
 mod certificate;
 mod feed;
 mod followers;
+mod grafana;
 mod home_assistant;
 mod http;
+mod interop;
+mod limits;
+mod logins;
 mod outlets;
 mod pacing;
 mod restores;

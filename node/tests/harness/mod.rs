@@ -217,9 +217,13 @@ impl Node {
         self.config.with_file_name("log")
     }
 
+    pub fn process_id(&self) -> u32 {
+        self.process.as_ref().expect("it runs").id()
+    }
+
     /// How much memory its process has, bytes.
     pub fn resident_bytes(&self) -> u64 {
-        let process = self.process.as_ref().expect("it runs").id();
+        let process = self.process_id();
         let status = std::fs::read_to_string(format!("/proc/{process}/status")).expect("it runs");
         let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:")).expect("its size");
         line.trim().trim_end_matches(" kB").parse::<u64>().expect("a number") << 10

@@ -9,7 +9,7 @@ mod names;
 mod now;
 mod rooms;
 mod suspension;
-mod town;
+pub mod town;
 
 use futures::TryStreamExt as _;
 use protocol::api::admin as api;

@@ -1,6 +1,6 @@
 //! People log in with accounts of their company: real nodes, and a real OpenID provider.
 
-mod provider;
+pub mod provider;
 
 use std::io::{BufRead as _, BufReader, Read as _};
 use std::path::Path;

@@ -17,6 +17,8 @@ pub struct JsonCall {
     /// The full name of its request's message.
     pub request: &'static str,
     pub reply: Reply,
+    /// It changes nothing, and so answers GET.
+    pub only_reads: bool,
 }
 
 /// What a call returns, with the function that converts one encoded message of it.

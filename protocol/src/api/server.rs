@@ -14,6 +14,7 @@ use tonic::server::{Grpc, ServerStreamingService, StreamingService};
 use tonic::{Request, Response, Status, Streaming};
 
 use super::method::{Method, Receives};
+use crate::codes::with_short_text;
 
 /// The largest messages of a service, in bytes.
 #[derive(Debug, Clone, Copy, Default)]
@@ -192,7 +193,7 @@ fn many<R: 'static>(
     replies: Response<impl Stream<Item = Result<R, Status>> + Send + 'static>,
     encode: fn(R) -> Bytes,
 ) -> Response<BoxStream<Bytes>> {
-    replies.map(|replies| Box::pin(replies.map(move |reply| reply.map(encode))) as _)
+    replies.map(|replies| Box::pin(replies.map(move |reply| reply.map(encode).map_err(with_short_text))) as _)
 }
 
 /// The handler of one call, in the form that tonic takes.
@@ -200,7 +201,8 @@ struct Once<Q>(Option<Box<dyn FnOnce(Request<Q>) -> Replies + Send>>);
 
 impl<Q> Once<Q> {
     fn handle(&mut self, request: Request<Q>) -> Replies {
-        self.0.take().expect("tonic calls it once")(request)
+        let replies = self.0.take().expect("tonic calls it once")(request);
+        Box::pin(async move { replies.await.map_err(with_short_text) })
     }
 }
 

@@ -6,6 +6,8 @@
 //! ```
 
 #[cfg(feature = "api")]
+mod abridged;
+#[cfg(feature = "api")]
 mod status;
 mod stored;
 mod template;
@@ -16,6 +18,8 @@ use std::collections::HashMap;
 use std::fmt;
 use std::ops::Deref;
 
+#[cfg(feature = "api")]
+pub(crate) use status::with_short_text;
 pub use template::render_filtered;
 
 include!(concat!(env!("OUT_DIR"), "/codes.rs"));

@@ -6,7 +6,7 @@ use tonic::metadata::MetadataValue;
 use tonic::{Code, Status};
 
 use super::Message;
-use super::stored::shortened;
+use super::abridged::abridged;
 use crate::api::admin::{Advice, RowError};
 
 const CODE: &str = "hearth-code";
@@ -14,6 +14,8 @@ const PARAMETERS: &str = "hearth-parameters-bin";
 
 /// Bytes of one value. Clients limit the size of metadata.
 const VALUE_MAX: usize = 1_024;
+/// Bytes of the text, which is metadata too.
+const TEXT_MAX: usize = 2_048;
 
 macro_rules! statuses {
     ($($name:ident: $code:ident),+ $(,)?) => {$(
@@ -28,8 +30,8 @@ impl Message {
     /// The error of a call.
     pub fn status(self, status: Code) -> Status {
         let Self { code, parameters, text } = self.general();
-        let mut status = Status::new(status, text);
-        let values: BTreeMap<_, _> = parameters.iter().map(|(name, text)| (name, shortened(text, VALUE_MAX))).collect();
+        let mut status = Status::new(status, abridged(&text, TEXT_MAX));
+        let values: BTreeMap<_, _> = parameters.iter().map(|(name, text)| (name, abridged(text, VALUE_MAX))).collect();
         if let (false, Ok(code), Ok(json)) = (code.is_empty(), code.parse(), serde_json::to_vec(&values)) {
             status.metadata_mut().insert(CODE, code);
             status.metadata_mut().insert_bin(PARAMETERS, MetadataValue::from_bytes(&json));
@@ -49,6 +51,12 @@ impl Message {
     }
 }
 
+/// Shortens the text of an error that was not made from a [`Message`].
+#[expect(clippy::needless_pass_by_value, reason = "the shape that map_err takes")]
+pub(crate) fn with_short_text(status: Status) -> Status {
+    Status::with_metadata(status.code(), abridged(status.message(), TEXT_MAX), status.metadata().clone())
+}
+
 impl From<&Status> for Message {
     fn from(status: &Status) -> Self {
         let code = status.metadata().get(CODE).and_then(|code| code.to_str().ok());
@@ -62,7 +70,8 @@ impl From<&Status> for Message {
 /// About a file as a whole, until row and column are filled in.
 impl From<Message> for RowError {
     fn from(Message { code, parameters, text }: Message) -> Self {
-        Self { message: text, code, parameters, ..Self::default() }
+        let parameters = parameters.into_iter().map(|(name, value)| (name, abridged(&value, VALUE_MAX))).collect();
+        Self { message: abridged(&text, TEXT_MAX), code, parameters, ..Self::default() }
     }
 }
 

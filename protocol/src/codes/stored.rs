@@ -42,7 +42,7 @@ impl Definition {
 }
 
 /// At most `most` bytes, cut between two characters.
-pub(super) fn shortened(text: &str, most: usize) -> &str {
+fn shortened(text: &str, most: usize) -> &str {
     (0..=most.min(text.len())).rev().find_map(|end| text.get(..end)).unwrap_or_default()
 }
 

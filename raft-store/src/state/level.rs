@@ -55,6 +55,8 @@ impl FeatureLevel {
     pub const FINAL_BILLS: Self = Self::SPOOL_LOSSES;
     /// Classes of homes; tariffs with zones, rebates, prices per day or for hot water; costs per home or device.
     pub const CLASSES: Self = Self::SPOOL_LOSSES;
+    /// Outlets with headers, a client certificate, or a user without a password.
+    pub const OUTLET_LOGINS: Self = Self::SPOOL_LOSSES;
     /// The highest level that this release reads.
     pub const NEWEST: Self = Self::SPOOL_LOSSES;
 

@@ -116,10 +116,6 @@ use tonic::{Code, Response, Status};
 
 /// The most watchers at once.
 const WATCHERS_MAX: usize = 256;
-/// The largest request.
-const REQUEST_BYTES_MAX: usize = 16 << 20;
-/// The largest request of somebody who may not be logged in.
-const ACCESS_BYTES_MAX: usize = 64 << 10;
 /// How long one call may take.
 const CALL_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long a full queue waits for its watcher before it is cut off.
@@ -207,24 +203,22 @@ impl Admin {
         Self { openid, ..self }
     }
 
+    /// The node checks the limit of each call before a request gets here.
     pub fn routes(self) -> Routes {
         macro_rules! routes {
-            ($($most:ident: $($server:ty),+;)+) => {
-                Routes::default()$($(.add_service(ForCaller::new(self.clone(), |admin| <$server>::new(admin).max_decoding_message_size($most))))+)+
+            ($($server:ty),+ $(,)?) => {
+                Routes::default()$(.add_service(ForCaller::new(self.clone(), |admin| <$server>::new(admin).max_decoding_message_size(UPLOAD_BYTES_MAX))))+
             };
         }
         routes! {
-            UPLOAD_BYTES_MAX: api::lists_server::ListsServer<_>, api::billing_server::BillingServer<_>,
-                api::radio_server::RadioServer<_>;
-            REQUEST_BYTES_MAX: api::cluster_server::ClusterServer<_>, api::lines_server::LinesServer<_>,
-                api::meters_server::MetersServer<_>, api::plant_server::PlantServer<_>, api::readings_server::ReadingsServer<_>,
-                api::ledger_server::LedgerServer<_>, api::reports_server::ReportsServer<_>, api::commands_server::CommandsServer<_>,
-                api::workbooks_server::WorkbooksServer<_>;
-            ACCESS_BYTES_MAX: api::heat_server::HeatServer<_>, api::delivery_server::DeliveryServer<_>,
-                api::homes_server::HomesServer<_>, api::access_server::AccessServer<_>,
-                api::backups_server::BackupsServer<_>, api::alarms_server::AlarmsServer<_>,
-                api::database_server::DatabaseServer<_>, api::fleet_server::FleetServer<_>, api::audit_server::AuditServer<_>,
-                api::outlets_server::OutletsServer<_>;
+            api::lists_server::ListsServer<_>, api::billing_server::BillingServer<_>, api::radio_server::RadioServer<_>,
+            api::cluster_server::ClusterServer<_>, api::lines_server::LinesServer<_>, api::meters_server::MetersServer<_>,
+            api::plant_server::PlantServer<_>, api::readings_server::ReadingsServer<_>, api::ledger_server::LedgerServer<_>,
+            api::reports_server::ReportsServer<_>, api::commands_server::CommandsServer<_>,
+            api::workbooks_server::WorkbooksServer<_>, api::heat_server::HeatServer<_>, api::delivery_server::DeliveryServer<_>,
+            api::homes_server::HomesServer<_>, api::access_server::AccessServer<_>, api::backups_server::BackupsServer<_>,
+            api::alarms_server::AlarmsServer<_>, api::database_server::DatabaseServer<_>, api::fleet_server::FleetServer<_>,
+            api::audit_server::AuditServer<_>, api::outlets_server::OutletsServer<_>,
         }
     }
 

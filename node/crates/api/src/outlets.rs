@@ -6,12 +6,13 @@ use protocol::api::admin as api;
 use protocol::api::admin::outlets_server::Outlets;
 use protocol::coded;
 use protocol::codes::Message;
+use raft_store::state::level::FeatureLevel;
 use raft_store::state::outlets::{Outlet, OutletChange, OutletSettings};
 use raft_store::state::{Entry, State};
 use std::sync::Arc;
 use tonic::Status;
 
-use super::errors::not_found;
+use super::errors::{cluster_error, not_found};
 use super::feed::{feed_error, start};
 use super::selection::selector;
 use super::{Admin, run_blocking};
@@ -90,7 +91,13 @@ async fn checked(
 ) -> Result<OutletSettings, Status> {
     run_blocking(move || {
         let selector = selector(&state, given.selector.as_deref().unwrap_or_default())?;
-        settings::changed(before.as_ref(), given, selector, &state.registry).map_err(Message::invalid_argument)
+        let settings =
+            settings::changed(before.as_ref(), given, selector, &state.registry).map_err(Message::invalid_argument)?;
+        let what = "an outlet with headers, a client certificate, or a user without a password";
+        if settings::has_later_login(&settings) {
+            state.level.require(FeatureLevel::OUTLET_LOGINS, what).map_err(|refused| cluster_error(refused.into()))?;
+        }
+        Ok(settings)
     })
     .await
 }
@@ -105,6 +112,8 @@ fn message(name: &str, settings: &OutletSettings) -> api::Outlet {
         interval_s: settings.interval_s,
         home_assistant: settings.home_assistant,
         progress: None,
+        has_secret: settings.secrets.as_ref().is_some_and(|secrets| secrets.secret.is_some()),
+        header_names: settings::header_names(settings),
     }
 }
 

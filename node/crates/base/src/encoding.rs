@@ -8,6 +8,8 @@ use encoding_rs::{Encoding, GB18030, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
 use protocol::coded;
 use protocol::codes::Message;
 
+use crate::bounded::{self, TEXT_BYTES_MAX};
+
 /// Bytes that are looked at for the zeros of UTF-16.
 const SAMPLE_BYTES: usize = 1_024;
 /// Western words have no more letters outside ASCII in a row.
@@ -24,14 +26,16 @@ pub struct Decoded<'a> {
 
 /// In place of [`std::fs::read_to_string`], for files that people write.
 pub fn read_file(path: impl AsRef<Path>) -> std::io::Result<String> {
-    read(std::fs::File::open(path)?)
+    text(&bounded::read_file(path, TEXT_BYTES_MAX)?)
 }
 
 /// The same of any source.
-pub fn read(mut source: impl Read) -> std::io::Result<String> {
-    let mut bytes = Vec::new();
-    source.read_to_end(&mut bytes)?;
-    let decoded = decode(&bytes, None).map_err(|text| Error::new(ErrorKind::InvalidData, text))?;
+pub fn read(source: impl Read) -> std::io::Result<String> {
+    text(&bounded::read(source, TEXT_BYTES_MAX)?)
+}
+
+fn text(bytes: &[u8]) -> std::io::Result<String> {
+    let decoded = decode(bytes, None).map_err(|text| Error::new(ErrorKind::InvalidData, text))?;
     Ok(decoded.text.into_owned())
 }
 

@@ -1,5 +1,6 @@
 //! What every part of a node uses: settings, identity, clocks, schedules, metrics, and the spellings that searches accept.
 
+pub mod bounded;
 pub mod change_limits;
 pub mod clock;
 pub mod config;

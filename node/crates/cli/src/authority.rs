@@ -63,7 +63,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
 fn read(file: Option<&Path>) -> Result<String, Failure> {
     let Some(path) = file else { return Ok(String::new()) };
     let refused = |why: String| Failure::Refused(format!("{}: {why}", path.display()));
-    match std::fs::read_to_string(path) {
+    match base::encoding::read_file(path) {
         Ok(text) if text.is_empty() => Err(refused("the file is empty".to_owned())),
         read => read.map_err(|error| refused(error.to_string())),
     }

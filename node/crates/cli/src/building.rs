@@ -68,7 +68,9 @@ pub async fn import(import: Import, session: &Session, out: Out) -> Result<(), F
 
 async fn read(path: PathBuf, reading: FileArgs, session: &Session) -> Result<api::ReadFlatsReply, Failure> {
     // Meanwhile this thread has to answer the node's pings.
-    let (_, file) = tokio::task::spawn_blocking(move || read_bytes(&path)).await.map_err(anyhow::Error::from)??;
+    let (_, file) = tokio::task::spawn_blocking(move || read_bytes(&path, lists::UPLOAD_LIMITS))
+        .await
+        .map_err(anyhow::Error::from)??;
     let choices = reading.choices();
     let request = api::ReadFlatsRequest {
         file,

@@ -59,7 +59,7 @@ pub async fn run(args: Args, at: &[String], out: Out) -> Result<(), Failure> {
 fn fingerprint(args: &Args, answering: &Answering) -> Result<Option<String>, Failure> {
     let Some(file) = &args.authority else { return Ok(args.fingerprint.clone()) };
     let refused = |error: String| Failure::Refused(format!("{}: {error}", file.display()));
-    let text = std::fs::read_to_string(file).map_err(|error| refused(error.to_string()))?;
+    let text = base::encoding::read_file(file).map_err(|error| refused(error.to_string()))?;
     let all = read_certificates("the file", &text).map_err(|error| refused(error.to_string()))?;
     let known: Vec<_> = all.iter().map(certificate::fingerprint).collect();
     let right = known.iter().find(|known| **known == answering.fingerprint).or(known.first());

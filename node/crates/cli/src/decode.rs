@@ -31,9 +31,6 @@ use protocol::wmbus::{self, Key};
 use self::stored::StoredPreview;
 use super::profile::named;
 
-/// The longest text taken, bytes.
-const LONGEST: u64 = 16 * 1024 * 1024;
-
 #[derive(Debug, clap::Args)]
 pub struct Args {
     /// Telegrams in hexadecimal digits, one or more on each line; text around them is skipped. Or messages of receivers and network servers, or the text of an EN 61107 readout; - reads them from stdin
@@ -195,11 +192,11 @@ struct Decoder<'a> {
 fn input(args: &Args, protocol: Protocol) -> Result<String, Failure> {
     match (&args.file, args.hex.as_slice()) {
         (Some(path), _) => {
-            let read = std::fs::File::open(path).and_then(text_of);
+            let read = base::encoding::read_file(path);
             read.map_err(|error| Failure::Refused(format!("{}: {error}", path.display())))
         }
         (None, [only]) if only == "-" => {
-            text_of(std::io::stdin()).map_err(|error| Failure::Refused(format!("stdin: {error}")))
+            base::encoding::read(std::io::stdin()).map_err(|error| Failure::Refused(format!("stdin: {error}")))
         }
         // A wireless telegram has no start byte to find the next one by.
         (None, words) if protocol.is_radio() && words.iter().any(|word| word.len() > 2) => Ok(words.join("\n")),
@@ -208,10 +205,6 @@ fn input(args: &Args, protocol: Protocol) -> Result<String, Failure> {
         }
         (None, words) => Ok(words.join(" ")),
     }
-}
-
-fn text_of(source: impl std::io::Read) -> std::io::Result<String> {
-    base::encoding::read(source.take(LONGEST))
 }
 
 /// Tells the telegrams of a line; whether all were sound.

@@ -18,6 +18,9 @@ Give --address, --contact, --note and --credit-note once for each line. An issue
 Example:
   hearth issuer set 'Elm Heat' --address '1 Mill Lane' --address 'Elmton EL1 2AB' --contact 'Tel. 0123 4567' --due-days 30 --logo elm.png";
 
+/// What a node accepts.
+const LOGO_BYTES_MAX: u64 = 48 << 10;
+
 #[derive(Debug, Subcommand)]
 pub enum Command {
     /// Add an issuer, or replace the one with the same name
@@ -66,7 +69,8 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
     match command {
         Command::Set { name, address, contact, note, credit_note, due_days, logo, language, selector } => {
             let read = |file: PathBuf| {
-                std::fs::read(&file).map_err(|error| Failure::Usage(format!("{}: {error}", file.display())))
+                let logo = base::bounded::read_file(&file, LOGO_BYTES_MAX);
+                logo.map_err(|error| Failure::Usage(format!("{}: {error}", file.display())))
             };
             let request = api::Issuer {
                 name,

@@ -24,7 +24,7 @@ pub enum Command {
     Add {
         /// Letters, digits, - and _
         name: String,
-        /// https://HOST/PATH, mqtts://USER@HOST:PORT/TOPIC or file:///PATH
+        /// https://HOST/PATH, mqtts://USER@HOST:PORT/TOPIC[?certificate=/PATH] or file:///PATH
         url: String,
         /// Where it begins in the feed
         #[arg(long, default_value = "now", value_parser = ["now", "oldest"])]
@@ -32,7 +32,7 @@ pub enum Command {
         #[command(flatten)]
         options: Options,
     },
-    /// Change an outlet; it keeps its position, and what is not given
+    /// Change an outlet; it keeps its position and what is not given, but no password or header that was for another receiver
     Set {
         name: String,
         /// Another URL
@@ -55,6 +55,9 @@ pub struct Options {
     /// Read the key of a webhook's signature, or the broker's password, from this file; `-` is standard input
     #[arg(long, value_name = "FILE")]
     secret_file: Option<PathBuf>,
+    /// Read headers for a webhook from this file, one in each line, such as `Authorization: Bearer TOKEN`; `-` is standard input
+    #[arg(long, value_name = "FILE")]
+    header_file: Option<PathBuf>,
     /// PEM file on every node with the CAs of the receiver's certificate; by default the public ones
     #[arg(long, value_name = "PATH")]
     authority_file: Option<String>,
@@ -79,14 +82,28 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             }
             if !reply.secret.is_empty() {
                 eprintln!(
-                    "the receiver checks the header hearth-signature with this secret, which is not shown again:"
+                    "the receiver checks the header hearth-signature or webhook-signature with this secret, which is not shown again:"
                 );
             }
             out.show(|| json::message(&reply), || reply.secret.clone())
         }
         Command::Set { name, url, options } => {
+            let before = outlets.list(api::ListOutletsRequest {}).await.map_err(Failure::of_read)?.into_inner().outlets;
+            let before = before.into_iter().find(|outlet| outlet.name == name).unwrap_or_default();
             let request = api::ChangeOutletRequest { name, settings: Some(options.with_url(url)?) };
             let outlet = outlets.change(request).await.map_err(Failure::of_change)?.into_inner();
+            if before.has_secret && !outlet.has_secret && outlet.kind == "mqtt" {
+                eprintln!(
+                    "outlet {} has no password now: if its broker needs one, give it with --secret-file",
+                    outlet.name
+                );
+            }
+            if !before.header_names.is_empty() && outlet.header_names.is_empty() && outlet.kind == "webhook" {
+                eprintln!(
+                    "outlet {} has no headers now: if its receiver needs any, give them with --header-file",
+                    outlet.name
+                );
+            }
             out.show(|| json::message(&outlet), || format!("outlet {} was changed", outlet.name))
         }
         Command::List => {
@@ -105,7 +122,9 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
 impl Options {
     fn with_url(self, url: Option<String>) -> Result<api::OutletSettings, Failure> {
         let read = |file: PathBuf| secret::read("the secret", "--secret-file", Some(&file), "");
+        let read_headers = |file: PathBuf| secret::read("the headers", "--header-file", Some(&file), "");
         Ok(api::OutletSettings {
+            headers: self.header_file.map(read_headers).transpose()?,
             url,
             selector: self.selector,
             secret: self.secret_file.map(read).transpose()?,

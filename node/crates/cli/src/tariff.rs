@@ -32,6 +32,9 @@ Examples:
 
 For capacity, water, seasons, bands and return temperatures, write a price list: `hearth tariff import`.";
 
+/// What a node accepts.
+const PRICE_LIST_BYTES_MAX: u64 = 32 << 10;
+
 #[derive(Debug, Subcommand)]
 pub enum Command {
     /// Add a tariff, or replace the one with the same name and first day
@@ -247,7 +250,8 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             }
         }
         Command::Import { file, dry_run, yes, example } => {
-            let file = std::fs::read(&file).map_err(|error| Failure::Usage(format!("{}: {error}", file.display())))?;
+            let file = base::bounded::read_file(&file, PRICE_LIST_BYTES_MAX)
+                .map_err(|error| Failure::Usage(format!("{}: {error}", file.display())))?;
             let example = Some(api::TariffExample::from(*example)).filter(|it| *it != api::TariffExample::default());
             let trial = session.billing().try_tariff(api::TryTariffRequest { file, tariff: None, example }).await;
             let trial = trial.map_err(Failure::of_read)?.into_inner();

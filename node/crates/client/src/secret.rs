@@ -1,12 +1,9 @@
 //! Passwords and tokens that a person types or a file has. On the command line everybody on the machine could see them.
 
-use std::io::{IsTerminal as _, Read as _};
+use std::io::IsTerminal as _;
 use std::path::Path;
 
 use super::failure::Failure;
-
-/// Files with a password or a token are not longer.
-const BYTES_MAX: u64 = 4_096;
 
 /// Reads `thing`, such as the password, from `file`; `-` is standard input. Without a file it is asked for, and not shown while it is
 /// typed. `option` names the file to scripts.
@@ -18,11 +15,7 @@ pub fn read(thing: &str, option: &str, file: Option<&Path>, question: &str) -> R
         }
         None if std::io::stdin().is_terminal() => rpassword::prompt_password(question).map_err(refused)?,
         None => return Err(Failure::Usage(format!("without a terminal {thing} comes from {option} FILE"))),
-        Some(_) => {
-            let mut text = String::new();
-            std::io::stdin().take(BYTES_MAX).read_to_string(&mut text).map_err(refused)?;
-            text
-        }
+        Some(_) => base::encoding::read(std::io::stdin()).map_err(refused)?,
     };
     Ok(text.trim_end_matches(['\r', '\n']).to_owned())
 }

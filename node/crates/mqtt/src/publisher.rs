@@ -2,9 +2,7 @@
 
 use std::time::Duration;
 
-use security::tls::service::{self, ServiceStream};
-use tokio::net::TcpStream;
-use tokio_util::either::Either;
+use security::tls::service::{self, Encryption, ServiceStream};
 
 use crate::terms::{Broker, KEEP_ALIVE_S, Message, MqttError};
 use crate::{v5, v311};
@@ -18,10 +16,27 @@ enum Version {
 
 impl Publisher {
     pub async fn connect(broker: &Broker) -> Result<Self, MqttError> {
-        if let Some(connection) = v5::Connection::log_in(broker, stream(broker).await?).await? {
+        let encryption = || Encryption::new(broker.authority_file.as_deref(), broker.certificate_file.as_deref());
+        let encryption =
+            broker.is_encrypted.then(encryption).transpose().map_err(|error| MqttError::Other(error.to_string()))?;
+        match Self::log_in(broker, encryption.as_ref()).await {
+            // With TLS 1.3 the refusal of a certificate comes after the handshake, as the end of the connection.
+            Err(MqttError::Other(_)) if encryption.as_ref().is_some_and(Encryption::is_asked_for_certificate) => {
+                Err(if broker.certificate_file.is_some() {
+                    MqttError::CertificateRefused
+                } else {
+                    MqttError::CertificateMissing
+                })
+            }
+            logged_in => logged_in,
+        }
+    }
+
+    async fn log_in(broker: &Broker, encryption: Option<&Encryption>) -> Result<Self, MqttError> {
+        if let Some(connection) = v5::Connection::log_in(broker, stream(broker, encryption).await?).await? {
             return Ok(Self(Version::V5(connection)));
         }
-        Ok(Self(Version::V311(v311::Connection::log_in(broker, stream(broker).await?).await?)))
+        Ok(Self(Version::V311(v311::Connection::log_in(broker, stream(broker, encryption).await?).await?)))
     }
 
     /// Otherwise the broker may acknowledge a message that it denies.
@@ -64,14 +79,10 @@ impl Publisher {
     }
 }
 
-async fn stream(broker: &Broker) -> Result<ServiceStream, MqttError> {
+async fn stream(broker: &Broker, encryption: Option<&Encryption>) -> Result<ServiceStream, MqttError> {
     let Broker { host, port, .. } = broker;
-    let stream =
-        TcpStream::connect((host.as_str(), *port)).await.and_then(|stream| stream.set_nodelay(true).map(|()| stream));
-    let stream = stream.map_err(|error| MqttError::Other(format!("{host}:{port}: {error}")))?;
-    if !broker.is_encrypted {
-        return Ok(Either::Left(stream));
-    }
-    let stream = service::encrypt(stream, host, broker.authority_file.as_deref()).await;
-    stream.map_err(|error| MqttError::Encryption(format!("{host}:{port}: {error}")))
+    service::connect(host, *port, encryption).await.map_err(|error| {
+        let text = format!("{host}:{port}: {error}");
+        if service::is_untrusted(&error) { MqttError::Encryption(text) } else { MqttError::Other(text) }
+    })
 }

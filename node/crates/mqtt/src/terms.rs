@@ -14,6 +14,8 @@ pub struct Broker {
     pub is_encrypted: bool,
     /// `None`: the public authorities.
     pub authority_file: Option<PathBuf>,
+    /// A PEM file with the client's chain and its key.
+    pub certificate_file: Option<PathBuf>,
     pub login: Option<Login>,
     /// `None`: a random one.
     pub client_id: Option<String>,
@@ -22,6 +24,7 @@ pub struct Broker {
 #[derive(Clone)]
 pub struct Login {
     pub user: String,
+    /// Empty: none is sent.
     pub password: String,
 }
 
@@ -35,8 +38,15 @@ pub struct Message {
 /// The caller knows which setting to correct.
 #[derive(Debug, thiserror::Error)]
 pub enum MqttError {
+    /// The broker's certificate is not signed by a trusted authority.
     #[error("{0}")]
     Encryption(String),
+    #[error("the broker demands a client certificate")]
+    CertificateMissing,
+    #[error(
+        "the broker refuses the client certificate: give one that has not expired, from an authority that it trusts"
+    )]
+    CertificateRefused,
     #[error("the broker refuses the login")]
     LoginRefused,
     #[error("the broker refuses the client identifier")]

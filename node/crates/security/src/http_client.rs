@@ -8,12 +8,8 @@ use std::time::Duration;
 use reqwest::header::HeaderMap;
 use reqwest::redirect::Policy;
 use reqwest::{Client, IntoUrl, RequestBuilder, StatusCode};
-use ring::hmac;
 
 use crate::tls::{self, TlsError};
-
-/// The header of a webhook with the HMAC-SHA256 of its body, in hexadecimal.
-pub const SIGNATURE: &str = "hearth-signature";
 
 const CONNECT_LIMIT: Duration = Duration::from_secs(3);
 /// For the whole answer.
@@ -91,14 +87,6 @@ impl HttpClient {
         }
         Ok(Answer { status: response.status(), headers, body })
     }
-}
-
-/// The value of [`SIGNATURE`].
-pub fn signature(secret: &str, body: &[u8]) -> String {
-    let key = hmac::Key::new(hmac::HMAC_SHA256, secret.as_bytes());
-    let digest = hmac::sign(&key, body);
-    let hex: String = digest.as_ref().iter().map(|byte| format!("{byte:02x}")).collect();
-    format!("sha256={hex}")
 }
 
 #[cfg(test)]

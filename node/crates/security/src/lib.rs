@@ -5,3 +5,4 @@ pub mod http_client;
 pub mod openid;
 pub mod tls;
 pub mod token;
+pub mod webhook;

@@ -215,7 +215,7 @@ fn encryption(settings: MailServer<'_>, host: &str) -> Result<TlsParameters, Str
         let wrong = |error: &dyn std::fmt::Display| {
             format!("{}: {error}: correct {}.authority_file", path.display(), settings.section)
         };
-        let text = std::fs::read(path).map_err(|error| wrong(&error))?;
+        let text = base::bounded::read_file(path, base::bounded::TEXT_BYTES_MAX).map_err(|error| wrong(&error))?;
         parameters = parameters.certificate_store(CertificateStore::None);
         parameters = parameters.add_root_certificate(Certificate::from_pem(&text).map_err(|error| wrong(&error))?);
     }

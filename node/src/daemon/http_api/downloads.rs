@@ -1,10 +1,10 @@
 //! Readings for a plain GET, as CSV or JSON Lines: an export, or a page of the feed.
 
 use axum::body::Body;
-use axum::http::header::CONTENT_TYPE;
 use axum::response::{IntoResponse as _, Response};
-use client::time::{Zone, url_moment};
+use client::time::Zone;
 use futures::{StreamExt as _, stream};
+use lists::csv_writer::BYTE_ORDER_MARK;
 use lists::reading_export::{csv, json_lines};
 use prost::Message as _;
 use protocol::api::admin as api;
@@ -12,10 +12,10 @@ use protocol::api::json_calls::JsonCall;
 use serde_json::{Map, Value};
 use tonic::Status;
 
+use super::files::{FileName, take_bom};
 use super::grpc::{Grpc, Replies, undecodable};
-use super::{JSON_LINES, request};
-
-const TIMES: &str = "2026-01-31, 2026-01-31T06:00:00Z, a time ago such as 2h, or Unix milliseconds";
+use super::request;
+use super::times;
 
 pub(super) struct Download {
     is_feed: bool,
@@ -25,6 +25,7 @@ pub(super) struct Download {
 #[derive(Clone)]
 struct Format {
     is_csv: bool,
+    has_bom: bool,
     zone: Zone,
 }
 
@@ -37,23 +38,21 @@ impl Download {
 
     pub(super) async fn answer(&self, grpc: &Grpc, query: &str, plant_zone: &str) -> Result<Response, Status> {
         let mut fields = request::query_fields(query);
-        let zone = fields.remove("zone").unwrap_or_else(|| plant_zone.into());
-        let known = zone.as_str().and_then(|name| Zone::named(name).ok());
-        let zone = known
-            .ok_or_else(|| request::wrong("zone", &zone, "an IANA name such as Europe/Helsinki").invalid_argument())?;
-        let format = Format { is_csv: self.is_csv, zone };
+        let zone = times::zone(fields.remove("zone").as_ref(), plant_zone)?;
+        let format = Format { is_csv: self.is_csv, has_bom: take_bom(&mut fields)?, zone };
         if self.is_feed { feed(grpc, fields, &format).await } else { export(grpc, fields, format).await }
     }
 }
 
 impl Format {
-    const fn content_type(&self) -> &'static str {
-        if self.is_csv { "text/csv; charset=utf-8" } else { JSON_LINES }
+    fn file_name(&self, stem: &str) -> FileName {
+        FileName::new(stem, if self.is_csv { "csv" } else { "jsonl" })
     }
 
     fn header(&self) -> Result<Vec<u8>, Status> {
         let mut text = Vec::new();
         if self.is_csv {
+            text.extend(BYTE_ORDER_MARK.bytes().filter(|_| self.has_bom));
             csv::write_header(&mut text, self.zone.rules())?;
         }
         Ok(text)
@@ -70,13 +69,13 @@ impl Format {
     }
 }
 
-async fn call(grpc: &Grpc, name: &str, fields: Map<String, Value>) -> Result<Replies, Status> {
+async fn call(grpc: &Grpc, name: &str, fields: Map<String, Value>, zone: &Zone) -> Result<Replies, Status> {
     let call = JsonCall::named(name).ok_or_else(|| Status::internal(format!("there is no call {name}")))?;
-    grpc.call(call, async { request::encode(call, fields) }).await
+    grpc.call(call, async { request::from_query(call, fields, zone) }).await
 }
 
 async fn feed(grpc: &Grpc, fields: Map<String, Value>, format: &Format) -> Result<Response, Status> {
-    let page = call(grpc, "Readings/Feed", fields).await?.only().await?;
+    let page = call(grpc, "Readings/Feed", fields, &format.zone).await?.only().await?;
     let page = api::FeedPage::decode(page).map_err(undecodable)?;
     let text = [format.header()?, format.rows(&page.rows)?].concat();
     let headers = [
@@ -84,18 +83,12 @@ async fn feed(grpc: &Grpc, fields: Map<String, Value>, format: &Format) -> Resul
         ("hearth-has-more", page.has_more.to_string()),
         ("hearth-deleted", page.deleted.to_string()),
     ];
-    Ok(([(CONTENT_TYPE, format.content_type())], headers, text).into_response())
+    Ok((format.file_name("feed").headers(), headers, text).into_response())
 }
 
-async fn export(grpc: &Grpc, mut fields: Map<String, Value>, format: Format) -> Result<Response, Status> {
-    for name in ["from", "to"] {
-        if let Some(time) = fields.get_mut(name) {
-            let unix_ms = time.as_str().and_then(|text| url_moment(text, &format.zone));
-            *time = unix_ms.ok_or_else(|| request::wrong(name, time, TIMES).invalid_argument())?.into();
-        }
-    }
-    let parts = call(grpc, "Readings/Export", fields).await?;
-    let content_type = format.content_type();
+async fn export(grpc: &Grpc, fields: Map<String, Value>, format: Format) -> Result<Response, Status> {
+    let parts = call(grpc, "Readings/Export", fields, &format.zone).await?;
+    let name = format.file_name("readings");
     let header = stream::iter([format.header()]);
     // An error breaks the response off, so that no client takes a part for the whole.
     let rows = stream::try_unfold((parts, format), async |(mut parts, format)| {
@@ -104,5 +97,5 @@ async fn export(grpc: &Grpc, mut fields: Map<String, Value>, format: Format) -> 
         let text = format.rows(&part.rows)?;
         Ok(part.total.is_none().then_some((text, (parts, format))))
     });
-    Ok(([(CONTENT_TYPE, content_type)], Body::from_stream(header.chain(rows))).into_response())
+    Ok((name.headers(), Body::from_stream(header.chain(rows))).into_response())
 }

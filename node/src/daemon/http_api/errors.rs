@@ -5,7 +5,7 @@ use axum::http::header::{RETRY_AFTER, WWW_AUTHENTICATE};
 use axum::http::{Method, StatusCode};
 use axum::response::{IntoResponse as _, Response};
 use protocol::codes::Message;
-use protocol::codes::error::{FeedExpired, FeedRestored, FeedSelectorChanged};
+use protocol::codes::error::{FeedExpired, FeedRestored, FeedSelectorChanged, NotLoggedIn, TokenInvalid};
 use serde_json::{Value, json};
 use tonic::{Code, Status};
 
@@ -52,13 +52,22 @@ fn is_gap(message: &Message) -> bool {
     [FeedExpired::CODE, FeedRestored::CODE, FeedSelectorChanged::CODE].contains(&message.code.as_str())
 }
 
+/// The text of an error, without advice that is for the command line.
+fn text(message: &Message) -> &str {
+    match message.code.as_str() {
+        NotLoggedIn::CODE => "the request has no token",
+        TokenInvalid::CODE => "the token is not valid, or not any more",
+        _ => &message.text,
+    }
+}
+
 pub(super) fn body(status: &Status) -> Value {
     let message = Message::from(status);
     let Meaning { name, remedy, .. } = meaning(status.code());
     let remedy =
         if is_gap(&message) { "fetch what the error names, and continue with the parameter `cursor`" } else { remedy };
     let code = if message.code.is_empty() { name } else { &message.code };
-    json!({ "error": message.text, "code": code, "parameters": message.parameters, "grpc_status": name, "remedy": remedy })
+    json!({ "error": text(&message), "code": code, "parameters": message.parameters, "grpc_status": name, "remedy": remedy })
 }
 
 pub(super) fn response(status: &Status, method: &Method) -> Response {

@@ -19,8 +19,8 @@ use tokio::sync::oneshot;
 use tonic::{Code, Status};
 use tower::ServiceExt as _;
 
-/// A flag for compression, and the message's length.
-const FRAME_HEAD_BYTES: usize = 5;
+use crate::daemon::request_limits::FRAME_HEAD_BYTES;
+
 const SITE: &str = "sec-fetch-site";
 
 pub(super) struct Grpc {
@@ -149,7 +149,7 @@ fn metadata(method: &Method, headers: &HeaderMap) -> HeaderMap {
     metadata
 }
 
-/// A token may also be the password of Basic authentication. Browsers remember that as they do a cookie, so it counts only for downloads.
+/// A token may also be the password of Basic authentication. Browsers remember that as they do a cookie, so it counts only for a GET.
 fn bearer(authorization: &HeaderValue, method: &Method, headers: &HeaderMap) -> Option<HeaderValue> {
     let (scheme, credentials) = authorization.to_str().ok()?.split_once(' ')?;
     let token = if scheme.eq_ignore_ascii_case("bearer") {
@@ -166,7 +166,7 @@ fn bearer(authorization: &HeaderValue, method: &Method, headers: &HeaderMap) -> 
     HeaderValue::try_from(format!("Bearer {token}")).ok()
 }
 
-/// Another site can have a browser post a form or plain text, but no JSON: this node answers no preflight request.
+/// Another site can have a browser post a form or plain text, but no JSON with a cookie: no preflight request allows that.
 fn may_be_from_another_site(method: &Method, headers: &HeaderMap) -> bool {
     let is_json = headers.get(CONTENT_TYPE).is_some_and(|kind| kind.as_bytes().starts_with(b"application/json"));
     let is_foreign = match headers.get(SITE) {

@@ -3,30 +3,41 @@
 //!
 //! ```text
 //!   POST /api/v1/SERVICE/METHOD            a message, JSON Lines for a stream, or the bytes of a file
-//!   GET  /api/v1/SERVICE/METHOD?FIELD=..   a file that a viewer may download
+//!   GET  /api/v1/SERVICE/METHOD?FIELD=..   the same, of a call that only reads
 //!   GET  /api/v1/readings.csv, feed.csv    or .jsonl
 //!   GET  /api/v1/openapi.json
 //! ```
 
+mod compression;
 mod downloads;
 mod errors;
+mod files;
 mod grpc;
+mod json_parts;
+mod origins;
 mod request;
+mod times;
+mod wrong_values;
+
+use std::sync::{Arc, OnceLock};
 
 use axum::Router;
 use axum::body::{Body, Bytes};
 use axum::extract::{Request, State};
-use axum::http::header::{ALLOW, CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_TYPE, X_CONTENT_TYPE_OPTIONS};
+use axum::http::header::{ALLOW, CACHE_CONTROL, CONTENT_TYPE, X_CONTENT_TYPE_OPTIONS};
 use axum::http::request::Parts;
 use axum::http::{Method, StatusCode};
 use axum::response::{IntoResponse as _, Response};
 use axum::routing::any;
+use base::config::Config;
 use cluster::Cluster;
 use downloads::Download;
+use files::FileName;
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 use grpc::{Grpc, Replies};
+use lists::csv_writer::BYTE_ORDER_MARK;
+use prost::DecodeError;
 use protocol::api::json_calls::{JsonCall, OPENAPI, Reply};
-use protocol::api::{Caller, caller_of};
 use protocol::coded;
 use protocol::codes::escaped;
 use serde_json::Value;
@@ -41,17 +52,27 @@ struct HttpApi {
     /// The gRPC services, behind the gate.
     services: Router,
     cluster: Cluster,
+    config: Arc<Config>,
 }
 
-pub(super) fn routes(services: Router, cluster: Cluster) -> Router {
-    Router::new().route("/api/{*call}", any(answer)).with_state(HttpApi { services, cluster })
+pub(super) fn routes(services: Router, cluster: Cluster, config: Arc<Config>) -> Router {
+    Router::new().route("/api/{*call}", any(answer)).with_state(HttpApi { services, cluster, config })
 }
 
 async fn answer(State(api): State<HttpApi>, request: Request) -> Response {
-    let (head, mut body) = request.into_parts();
-    let response =
-        api.dispatch(&head, &mut body).await.unwrap_or_else(|status| errors::response(&status, &head.method));
-    request::discard(body).await;
+    let (mut head, mut body) = request.into_parts();
+    // The router drops the body of the response.
+    if head.method == Method::HEAD {
+        head.method = Method::GET;
+    }
+    let response = match origins::preflight(&api.config.access, &head) {
+        Some(response) => response,
+        None => api.dispatch(&head, &mut body).await.unwrap_or_else(|status| errors::response(&status, &head.method)),
+    };
+    let is_too_large = [StatusCode::PAYLOAD_TOO_LARGE, StatusCode::TOO_MANY_REQUESTS].contains(&response.status());
+    request::discard(body, is_too_large).await;
+    let mut response = compression::if_accepted(&head, response);
+    origins::share(&api.config.access, &head, &mut response);
     ([(CACHE_CONTROL, "no-store"), (X_CONTENT_TYPE_OPTIONS, "nosniff")], response).into_response()
 }
 
@@ -69,8 +90,8 @@ impl HttpApi {
         }
         let grpc = Grpc::new(self.services.clone(), head);
         let query = head.uri.query().unwrap_or_default();
+        let plant_zone = self.cluster.state().state.plant.calendar.zone.clone();
         if let Some(download) = Download::named(name) {
-            let plant_zone = self.cluster.state().state.plant.calendar.zone.clone();
             return if is_get {
                 download.answer(&grpc, query, &plant_zone).await
             } else {
@@ -79,42 +100,64 @@ impl HttpApi {
         }
         let call =
             JsonCall::named(name).ok_or_else(|| coded!(error::CallUnknown { call: escaped(path) }).not_found())?;
-        let is_download = matches!(call.reply, Reply::File(_)) && caller_of(&call.path()) == Some(Caller::Viewer);
-        let replies = if head.method == Method::POST {
-            grpc.call(call, request::from_body(call, body)).await?
-        } else if is_get && is_download {
-            grpc.call(call, async { request::encode(call, request::query_fields(query)) }).await?
-        } else {
-            return Ok(not_allowed(head, if is_download { "GET, POST" } else { "POST" }));
+        let is_allowed = head.method == Method::POST || is_get && call.only_reads;
+        if !is_allowed {
+            return Ok(not_allowed(head, if call.only_reads { "GET, POST" } else { "POST" }));
+        }
+        let mut fields = request::query_fields(query);
+        let returns_file = matches!(call.reply, Reply::File(_));
+        let wants_bom = returns_file && files::take_bom(&mut fields)?;
+        let file_name = OnceLock::new();
+        let request = async {
+            let encoded = if is_get {
+                let zone = times::zone(fields.get("zone"), &plant_zone)?;
+                request::from_query(call, fields, &zone)?
+            } else {
+                request::from_body(call, body).await?
+            };
+            if returns_file {
+                file_name.get_or_init(|| FileName::of_call(call, &encoded));
+            }
+            Ok(encoded)
         };
-        respond(call.reply, replies).await
+        let mut replies = grpc.call(call, request).await?;
+        match call.reply {
+            Reply::Message(to_json) => {
+                let message = to_json(&replies.only().await?).map_err(grpc::undecodable)?;
+                Ok(([(CONTENT_TYPE, JSON)], line(&message)).into_response())
+            }
+            Reply::Stream(to_json) => Ok(lines(replies, to_json)),
+            Reply::File(data) => {
+                file(replies, data, file_name.get_or_init(|| FileName::of_call(call, &[])), wants_bom).await
+            }
+        }
     }
 }
 
-async fn respond(reply: Reply, mut replies: Replies) -> Result<Response, Status> {
-    match reply {
-        Reply::Message(to_json) => {
-            let message = to_json(&replies.only().await?).map_err(grpc::undecodable)?;
-            Ok(([(CONTENT_TYPE, JSON)], line(&message)).into_response())
-        }
-        Reply::Stream(to_json) => {
-            let messages = replies.into_stream().map(move |message| to_json(&message?).map_err(grpc::undecodable));
-            let lines =
-                messages.map(|message| Ok::<_, Status>(line(&message.unwrap_or_else(|status| errors::body(&status)))));
-            Ok(([(CONTENT_TYPE, JSON_LINES)], Body::from_stream(lines)).into_response())
-        }
-        Reply::File(data) => {
-            let mut parts = replies
-                .into_stream()
-                .map(move |part| data(&part?).map_err(grpc::undecodable))
-                .try_filter(|data| std::future::ready(!data.is_empty()))
-                .boxed();
-            // An error before the first byte gets its status. A later one breaks the response off.
-            let first = parts.try_next().await?;
-            let headers = [(CONTENT_TYPE, "application/octet-stream"), (CONTENT_DISPOSITION, "attachment")];
-            Ok((headers, Body::from_stream(stream::iter(first.map(Ok)).chain(parts))).into_response())
-        }
+/// A stream as JSON Lines, of which the last may be an error.
+fn lines(replies: Replies, to_json: fn(&[u8]) -> Result<Value, DecodeError>) -> Response {
+    let messages = replies.into_stream().map(move |message| to_json(&message?).map_err(grpc::undecodable));
+    let lines = messages.map(|message| Ok::<_, Status>(line(&message.unwrap_or_else(|status| errors::body(&status)))));
+    ([(CONTENT_TYPE, JSON_LINES)], Body::from_stream(lines)).into_response()
+}
+
+/// The `data` of all parts. An error before the first byte gets its status, and a later one breaks the response off.
+async fn file(
+    replies: Replies,
+    data: fn(&[u8]) -> Result<Vec<u8>, DecodeError>,
+    name: &FileName,
+    wants_bom: bool,
+) -> Result<Response, Status> {
+    let mut parts = replies
+        .into_stream()
+        .map(move |part| data(&part?).map_err(grpc::undecodable))
+        .try_filter(|data| std::future::ready(!data.is_empty()))
+        .boxed();
+    let mut first = parts.try_next().await?.unwrap_or_default();
+    if wants_bom && name.is_csv() && !first.starts_with(BYTE_ORDER_MARK.as_bytes()) {
+        first = [BYTE_ORDER_MARK.as_bytes(), &first].concat();
     }
+    Ok((name.headers(), Body::from_stream(stream::iter([Ok(first)]).chain(parts))).into_response())
 }
 
 fn line(value: &Value) -> Bytes {

@@ -1,71 +1,61 @@
 //! A request's JSON, or its query, as the bytes of its message.
 //!
-//! Fields have the names of the proto files, enums are words in lower case and bytes are hex digits, as in replies. Numbers and booleans
-//! may also be text, and a list with one element may be that element: a query has nothing else.
+//! Fields have the names of the proto files, enums are words in lower case and bytes are hex digits, as in replies. Numbers, booleans and
+//! objects may also be text, and a list with one element may be that element: a query has nothing else.
 
-use std::collections::HashMap;
-use std::sync::LazyLock;
+use std::borrow::Cow;
+use std::fmt::Display;
 use std::time::Duration;
 
 use axum::body::Body;
+use client::time::Zone;
 use http_body_util::BodyExt as _;
 use prost::Message as _;
-use prost_reflect::{DescriptorPool, DynamicMessage, FieldDescriptor, Kind, MapKey, MessageDescriptor, Value as Field};
+use prost::encoding::{bytes as length_delimited, string};
+use prost_reflect::{DynamicMessage, FieldDescriptor, Kind, MessageDescriptor, Value as Field};
 use protocol::api::json_calls::JsonCall;
-use protocol::api::{Caller, DESCRIPTORS, caller_of};
 use protocol::coded;
-use protocol::codes::{Message, escaped};
-use serde_json::{Map, Value};
-use tonic::{Code, Status};
+use protocol::codes::escaped;
+use serde_json::value::RawValue;
+use serde_json::{Map, Number, Value};
+use tokio::time::timeout;
+use tonic::Status;
 
-/// A file takes twice its size as hex digits. The call's own limit applies after that.
-const BYTES_MAX: usize = 2 * api::UPLOAD_BYTES_MAX;
-/// For calls that need no token.
-const ANONYMOUS_BYTES_MAX: usize = 128 << 10;
+use super::json_parts::for_each;
+use super::times::to_unix_ms;
+use super::wrong_values::{shortened, wrong};
+use crate::daemon::request_limits::{Values, descriptor, receive_json};
+
 const DISCARD_LIMIT: Duration = Duration::from_secs(1);
-const CHARACTERS_SHOWN: usize = 40;
-
-static MESSAGES: LazyLock<DescriptorPool> =
-    LazyLock::new(|| DescriptorPool::decode(DESCRIPTORS).expect("the build has written these descriptors"));
+const LARGE_DISCARD_LIMIT: Duration = Duration::from_secs(60);
 
 pub(super) async fn from_body(call: &'static JsonCall, body: &mut Body) -> Result<Vec<u8>, Status> {
-    let most = if caller_of(&call.path()) == Some(Caller::Anyone) { ANONYMOUS_BYTES_MAX } else { BYTES_MAX };
-    let mut text = Vec::new();
-    while let Some(frame) = body.frame().await {
-        let frame = frame.map_err(|error| Status::invalid_argument(format!("the request cannot be read: {error}")))?;
-        text.extend_from_slice(&frame.into_data().unwrap_or_default());
-        if text.len() > most {
-            return Err(coded!(error::RequestTooLarge { most }).status(Code::OutOfRange));
-        }
-    }
-    let encoded = tokio::task::spawn_blocking(move || encode(call, parse(call, &text)?));
+    let received = receive_json(call, body).await?;
+    let encoded = tokio::task::spawn_blocking(move || encode_json(call, received.bytes()));
     encoded.await.map_err(|error| Status::internal(error.to_string()))?
 }
 
-/// Some clients drop a response that comes while they still send their request.
-pub(super) async fn discard(mut body: Body) {
-    let _ = tokio::time::timeout(DISCARD_LIMIT, async { while let Some(Ok(_)) = body.frame().await {} }).await;
-}
-
-/// No text at all is an empty message.
-fn parse(call: &JsonCall, text: &[u8]) -> Result<Map<String, Value>, Status> {
-    let text = text.strip_prefix("\u{FEFF}".as_bytes()).unwrap_or(text).trim_ascii();
-    if text.is_empty() {
-        return Ok(Map::new());
+/// Reads the rest of a request, since some clients drop a response that comes while they still send. One that `is_too_large` may take
+/// longer than the response should wait.
+pub(super) async fn discard(mut body: Body, is_too_large: bool) {
+    let mut rest = Box::pin(async move { while let Some(Ok(_)) = body.frame().await {} });
+    if timeout(DISCARD_LIMIT, &mut rest).await.is_err() && is_too_large {
+        tokio::spawn(timeout(LARGE_DISCARD_LIMIT, rest));
     }
-    let message = call.request.rsplit('.').next().unwrap_or_default();
-    serde_json::from_slice(text).map_err(|error| {
-        // The library repeats a text that stands in place of the object, which may be a secret.
-        let error = if error.is_data() { "it is no object".to_owned() } else { error.to_string() };
-        coded!(error::RequestNotJson { error, message }).invalid_argument()
-    })
 }
 
-/// A name that is given several times is a list.
+/// A name that is given several times is a list. `span.from` is the field `from` of the object `span`.
 pub(super) fn query_fields(query: &str) -> Map<String, Value> {
     let mut fields = Map::new();
     for (name, value) in url::form_urlencoded::parse(query.as_bytes()).filter(|(_, value)| !value.is_empty()) {
-        match fields.entry(name).or_insert(Value::Null) {
+        let field = match name.split_once('.') {
+            Some((outer, inner)) => match fields.entry(outer).or_insert_with(|| Map::new().into()) {
+                Value::Object(object) => object.entry(inner).or_insert(Value::Null),
+                text => text,
+            },
+            None => fields.entry(name).or_insert(Value::Null),
+        };
+        match field {
             Value::Array(values) => values.push(value.into()),
             first @ Value::Null => *first = value.into(),
             first => *first = Value::Array(vec![first.take(), value.into()]),
@@ -74,70 +64,113 @@ pub(super) fn query_fields(query: &str) -> Map<String, Value> {
     fields
 }
 
-pub(super) fn encode(call: &JsonCall, fields: Map<String, Value>) -> Result<Vec<u8>, Status> {
-    let descriptor =
-        MESSAGES.get_message_by_name(call.request).ok_or_else(|| Status::internal("the request has no descriptor"))?;
-    Ok(message(&descriptor, fields, "").map_err(Message::invalid_argument)?.encode_to_vec())
+/// Times without a zone are in `zone`.
+pub(super) fn from_query(call: &JsonCall, mut fields: Map<String, Value>, zone: &Zone) -> Result<Vec<u8>, Status> {
+    to_unix_ms(&descriptor(call), &mut fields, zone)?;
+    encode_json(call, Value::Object(fields).to_string().as_bytes())
 }
 
-/// `prefix` begins the names of its fields in errors.
-fn message(
-    descriptor: &MessageDescriptor,
-    fields: Map<String, Value>,
-    prefix: &str,
-) -> Result<DynamicMessage, Message> {
-    let mut message = DynamicMessage::new(descriptor.clone());
-    for (name, value) in fields {
-        let path = format!("{prefix}{name}");
-        let Some(field) = descriptor.get_field_by_name(&name).or_else(|| descriptor.get_field_by_json_name(&name))
-        else {
-            let fields = Vec::from_iter(descriptor.fields().map(|field| field.name().to_owned())).join(", ");
-            let fields = if fields.is_empty() { "none" } else { &fields };
-            return Err(coded!(error::RequestFieldUnknown { field: escaped(&shortened(&path)), fields }));
-        };
-        if !value.is_null() {
-            message.set_field(&field, field_value(&field, value, &path)?);
-        }
+/// No text at all is an empty message.
+fn encode_json(call: &JsonCall, text: &[u8]) -> Result<Vec<u8>, Status> {
+    let text = text.strip_prefix("\u{FEFF}".as_bytes()).unwrap_or(text).trim_ascii();
+    if text.is_empty() {
+        return Ok(Vec::new());
     }
-    Ok(message)
+    let request = descriptor(call);
+    let refused =
+        |error: &dyn Display| coded!(error::RequestNotJson { error, message: request.name() }).invalid_argument();
+    let json: &RawValue = serde_json::from_slice(text).map_err(|error| refused(&error))?;
+    if !json.get().starts_with('{') {
+        return Err(refused(&"it is no object"));
+    }
+    Encoder::default().message(&request, json, "")
 }
 
-fn field_value(field: &FieldDescriptor, value: Value, path: &str) -> Result<Field, Message> {
-    match (field.kind(), value) {
-        (Kind::Message(entry), Value::Object(pairs)) if field.is_map() => {
-            let kind = entry.map_entry_value_field().kind();
-            let pair = |(key, value): (String, Value)| {
-                let value = single(&kind, value, &format!("{path}.{key}"))?;
-                Ok((MapKey::String(key), value))
+/// Encodes one request, value by value. A `path` names a value in errors.
+#[derive(Default)]
+struct Encoder {
+    values: Values,
+}
+
+impl Encoder {
+    /// `prefix` begins the paths of its fields.
+    fn message(&mut self, message: &MessageDescriptor, object: &RawValue, prefix: &str) -> Result<Vec<u8>, Status> {
+        let mut encoded = Vec::new();
+        for_each(object, |name, value| {
+            let path = format!("{prefix}{}", shortened(name));
+            let Some(field) = message.get_field_by_name(name).or_else(|| message.get_field_by_json_name(name)) else {
+                let fields = Vec::from_iter(message.fields().map(|field| field.name().to_owned())).join(", ");
+                let fields = if fields.is_empty() { "none" } else { &fields };
+                let field = escaped(&shortened(&path));
+                return Err(coded!(error::RequestFieldUnknown { field, fields }).invalid_argument());
             };
-            pairs.into_iter().map(pair).collect::<Result<HashMap<_, _>, _>>().map(Field::Map)
+            if value.get() == "null" { Ok(()) } else { self.field(&field, value, &path, &mut encoded) }
+        })?;
+        Ok(encoded)
+    }
+
+    /// Appends all values of `field` to `out`.
+    fn field(&mut self, field: &FieldDescriptor, json: &RawValue, path: &str, out: &mut Vec<u8>) -> Result<(), Status> {
+        let quoted = field.kind().as_message().and_then(|_| text(json));
+        let json = quoted.as_deref().and_then(|text| serde_json::from_str(text).ok()).unwrap_or(json);
+        match field.kind() {
+            Kind::Message(entry) if field.is_map() && json.get().starts_with('{') => for_each(json, |key, value| {
+                self.values.add(field)?;
+                let mut pair = Vec::new();
+                string::encode(entry.map_entry_key_field().number(), &key.to_owned(), &mut pair);
+                self.value(&entry.map_entry_value_field(), value, &format!("{path}.{}", shortened(key)), &mut pair)?;
+                length_delimited::encode(field.number(), &pair, out);
+                Ok(())
+            }),
+            _ if field.is_map() => Err(wrong(path, json, "an object").invalid_argument()),
+            _ if field.is_list() && json.get().starts_with('[') => {
+                let mut indexes = 0_u32..;
+                for_each(json, |_, value| {
+                    self.value(field, value, &format!("{path}[{}]", indexes.next().unwrap_or_default()), out)
+                })
+            }
+            _ => self.value(field, json, path, out),
         }
-        (_, value) if field.is_map() => Err(wrong(path, &value, "an object")),
-        (kind, Value::Array(values)) if field.is_list() => {
-            let element = |(index, value)| single(&kind, value, &format!("{path}[{index}]"));
-            values.into_iter().enumerate().map(element).collect::<Result<_, _>>().map(Field::List)
+    }
+
+    /// Appends one value of `field` to `out`. Those of a list may follow one another in this way.
+    fn value(&mut self, field: &FieldDescriptor, json: &RawValue, path: &str, out: &mut Vec<u8>) -> Result<(), Status> {
+        self.values.add(field)?;
+        match field.kind() {
+            Kind::Message(inner) if json.get().starts_with('{') => {
+                length_delimited::encode(field.number(), &self.message(&inner, json, &format!("{path}."))?, out);
+            }
+            kind => {
+                let value =
+                    scalar(&kind, json).ok_or_else(|| wrong(path, json, &expected(&kind)).invalid_argument())?;
+                let mut alone = DynamicMessage::new(field.parent_message().clone());
+                alone.set_field(field, if field.is_list() { Field::List(vec![value]) } else { value });
+                alone.encode_raw(out);
+            }
         }
-        (kind, value) if field.is_list() => Ok(Field::List(vec![single(&kind, value, path)?])),
-        (kind, value) => single(&kind, value, path),
+        Ok(())
     }
 }
 
-fn single(kind: &Kind, value: Value, path: &str) -> Result<Field, Message> {
-    match (kind, value) {
-        (Kind::Message(inner), Value::Object(fields)) => {
-            message(inner, fields, &format!("{path}.")).map(Field::Message)
+/// The content of a JSON string.
+fn text(json: &RawValue) -> Option<Cow<'_, str>> {
+    let quoted = Some(json.get()).filter(|json| json.starts_with('"'))?;
+    serde_json::from_str(quoted).map(Cow::Borrowed).or_else(|_| serde_json::from_str(quoted).map(Cow::Owned)).ok()
+}
+
+fn scalar(kind: &Kind, json: &RawValue) -> Option<Field> {
+    match kind {
+        Kind::String => text(json).map(|text| Field::String(text.into_owned())),
+        Kind::Bytes => from_hex(&text(json)?).map(|bytes| Field::Bytes(bytes.into())),
+        _ => {
+            let number = || json.get().parse::<Number>().ok().map(|number| number.to_string().into());
+            from_word(kind, &text(json).or_else(number).unwrap_or(Cow::Borrowed(json.get())))
         }
-        (Kind::String, Value::String(text)) => Ok(Field::String(text)),
-        (kind, value) => scalar(kind, &value).ok_or_else(|| wrong(path, &value, &expected(kind))),
     }
 }
 
-fn scalar(kind: &Kind, value: &Value) -> Option<Field> {
-    let written = match value {
-        Value::Number(_) | Value::Bool(_) => value.to_string(),
-        _ => String::new(),
-    };
-    let text = value.as_str().unwrap_or(&written);
+/// A number, a boolean, or the value of an enum.
+fn from_word(kind: &Kind, text: &str) -> Option<Field> {
     // Some languages write every number with a fraction.
     let whole = text.strip_suffix(".0").unwrap_or(text);
     match kind {
@@ -148,11 +181,10 @@ fn scalar(kind: &Kind, value: &Value) -> Option<Field> {
         Kind::Int64 | Kind::Sint64 | Kind::Sfixed64 => whole.parse().ok().map(Field::I64),
         Kind::Float => text.parse().ok().filter(|number: &f32| number.is_finite()).map(Field::F32),
         Kind::Double => text.parse().ok().filter(|number: &f64| number.is_finite()).map(Field::F64),
-        Kind::Bytes => from_hex(value.as_str()?).map(|bytes| Field::Bytes(bytes.into())),
         Kind::Enum(choices) => {
             choices.values().find(|choice| word(choice.name()) == text).map(|choice| Field::EnumNumber(choice.number()))
         }
-        Kind::String | Kind::Message(_) => None,
+        Kind::String | Kind::Bytes | Kind::Message(_) => None,
     }
 }
 
@@ -183,21 +215,6 @@ fn expected(kind: &Kind) -> String {
     }
 }
 
-pub(super) fn wrong(field: &str, value: &Value, expected: &str) -> Message {
-    coded!(error::RequestFieldWrong {
-        field: escaped(&shortened(field)),
-        value: shortened(&value.to_string()),
-        expected
-    })
-}
-
-fn shortened(text: &str) -> String {
-    match text.char_indices().nth(CHARACTERS_SHOWN).and_then(|(end, _)| text.get(..end)) {
-        Some(beginning) => format!("{beginning}.."),
-        None => text.to_owned(),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
@@ -205,12 +222,17 @@ mod tests {
     use protocol::api::admin;
     use protocol::api::json_calls::{JSON_CALLS, to_json};
     use serde_json::json;
+    use tonic::Code;
 
     use super::*;
 
+    fn of_query(call: &str, query: &str) -> Vec<u8> {
+        let zone = Zone::named("Asia/Shanghai").expect("valid");
+        from_query(JsonCall::named(call).expect("valid"), query_fields(query), &zone).expect("valid")
+    }
+
     fn encoded(call: &str, json: &Value) -> Result<Vec<u8>, Status> {
-        let call = JsonCall::named(call).expect("valid");
-        encode(call, parse(call, json.to_string().as_bytes())?)
+        encode_json(JsonCall::named(call).expect("valid"), json.to_string().as_bytes())
     }
 
     #[test]
@@ -240,14 +262,25 @@ mod tests {
 
     #[test]
     fn a_query_gives_numbers_booleans_and_lists() {
-        let bytes = encode(
-            JsonCall::named("Readings/Export").expect("valid"),
-            query_fields("meters=a&meters=b+c&from=7&missed=true&line="),
-        )
-        .expect("valid");
+        let bytes = of_query("Readings/Export", "meters=a&meters=b+c&missed=true&line=");
         let meters = vec!["a".to_owned(), "b c".to_owned()];
-        let expected = admin::ExportReadingsRequest { meters, from: 7, missed: true, ..Default::default() };
+        let expected = admin::ExportReadingsRequest { meters, missed: true, ..Default::default() };
         assert_eq!(admin::ExportReadingsRequest::decode(&*bytes).expect("valid"), expected);
+    }
+
+    #[test]
+    fn a_query_gives_inner_fields_by_a_dot_or_as_json() {
+        let summary = of_query("Ledger/Summary", "span.from=19700102&by=day");
+        assert_eq!(
+            admin::LedgerSummaryRequest::decode(&*summary).expect("valid").span.expect("valid").from,
+            16 * 3_600_000
+        );
+        for query in ["place.building=7", r#"place={"building":"7"}"#] {
+            let request = admin::GetBuildingRequest::decode(&*of_query("Billing/GetBuilding", query)).expect("valid");
+            assert_eq!(request.place["building"], "7");
+        }
+        let compared = of_query("Heat/Compare", r#"subjects=[{"meter":"a"},{"meter":"b"}]"#);
+        assert_eq!(admin::CompareRequest::decode(&*compared).expect("valid").subjects.len(), 2);
     }
 
     #[test]
@@ -283,9 +316,9 @@ mod tests {
         #[test]
         fn any_value_in_any_field_is_encoded_or_refused_as_invalid(value in any_json()) {
             for call in JSON_CALLS {
-                let descriptor = MESSAGES.get_message_by_name(call.request).expect("valid");
+                let descriptor = descriptor(call);
                 for field in descriptor.fields() {
-                    match encode(call, Map::from_iter([(field.name().to_owned(), value.clone())])) {
+                    match encoded(call.name, &json!({ field.name(): value })) {
                         Ok(bytes) => prop_assert!(DynamicMessage::decode(descriptor.clone(), &*bytes).is_ok()),
                         Err(status) => prop_assert_eq!(status.code(), Code::InvalidArgument),
                     }

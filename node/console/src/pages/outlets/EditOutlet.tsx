@@ -19,6 +19,7 @@ export function EditOutlet({ outlet, onSaved, onClose }: Props) {
     name: "",
     url: "",
     secret: "",
+    headers: "",
     selector: outlet?.selector ?? "",
     authority_file: outlet?.authorityFile ?? "",
     interval_s: outlet ? String(outlet.intervalS) : "",
@@ -32,6 +33,7 @@ export function EditOutlet({ outlet, onSaved, onClose }: Props) {
     const settings = {
       url: form.url.trim() || undefined,
       secret: form.secret || undefined,
+      headers: (isWebhook && form.headers) || undefined,
       selector: form.selector.trim(),
       authorityFile: form.authority_file.trim(),
       intervalS: form.interval_s ? Number(form.interval_s) : undefined,
@@ -41,7 +43,8 @@ export function EditOutlet({ outlet, onSaved, onClose }: Props) {
     await api.outlets.change({ name: outlet.name, settings }, because(reason));
     onSaved();
   };
-  const secretHint = outlet ? w.stays : isWebhook ? w.generated : undefined;
+  const keyHint = outlet ? w.stays : w.generated;
+  const secretHint = isBroker ? outlet && w.staysWithBroker : keyHint;
   const starts = [
     ["now", w.now],
     ["oldest", w.oldest],
@@ -58,6 +61,7 @@ export function EditOutlet({ outlet, onSaved, onClose }: Props) {
       {!outlet && <Input label={w.name} class="ask" hint={w.nameHint} required {...field("name")} />}
       <Input label={w.url} class="ask" kind="key" hint={outlet ? w.stays : w.urlHint} placeholder={outlet?.receiver} required={!outlet} {...field("url")} />
       {(isWebhook || isBroker) && <Input label={isBroker ? w.password : w.key} class="ask" kind="password" hint={secretHint} {...field("secret")} />}
+      {isWebhook && <Input label={w.header} class="ask" kind="password" hint={w.headerHint} placeholder={outlet?.headerNames.join(", ")} {...field("headers")} />}
       {/^(https|mqtts):/.test(url) && <Input label={w.authority} class="ask" hint={w.authorityHint} {...field("authority_file")} />}
       <PlacePicker label={w.selector} class="ask" {...field("selector")} />
       {isBroker && (

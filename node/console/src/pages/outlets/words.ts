@@ -60,6 +60,17 @@ export const w = words({
   password: ["Password for the broker", "代理密码", "Passwort für den Broker"],
   generated: ["Leave it empty to get a random one.", "留空则随机生成。", "Bleibt es leer, wird ein zufälliges erzeugt."],
   stays: ["Leave it empty to keep the present one.", "留空则保持不变。", "Bleibt das Feld leer, gilt der bisherige Wert."],
+  staysWithBroker: [
+    "Leave it empty to keep the present one. It is forgotten if the user, the broker or the CA file changes.",
+    "留空则保持不变。用户、代理或 CA 文件变更后，密码即被清除。",
+    "Bleibt das Feld leer, gilt das bisherige. Es wird vergessen, wenn sich Benutzer, Broker oder CA-Datei ändern.",
+  ],
+  header: ["Header", "请求头", "Header"],
+  headerHint: [
+    "Such as Authorization: Bearer TOKEN. It is forgotten if the URL or the CA file changes.",
+    "例如 Authorization: Bearer TOKEN。URL 或 CA 文件变更后，请求头即被清除。",
+    "Zum Beispiel Authorization: Bearer TOKEN. Er wird vergessen, wenn sich URL oder CA-Datei ändern.",
+  ],
   authority: ["CA file on the nodes", "节点上的 CA 文件", "CA-Datei auf den Knoten"],
   authorityHint: [
     "Only if no public CA has signed the receiver's certificate.",

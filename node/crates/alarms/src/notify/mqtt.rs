@@ -42,10 +42,19 @@ pub(super) async fn send(settings: &Mqtt, notices: &[Notice]) -> Result<Receipt,
 
 fn broker(settings: &Mqtt) -> Result<Broker, String> {
     let (host, port, is_encrypted) = settings.host_and_port().ok_or("alarms.mqtt.broker is no address")?;
-    let login = settings.user.clone().zip(settings.password.get());
-    let login = login.map(|(user, password)| Login { user, password: password.to_owned() });
+    let password = settings.password.get().unwrap_or_default().to_owned();
+    let login = settings.user.clone().map(|user| Login { user, password });
+    let certificate_file = settings.certificate_file.clone();
     let authority_file = settings.authority_file.clone();
-    Ok(Broker { host, port, is_encrypted, authority_file, login, client_id: settings.client_id.clone() })
+    Ok(Broker {
+        host,
+        port,
+        is_encrypted,
+        authority_file,
+        certificate_file,
+        login,
+        client_id: settings.client_id.clone(),
+    })
 }
 
 fn not_read_back(topic: &str) -> String {
@@ -57,10 +66,11 @@ fn not_read_back(topic: &str) -> String {
 fn with_remedy(error: &MqttError, topic: &str) -> String {
     match error {
         MqttError::Encryption(_) => format!("{error}: correct alarms.mqtt.authority_file"),
+        MqttError::CertificateMissing => format!("{error}: set alarms.mqtt.certificate_file"),
         MqttError::LoginRefused => format!("{error}: correct alarms.mqtt.user and password_file, or client_id"),
         MqttError::IdRefused => format!("{error}: set alarms.mqtt.client_id"),
         MqttError::Unconfirmed => format!("{error}: see that the user may publish below {topic}"),
-        MqttError::Unavailable | MqttError::Other(_) => error.to_string(),
+        MqttError::CertificateRefused | MqttError::Unavailable | MqttError::Other(_) => error.to_string(),
     }
 }
 

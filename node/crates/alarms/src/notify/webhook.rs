@@ -2,7 +2,8 @@
 
 use base::clock::wall_now;
 use base::config::{Webhook, WebhookFormat as Format};
-use security::http_client::{HttpClient, SIGNATURE, signature};
+use security::http_client::HttpClient;
+use security::webhook::{message_id, signature_headers};
 use serde_json::Value;
 use url::Url;
 
@@ -38,7 +39,8 @@ async fn post(client: &HttpClient, settings: &Webhook, notices: &[Notice]) -> Re
         request = request.bearer_auth(token);
     }
     if let Some(secret) = settings.secret.get() {
-        request = request.header(SIGNATURE, signature(secret, body.as_bytes()));
+        let headers = signature_headers(secret, &message_id(body.as_bytes()), wall_now().0 / 1_000, body.as_bytes());
+        request = headers.into_iter().fold(request, |request, (name, value)| request.header(name, value));
     }
     let answer = client.send(request.body(body)).await.map_err(|error| error.to_string())?;
     let said = String::from_utf8_lossy(&answer.body);

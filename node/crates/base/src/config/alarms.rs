@@ -145,8 +145,11 @@ settings! {
         broker: Option<String> = None,
         /// The user that logs in to the broker; absent: it wants no login.
         user: Option<String> = None,
-        /// A file with the user's password.
+        /// A file with the user's password, if the broker wants one.
         password_file: Option<PathBuf> = None,
+        /// A PEM file with a client certificate, its chain and its unencrypted key, for a broker that demands one.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        certificate_file: Option<PathBuf> = None,
         /// The client identifier, for brokers that admit only known ones; absent: a random one for each connection.
         #[serde(skip_serializing_if = "Option::is_none")]
         client_id: Option<String> = None,
@@ -277,12 +280,15 @@ impl Mqtt {
             let remedy = "has to be the beginning of a topic, such as plant/hearth";
             return Err(WrongSetting::new("alarms.mqtt.topic", format!("\"{}\"", self.topic), remedy));
         }
-        if self.user.is_some() != self.password_file.is_some() {
-            let user = self.user.as_deref().unwrap_or("nobody");
-            return Err(WrongSetting::new("alarms.mqtt.user", user, "and alarms.mqtt.password_file need one another"));
+        if self.user.is_none() && self.password_file.is_some() {
+            return Err(WrongSetting::new("alarms.mqtt.user", "nobody", "has to be set for alarms.mqtt.password_file"));
+        }
+        if let Some(file) = self.certificate_file.as_ref().filter(|_| !is_encrypted) {
+            let remedy = "needs an alarms.mqtt.broker that begins with mqtts://";
+            return Err(WrongSetting::new("alarms.mqtt.certificate_file", file.display(), remedy));
         }
         let is_here = ["localhost", "127.0.0.1", "::1"].contains(&host.as_str());
-        if self.user.is_some() && !is_encrypted && !is_here {
+        if self.password_file.is_some() && !is_encrypted && !is_here {
             let remedy = "let alarms.mqtt.broker begin with mqtts://";
             return Err(unprotected("alarms.mqtt.password_file", &self.password_file, remedy));
         }

@@ -62,6 +62,7 @@ impl Config {
         if self.access.login_life.is_zero() {
             return Err(WrongSetting::span("access.login_life", self.access.login_life, "has to be longer"));
         }
+        self.access.check_origins()?;
         self.access.openid.check()?;
         self.alarms.check()?;
         self.mail.check()?;
@@ -131,6 +132,11 @@ mod tests {
         assert_eq!(wrong(|config| config.node.listen = ([0, 0, 0, 0], 7400).into()), "node.listen");
         assert_eq!(wrong(|config| config.membership.voters = 4), "membership.voters");
         assert_eq!(wrong(|config| config.access.login_life = Duration::ZERO), "access.login_life");
+        for origin in ["https://portal.example.com/", "portal.example.com", "https://*.example.com"] {
+            let mut config = Config::default();
+            config.access.allowed_origins = vec![origin.to_owned()];
+            assert!(config.access.check_origins().is_err(), "{origin}");
+        }
         assert_eq!(wrong(|config| config.backfill.share_percent = 0), "backfill.share_percent");
         assert_eq!(wrong(|config| config.backfill.share_percent = 101), "backfill.share_percent");
         assert_eq!(wrong(|config| config.backfill.ask_every = Duration::ZERO), "backfill.ask_every");

@@ -10,6 +10,7 @@ use toml::{Table, Value};
 
 use super::storage::password_variable;
 use super::{CloudOptions, ConfigError, WrongSetting};
+use crate::bounded::{self, TEXT_BYTES_MAX};
 
 /// Settings whose value is the path of a file, beside those that end in `_file`.
 const FILES: [&str; 3] = ["tls_ca", "tls_certificate", "tls_key"];
@@ -35,14 +36,15 @@ impl CommonSettings {
         settings.remove("node");
         let (mut files, cloud) = (BTreeMap::new(), cloud_name(&settings));
         each_file(&mut settings, "", &mut |name, value| {
-            let content = std::fs::read(&*value).map_err(|source| unreadable(Path::new(value), source))?;
+            let content =
+                bounded::read_file(&*value, TEXT_BYTES_MAX).map_err(|source| unreadable(Path::new(value), source))?;
             files.insert(name.to_owned(), content);
             // A file that cannot be used is copied as it is: the leader reports it, and it is no reason to refuse a node.
             if name == CLOUDS_FILE
                 && let Ok(options) = CloudOptions::read(Path::new(value), &cloud)
             {
                 files.extend(options.to_yaml(&cloud).map(|text| (name.to_owned(), text.into_bytes())));
-                let cacert = options.get("cacert").and_then(|path| std::fs::read(path).ok());
+                let cacert = options.get("cacert").and_then(|path| bounded::read_file(path, TEXT_BYTES_MAX).ok());
                 files.extend(cacert.map(|content| (CLOUD_CACERT.to_owned(), content)));
             }
             name.clone_into(value);

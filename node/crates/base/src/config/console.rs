@@ -4,8 +4,10 @@ use std::time::Duration;
 
 use bytesize::ByteSize;
 use serde::{Deserialize, Serialize};
+use url::Url;
 
 use super::OpenId;
+use super::check::WrongSetting;
 
 settings! {
     /// Commands to meters.
@@ -104,11 +106,32 @@ settings! {
         login_life: Duration as "humantime_serde" = Duration::from_secs(12 * 3600),
         /// The fewest characters of a password.
         password_length: usize = 10,
+        /// The origins of other sites whose pages may call `/api/v1` with a token, such as `https://portal.example.com`; `*` is any.
+        #[serde(skip_serializing_if = "Vec::is_empty")]
+        allowed_origins: Vec<String> = Vec::new(),
     }
     unlisted {
         /// How long the certificate of a node is valid. It is renewed after a third of this time.
         certificate_life: Duration as "humantime_serde" = Duration::from_secs(90 * 24 * 3600),
         /// A section of its own.
         openid: OpenId = OpenId::default(),
+    }
+}
+
+const ANY_ORIGIN: &str = "*";
+
+impl Access {
+    /// Whether a page with this value of the header `Origin` may call the API.
+    pub fn allows_origin(&self, origin: &str) -> bool {
+        self.allowed_origins.iter().any(|allowed| allowed == origin || allowed == ANY_ORIGIN)
+    }
+
+    /// Refuses an origin that is not written as browsers send it, since it would never match.
+    pub(super) fn check_origins(&self) -> Result<(), WrongSetting> {
+        let is_origin = |text: &str| Url::parse(text).is_ok_and(|url| url.origin().ascii_serialization() == text);
+        let is_wrong = |text: &&String| *text != ANY_ORIGIN && (text.contains('*') || !is_origin(text));
+        let remedy = "has to be * or an origin such as https://portal.example.com: in small letters, without a path or a default port";
+        let wrong = self.allowed_origins.iter().find(is_wrong);
+        wrong.map_or(Ok(()), |origin| Err(WrongSetting::new("access.allowed_origins", origin, remedy)))
     }
 }

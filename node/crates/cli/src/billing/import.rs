@@ -27,9 +27,6 @@ Examples:
   hearth billing import households households.xlsx
   hearth billing import weather temperatures.csv --temperature-unit F --decimal-mark point";
 
-/// What a node accepts.
-const FILE_MIB_MAX: usize = 32;
-
 #[derive(Debug, Subcommand)]
 pub enum Command {
     /// Import register values from a previous system; needs --reason
@@ -114,17 +111,10 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
         }
     };
     let File { file: path, dry_run, decimal_mark, reading } = file;
-    let too_large = |name: &dyn std::fmt::Display| {
-        Failure::Refused(format!("{name} is larger than {FILE_MIB_MAX} MiB: split it into several files"))
-    };
-    if path.metadata().is_ok_and(|file| file.len() > (FILE_MIB_MAX as u64) << 20) {
-        return Err(too_large(&path.display()));
-    }
     // Meanwhile this thread has to answer the node's pings, or the node closes the connection.
-    let (name, file) = tokio::task::spawn_blocking(move || read_bytes(&path)).await.map_err(anyhow::Error::from)??;
-    if file.len() > FILE_MIB_MAX << 20 {
-        return Err(too_large(&name));
-    }
+    let (name, file) = tokio::task::spawn_blocking(move || read_bytes(&path, lists::billing_import::LIMITS))
+        .await
+        .map_err(anyhow::Error::from)??;
     let choices = reading.choices();
     let request = api::ImportFileRequest {
         kind: kind.to_owned(),

@@ -1,13 +1,15 @@
 //! Reads the list that a command names, and says on stderr what of it is ignored.
 
-use std::io::Read as _;
+use std::io::ErrorKind;
 use std::path::Path;
 
+use base::bounded;
 use client::failure::Failure;
 use client::progress;
 use encoding_rs::Encoding;
-use lists::table::Choices;
+use lists::table::{Choices, Limits};
 use lists::{Edits, FILE_LIMITS, ListRow, Listed};
+use protocol::coded;
 use protocol::codes::Message;
 
 use super::advance;
@@ -70,7 +72,7 @@ pub(super) struct List<T> {
 }
 
 pub(super) fn read_list<T: Listed>(path: &Path, args: &FileArgs) -> Result<List<T>, Failure> {
-    let (name, bytes) = read_bytes(path)?;
+    let (name, bytes) = read_bytes(path, FILE_LIMITS)?;
     let table = lists::read(&bytes, T::COLUMNS, &args.choices(), FILE_LIMITS);
     let located = |message: &Message| format!("{name}: {}", with_option(&message.code, &message.text));
     let table = table.map_err(|refusal| Failure::Refused(located(&refusal.message)))?;
@@ -105,7 +107,7 @@ pub fn with_option(code: &str, message: &str) -> String {
 
 /// The meters that a list names; it may have other columns.
 pub fn read_meter_names(path: &Path) -> Result<Vec<String>, Failure> {
-    let (name, bytes) = read_bytes(path)?;
+    let (name, bytes) = read_bytes(path, FILE_LIMITS)?;
     let (names, notes) = lists::meter_names::read(&bytes, FILE_LIMITS).map_err(|fault| {
         let row =
             if fault.row == 0 { String::new() } else { format!("row {}: ", lists::place(&fault.sheet, fault.row)) };
@@ -118,18 +120,17 @@ pub fn read_meter_names(path: &Path) -> Result<Vec<String>, Failure> {
 }
 
 /// What people call a file, and its bytes; `-` is stdin.
-pub fn read_bytes(path: &Path) -> Result<(String, Vec<u8>), Failure> {
-    let name = if path == Path::new("-") { "stdin".to_owned() } else { path.display().to_string() };
-    let refused = |error: &dyn std::fmt::Display| Failure::Refused(format!("{name}: {error}"));
-    let source: Box<dyn std::io::Read> = if path == Path::new("-") {
-        Box::new(std::io::stdin().lock())
-    } else {
-        let file = std::fs::File::open(path).map_err(|error| refused(&error))?;
-        FILE_LIMITS.check_file(file.metadata().map_or(0, |file| file.len())).map_err(|text| refused(&text))?;
-        Box::new(file)
-    };
-    let mut bytes = Vec::new();
-    source.take((FILE_LIMITS.file_mib << 20) + 1).read_to_end(&mut bytes).map_err(|error| refused(&error))?;
+pub fn read_bytes(path: &Path, limits: Limits) -> Result<(String, Vec<u8>), Failure> {
+    let is_stdin = path == Path::new("-");
+    let name = if is_stdin { "stdin".to_owned() } else { path.display().to_string() };
+    let most = limits.file_mib << 20;
+    let bytes = if is_stdin { bounded::read(std::io::stdin().lock(), most) } else { bounded::read_file(path, most) };
+    let bytes = bytes.map_err(|error| match error.kind() {
+        ErrorKind::FileTooLarge => {
+            Failure::Refused(format!("{name}: {}", coded!(file::LimitFile { most: limits.file_mib })))
+        }
+        _ => Failure::Refused(format!("{name}: {error}")),
+    })?;
     if bytes.len() > QUIET_BYTES_MAX {
         eprintln!("reading {name}, {} MiB", bytes.len() >> 20);
     }

@@ -106,12 +106,8 @@ pub(super) async fn run(command: Command, session: &Session, out: Out) -> Result
 }
 
 fn read(path: &Path) -> Result<Vec<u8>, Failure> {
-    let refused = |why: String| Failure::Refused(format!("{}: {why}", path.display()));
-    let most_mib = lists::UPLOAD_LIMITS.file_mib;
-    if std::fs::metadata(path).is_ok_and(|file| file.len() > most_mib << 20) {
-        return Err(refused(format!("it has more than {most_mib} MiB: split it")));
-    }
-    std::fs::read(path).map_err(|error| refused(error.to_string()))
+    let file = base::bounded::read_file(path, lists::UPLOAD_LIMITS.file_mib << 20);
+    file.map_err(|error| Failure::Refused(format!("{}: {error}", path.display())))
 }
 
 async fn add(request: api::AddKeysRequest, session: &Session, out: Out) -> Result<(), Failure> {

@@ -112,6 +112,8 @@ async fn in_time<T>(exchange: impl Future<Output = Result<T, MqttError>>) -> Res
 fn with_remedy(error: &MqttError) -> String {
     match error {
         MqttError::Encryption(_) => format!("{error}: correct the outlet's authority file"),
+        MqttError::CertificateMissing => format!("{error}: add ?certificate=/PATH to the outlet's URL"),
+        MqttError::CertificateRefused => error.to_string(),
         MqttError::LoginRefused => format!("{error}: correct the user in the outlet's URL, and its secret"),
         MqttError::Unconfirmed => format!("{error}: see that the user may publish below the outlet's topic"),
         MqttError::IdRefused | MqttError::Unavailable | MqttError::Other(_) => error.to_string(),

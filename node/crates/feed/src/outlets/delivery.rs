@@ -1,5 +1,6 @@
 //! What an outlet hands to its receiver at once.
 
+use prost::Message as _;
 use protocol::api::admin::ExportRow;
 use protocol::codes::Parameters;
 use serde::Serialize;
@@ -38,6 +39,17 @@ impl<'a> Delivery<'a> {
         let notice =
             GapNotice { code: &gap.message.code, error: &gap.message.text, parameters: &gap.message.parameters };
         Self { gap: Some(notice), cursor: &gap.resume, ..self }
+    }
+
+    /// The same for another attempt with the same content, and only for that: a receiver may drop an id that it has seen.
+    pub(super) fn id(&self) -> String {
+        let gap = self.gap.as_ref().map_or("", |gap| gap.error);
+        let mut content =
+            format!("{} {} {} {} {gap}\n", self.cluster, self.outlet, self.from, self.deleted).into_bytes();
+        for row in self.readings {
+            content.extend(row.encode_length_delimited_to_vec());
+        }
+        security::webhook::message_id(&content)
     }
 
     /// For a receiver that gets the readings by themselves: all else as JSON, if something is missing.

@@ -7,6 +7,7 @@
 mod broker;
 mod delivery;
 mod folder;
+mod headers;
 mod home_assistant;
 mod pacing;
 mod receiver;

@@ -25,8 +25,8 @@ impl Receiver {
             return Err("its URL and secret were not in the backup, which was not encrypted: set both again".to_owned());
         }
         Ok(match Target::of(settings).map_err(|wrong| wrong.text)? {
-            Target::Webhook { url, secret } => {
-                Self::Webhook(Webhook::new(url, secret, authority_path(settings).as_deref())?)
+            Target::Webhook { url, secret, headers } => {
+                Self::Webhook(Webhook::new(url, secret, headers, authority_path(settings).as_deref())?)
             }
             Target::Broker { broker, topic } => {
                 let home_assistant =

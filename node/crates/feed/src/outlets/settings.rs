@@ -11,7 +11,11 @@ use raft_store::state::outlets::{OutletSecrets, OutletSettings};
 use raft_store::state::plant::Selector;
 use raft_store::state::radio::Password;
 use raft_store::state::registry::Registry;
+use reqwest::header::HeaderMap;
+use security::tls::service::Encryption;
 use url::Url;
+
+use super::headers;
 
 const NAME_CHARACTERS_MAX: usize = 64;
 const TEXT_BYTES_MAX: usize = 4_096;
@@ -23,7 +27,7 @@ const DEFAULT_TOPIC: &str = "hearth";
 
 /// Where an outlet delivers.
 pub(super) enum Target {
-    Webhook { url: Url, secret: String },
+    Webhook { url: Url, secret: String, headers: HeaderMap },
     Broker { broker: mqtt::Broker, topic: String },
     Folder(PathBuf),
 }
@@ -63,17 +67,16 @@ pub fn changed(
     selector: Option<Selector>,
     registry: &Registry,
 ) -> Result<OutletSettings, Message> {
+    for (setting, text) in [("url", &given.url), ("secret", &given.secret), ("headers", &given.headers)] {
+        check_size(setting, text.as_ref().map_or(0, String::len), TEXT_BYTES_MAX)?;
+    }
     let secrets_before = before.and_then(|before| before.secrets.as_ref());
     let url = given.url.or_else(|| Some(secrets_before?.url.text.clone())).unwrap_or_default();
-    let is_same_kind = before.is_some_and(|before| kind(&before.receiver) == kind(&url));
-    let kept_secret = || secrets_before.filter(|_| is_same_kind)?.secret.as_ref().map(|secret| secret.text.clone());
-    let secret = given.secret.or_else(kept_secret).filter(|secret| !secret.is_empty());
     let authority_file = given.authority_file.or_else(|| Some(before?.authority_file.clone())).unwrap_or_default();
-    for (setting, text) in
-        [("url", &*url), ("secret", secret.as_deref().unwrap_or_default()), ("authority_file", &authority_file)]
-    {
-        check_size(setting, text.len(), TEXT_BYTES_MAX)?;
-    }
+    check_size("authority_file", authority_file.len(), TEXT_BYTES_MAX)?;
+    let kept = before.map(|before| KeptSecrets::of(before, &url, &authority_file)).unwrap_or_default();
+    let secret = given.secret.or(kept.secret).filter(|secret| !secret.is_empty());
+    let url = with_headers(url, &given.headers.as_deref().map(headers::parse).transpose()?.unwrap_or(kept.headers))?;
     let default_interval_s = if kind(&url) == "folder" { FOLDER_INTERVAL_S } else { 0 };
     let interval_s = given.interval_s.or(before.map(|before| before.interval_s)).unwrap_or(default_interval_s);
     check_size("interval_s", interval_s as usize, INTERVAL_S_MAX as usize)?;
@@ -90,7 +93,11 @@ pub fn changed(
     };
     match Target::of(&settings)? {
         Target::Webhook { url, .. } => settings.receiver = url.origin().ascii_serialization(),
-        Target::Broker { .. } => {}
+        Target::Broker { broker, .. } => {
+            if let Some(path) = &broker.certificate_file {
+                Encryption::new(None, Some(path)).map_err(|error| unusable(path, &error))?;
+            }
+        }
         Target::Folder(path) => drop(std::fs::read_dir(&path).map_err(|error| unusable(&path, &error))?),
     }
     if let Some(path) = authority_path(&settings) {
@@ -98,6 +105,74 @@ pub fn changed(
     }
     check_home_assistant(&settings, registry)?;
     Ok(settings)
+}
+
+/// What an outlet keeps of its secrets when it gets a URL and an authority file. Nothing that was meant for one receiver goes to another.
+#[derive(Default)]
+struct KeptSecrets {
+    secret: Option<String>,
+    headers: HeaderMap,
+}
+
+impl KeptSecrets {
+    fn of(before: &OutletSettings, url: &str, authority_file: &str) -> Self {
+        let (Ok(target), Ok(mut url)) = (Target::of(before), Url::parse(url)) else { return Self::default() };
+        url.set_fragment(None);
+        let has_same_trust = before.authority_file == authority_file;
+        match target {
+            // The key of the signature is never sent.
+            Target::Webhook { url: former, secret, headers } if kind(url.as_str()) == "webhook" => {
+                let is_same_receiver = has_same_trust && former == url;
+                Self { secret: Some(secret), headers: if is_same_receiver { headers } else { HeaderMap::new() } }
+            }
+            Target::Broker { broker, .. } if has_same_trust && is_same_login(&broker, &url) => {
+                Self { secret: broker.login.map(|login| login.password), ..Self::default() }
+            }
+            _ => Self::default(),
+        }
+    }
+}
+
+/// Whether `url` names the same user at the same broker, reached in the same way.
+fn is_same_login(former: &mqtt::Broker, url: &Url) -> bool {
+    let Ok(Target::Broker { broker, .. }) = Target::broker(url, None, None) else { return false };
+    let user = |broker: &mqtt::Broker| broker.login.as_ref().map(|login| login.user.clone());
+    kind(url.as_str()) == "mqtt"
+        && broker.host == former.host
+        && broker.port == former.port
+        && broker.is_encrypted == former.is_encrypted
+        && user(&broker) == user(former)
+}
+
+/// The URL as it is stored.
+fn with_headers(url: String, headers: &HeaderMap) -> Result<String, Message> {
+    match Url::parse(&url) {
+        Ok(mut webhook) if kind(&url) == "webhook" => {
+            headers::store(headers, &mut webhook);
+            Ok(webhook.into())
+        }
+        Ok(_) if !headers.is_empty() => Err(coded!(error::OutletHeadersUnfit)),
+        _ => Ok(url),
+    }
+}
+
+/// The names of the headers that a webhook is sent.
+pub fn header_names(settings: &OutletSettings) -> Vec<String> {
+    match Target::of(settings) {
+        Ok(Target::Webhook { headers, .. }) => headers.keys().map(ToString::to_string).collect(),
+        _ => Vec::new(),
+    }
+}
+
+/// Whether it logs in to its receiver in a way that a leader of feature level 7 does not know.
+pub fn has_later_login(settings: &OutletSettings) -> bool {
+    match Target::of(settings) {
+        Ok(Target::Webhook { headers, .. }) => !headers.is_empty(),
+        Ok(Target::Broker { broker, .. }) => {
+            broker.certificate_file.is_some() || broker.login.is_some_and(|login| login.password.is_empty())
+        }
+        _ => false,
+    }
 }
 
 fn check_size(setting: &str, value: usize, most: usize) -> Result<(), Message> {
@@ -131,14 +206,15 @@ impl Target {
     pub(super) fn of(settings: &OutletSettings) -> Result<Self, Message> {
         let wrong = || coded!(error::OutletUrlWrong);
         let OutletSecrets { url, secret } = settings.secrets.as_ref().ok_or_else(wrong)?;
-        let url = Url::parse(&url.text).map_err(|_| wrong())?;
+        let mut url = Url::parse(&url.text).map_err(|_| wrong())?;
         let secret = secret.as_ref().map(|secret| secret.text.clone());
         let has_more_than_path = url.query().is_some() || url.fragment().is_some();
         match url.scheme() {
             "http" | "https" => {
-                Ok(Self::Webhook { url, secret: secret.ok_or_else(|| coded!(error::OutletSecretMissing))? })
+                let headers = headers::take(&mut url);
+                Ok(Self::Webhook { url, secret: secret.ok_or_else(|| coded!(error::OutletSecretMissing))?, headers })
             }
-            "mqtt" | "mqtts" if url.has_host() && !has_more_than_path => {
+            "mqtt" | "mqtts" if url.has_host() && url.fragment().is_none() => {
                 Self::broker(&url, secret, authority_path(settings))
             }
             "file" if !has_more_than_path => url.to_file_path().map(Self::Folder).map_err(|()| wrong()),
@@ -148,20 +224,25 @@ impl Target {
 
     fn broker(url: &Url, password: Option<String>, authority_file: Option<PathBuf>) -> Result<Self, Message> {
         let decoded = |text: &str| percent_decode_str(text).decode_utf8_lossy().into_owned();
-        let login = match password {
-            _ if url.password().is_some() => return Err(coded!(error::OutletLoginWrong)),
-            Some(password) if !url.username().is_empty() => Some(Login { user: decoded(url.username()), password }),
-            None if url.username().is_empty() => None,
-            _ => return Err(coded!(error::OutletLoginWrong)),
-        };
+        let user = Some(decoded(url.username())).filter(|user| !user.is_empty());
+        if url.password().is_some() || password.is_some() && user.is_none() {
+            return Err(coded!(error::OutletLoginWrong));
+        }
+        let login = user.map(|user| Login { user, password: password.unwrap_or_default() });
         let topic = decoded(url.path().trim_matches('/'));
         if topic.contains(|letter: char| ['+', '#', '$'].contains(&letter) || letter.is_control()) {
             return Err(coded!(error::OutletTopicWrong { topic: escaped(&topic) }));
         }
         let is_encrypted = url.scheme() == "mqtts";
+        let certificate_file = match url.query().map(|query| query.strip_prefix("certificate=")) {
+            None => None,
+            Some(Some(path)) if is_encrypted && !path.contains('&') => Some(PathBuf::from(decoded(path))),
+            Some(_) => return Err(coded!(error::OutletOptionWrong)),
+        };
         let host = url.host_str().unwrap_or_default().trim_matches(['[', ']']).to_owned();
         let port = url.port().unwrap_or(if is_encrypted { 8883 } else { 1883 });
-        let broker = mqtt::Broker { host, port, is_encrypted, authority_file, login, client_id: None };
+        let broker =
+            mqtt::Broker { host, port, is_encrypted, authority_file, certificate_file, login, client_id: None };
         Ok(Self::Broker { broker, topic: if topic.is_empty() { DEFAULT_TOPIC.to_owned() } else { topic } })
     }
 }
@@ -187,7 +268,9 @@ mod tests {
             ("file://host/share", None, "outlet-url-wrong"),
             ("https://host/s3cret", None, "outlet-secret-missing"),
             ("mqtt://me:s3cret@host", Some("x"), "outlet-login-wrong"),
-            ("mqtt://me@host", None, "outlet-login-wrong"),
+            ("mqtt://me@host?certificate=/client.pem", None, "outlet-option-wrong"),
+            ("mqtts://me@host?password=s3cret", None, "outlet-option-wrong"),
+            ("mqtts://me@host?certificate=/no/such.pem", None, "outlet-path-unusable"),
             ("mqtt://host", Some("s3cret"), "outlet-login-wrong"),
             ("mqtt://host/a/+/b", None, "outlet-topic-wrong"),
             ("file:///no/such/folder", None, "outlet-path-unusable"),
@@ -205,6 +288,52 @@ mod tests {
         let slower = change(api::OutletSettings { interval_s: Some(5), ..Default::default() });
         assert_eq!(slower, OutletSettings { interval_s: 5, ..webhook.clone() });
         assert_eq!(change(given("mqtt://broker", None)).secrets.expect("valid").secret, None);
+    }
+
+    #[test]
+    fn a_password_is_forgotten_when_its_user_its_broker_or_the_trust_in_that_changes() {
+        let outlet = new(given("mqtts://me@a/heat", Some("sesame"))).expect("valid");
+        let is_kept = |before: &OutletSettings, given| {
+            changed(Some(before), given, None, &Registry::default())
+                .expect("valid")
+                .secrets
+                .expect("valid")
+                .secret
+                .is_some()
+        };
+        assert!(is_kept(&outlet, given("mqtts://me@a:8883/other", None)));
+        for url in
+            ["mqtts://me@b/heat", "mqtts://you@a/heat", "mqtts://me@a:1/heat", "mqtt://me@a:8883/heat", "mqtts://a"]
+        {
+            assert!(!is_kept(&outlet, given(url, None)), "{url}");
+        }
+        let with_own_authority = OutletSettings { authority_file: "/ca.pem".to_owned(), ..outlet };
+        let public = api::OutletSettings { authority_file: Some(String::new()), ..Default::default() };
+        assert!(!is_kept(&with_own_authority, public));
+    }
+
+    #[test]
+    fn headers_stay_with_their_url_and_a_wrong_one_is_not_repeated() {
+        let with =
+            |url, headers: &str| api::OutletSettings { headers: Some(headers.to_owned()), ..given(url, Some("key")) };
+        let webhook = new(with("https://erp/a", "Authorization: Bearer s3cret&=#\n\nX-Plant: 北")).expect("valid");
+        let Ok(Target::Webhook { url, headers, .. }) = Target::of(&webhook) else { unreachable!() };
+        assert_eq!((url.as_str(), headers["authorization"].as_bytes()), ("https://erp/a", &b"Bearer s3cret&=#"[..]));
+        assert_eq!((has_later_login(&webhook), &*webhook.receiver), (true, "https://erp"));
+        let names = |given| header_names(&changed(Some(&webhook), given, None, &Registry::default()).expect("valid"));
+        assert_eq!(names(api::OutletSettings::default()), ["authorization", "x-plant"]);
+        assert_eq!(names(given("https://erp/a", None)).len(), 2);
+        for change in [given("https://erp/b", None), given("http://erp/a", None), with("https://erp/a", "")] {
+            assert_eq!(names(change), [""; 0]);
+        }
+        for (url, headers, code) in [
+            ("https://erp", "Bearer s3cret", "outlet-header-wrong"),
+            ("https://erp", "Webhook-Id: s3cret", "outlet-header-wrong"),
+            ("mqtt://me@broker", "A: s3cret", "outlet-headers-unfit"),
+        ] {
+            let refused = new(with(url, headers)).expect_err("refused");
+            assert!(refused.code == code && !refused.text.contains("s3cret"), "{refused:?}");
+        }
     }
 
     #[test]

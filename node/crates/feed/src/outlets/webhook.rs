@@ -3,10 +3,12 @@
 use std::path::Path;
 use std::time::Duration;
 
+use base::clock::wall_now;
 use jiff::Timestamp;
-use reqwest::header::RETRY_AFTER;
+use reqwest::header::{HeaderMap, RETRY_AFTER};
 use reqwest::{Client, StatusCode};
-use security::http_client::{HttpClient, HttpError, SIGNATURE, signature};
+use security::http_client::{HttpClient, HttpError};
+use security::webhook::signature_headers;
 use url::Url;
 
 use super::delivery::Delivery;
@@ -22,14 +24,20 @@ pub(super) struct Webhook {
     client: Client,
     url: Url,
     secret: String,
+    headers: HeaderMap,
     page_size: PageSize,
 }
 
 impl Webhook {
-    pub(super) fn new(url: Url, secret: String, authority_file: Option<&Path>) -> Result<Self, String> {
+    pub(super) fn new(
+        url: Url,
+        secret: String,
+        headers: HeaderMap,
+        authority_file: Option<&Path>,
+    ) -> Result<Self, String> {
         let client = HttpClient::plain(authority_file, RESPONSE_LIMIT);
         let client = client.map_err(|error| format!("{error}: provide the outlet's authority file on every node"))?;
-        Ok(Self { client, url, secret, page_size: PageSize::down_to(READINGS_MIN) })
+        Ok(Self { client, url, secret, headers, page_size: PageSize::down_to(READINGS_MIN) })
     }
 
     pub(super) const fn readings_at_once(&self) -> usize {
@@ -39,7 +47,9 @@ impl Webhook {
     pub(super) async fn deliver(&mut self, delivery: &Delivery<'_>) -> Result<(), Setback> {
         let body = serde_json::to_vec(delivery).map_err(|error| error.to_string())?;
         let request = self.client.post(self.url.clone()).header("content-type", "application/json");
-        let request = request.header(SIGNATURE, signature(&self.secret, &body)).body(body);
+        let signed = signature_headers(&self.secret, &delivery.id(), wall_now().0 / 1_000, &body);
+        let request = signed.into_iter().fold(request, |request, (name, value)| request.header(name, value));
+        let request = request.headers(self.headers.clone()).body(body);
         let response = match request.send().await {
             Ok(response) => response,
             Err(error) => {
@@ -59,7 +69,7 @@ impl Webhook {
                 return Ok(());
             }
             300..=399 => ": set the outlet's URL to where that leads",
-            401 | 403 => ": correct the outlet's secret, or the token in its URL",
+            401 | 403 => ": correct the outlet's secret, its headers, or the token in its URL",
             404 | 405 | 410 => ": correct the outlet's URL",
             _ => "",
         };

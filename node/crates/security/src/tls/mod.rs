@@ -36,7 +36,7 @@ use rustls::{ClientConfig, RootCertStore};
 pub fn to_services(authorities: Option<&Path>) -> Result<ClientConfig, TlsError> {
     let trusted = match authorities {
         Some(path) => {
-            let text = std::fs::read_to_string(path);
+            let text = base::encoding::read_file(path);
             let text = text.map_err(|source| TlsError::File { path: path.to_owned(), source })?;
             trusted(&path.display().to_string(), &text)?
         }

@@ -9,7 +9,7 @@ use rustls::client::ResolvesClientCert;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{PrivateKeyDer, ServerName};
 use rustls::sign::CertifiedKey;
-use rustls::{ClientConfig, SignatureScheme};
+use rustls::{CertificateError, ClientConfig, SignatureScheme};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
@@ -56,7 +56,13 @@ impl Encryption {
 
     pub async fn begin(&self, stream: TcpStream, host: &str) -> io::Result<ServiceStream> {
         let name = ServerName::try_from(host.to_owned()).map_err(io::Error::other)?;
-        TlsConnector::from(Arc::clone(&self.config)).connect(name, stream).await.map(Either::Right)
+        let stream = TlsConnector::from(Arc::clone(&self.config)).connect(name, stream).await;
+        stream.map(Either::Right).map_err(|error| with_remedy(error, host))
+    }
+
+    /// Whether the service has asked for the client's certificate.
+    pub fn is_asked_for_certificate(&self) -> bool {
+        self.certificate.is_asked_for.load(Ordering::Relaxed)
     }
 
     /// Whether the service has asked for the client's certificate, and has then ended the connection with `error`.
@@ -65,14 +71,14 @@ impl Encryption {
             Some(error) => matches!(error, rustls::Error::AlertReceived(_)),
             None => error.kind() != io::ErrorKind::TimedOut,
         };
-        is_ended_by_service && self.certificate.is_asked_for.load(Ordering::Relaxed)
+        is_ended_by_service && self.is_asked_for_certificate()
     }
 }
 
 fn read_certified_key(path: &Path) -> Result<CertifiedKey, TlsError> {
     let thing = format!("the client certificate {}", path.display());
     let wrong = |reason: String| TlsError::unusable(&thing, reason);
-    let text = std::fs::read_to_string(path);
+    let text = base::encoding::read_file(path);
     let text = text.map_err(|error| wrong(format!("{error}: put it on every node, readable by hearth's user")))?;
     let chain = read_certificates(&thing, &text)?;
     let key = PrivateKeyDer::from_pem_slice(text.as_bytes());
@@ -90,7 +96,32 @@ pub async fn connect(host: &str, port: u16, encryption: Option<&Encryption>) -> 
     }
 }
 
-/// Without a client certificate.
-pub async fn encrypt(stream: TcpStream, host: &str, authorities: Option<&Path>) -> io::Result<ServiceStream> {
-    Encryption::new(authorities, None).map_err(io::Error::other)?.begin(stream, host).await
+/// Whether `error` says that no trusted authority has signed the service's certificate.
+pub fn is_untrusted(error: &io::Error) -> bool {
+    matches!(certificate_fault(error), Some(CertificateError::UnknownIssuer | CertificateError::BadSignature))
+}
+
+fn certificate_fault(error: &io::Error) -> Option<&CertificateError> {
+    match error.get_ref()?.downcast_ref()? {
+        rustls::Error::InvalidCertificate(fault) => Some(fault),
+        _ => None,
+    }
+}
+
+/// `error` with its remedy, if that is another certificate for the service at `host`.
+fn with_remedy(error: io::Error, host: &str) -> io::Error {
+    let remedy = match certificate_fault(&error) {
+        Some(CertificateError::Expired | CertificateError::ExpiredContext { .. }) => "renew its certificate".to_owned(),
+        Some(CertificateError::NotValidYet | CertificateError::NotValidYetContext { .. }) => {
+            "check the clocks of both machines".to_owned()
+        }
+        // `Other` is a certificate of version 1, which has no alternative names, or that of an authority.
+        Some(
+            CertificateError::NotValidForName
+            | CertificateError::NotValidForNameContext { .. }
+            | CertificateError::Other(_),
+        ) => format!("issue its certificate again, with {host} as subjectAltName and not as that of an authority"),
+        _ => return error,
+    };
+    io::Error::new(error.kind(), format!("{error}: {remedy}"))
 }

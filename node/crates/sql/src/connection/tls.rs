@@ -60,7 +60,7 @@ pub fn check(config: &config::Mysql) -> Result<(), TlsFileError> {
 }
 
 fn check_file(path: &Path, expected: &str) -> Result<(), String> {
-    let bytes = std::fs::read(path).map_err(|error| error.to_string())?;
+    let bytes = base::bounded::read_file(path, base::bounded::TEXT_BYTES_MAX).map_err(|error| error.to_string())?;
     let text = String::from_utf8_lossy(&bytes);
     if text.contains(expected) { Ok(()) } else { Err(format!("holds no line {expected}")) }
 }
