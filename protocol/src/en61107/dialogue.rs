@@ -21,6 +21,8 @@ const WAKE_UP_PIECE: [u8; 5] = [0; 5];
 const WAKE_UP_PIECES: u8 = 8;
 /// The 1.5 s that the standard allows before a message and between its characters, and the time of what is still being sent.
 const ANSWER: Duration = Duration::from_millis(2_500);
+/// The pause before the option select. A meter need not listen in the first 200 ms after its identification (IEC 62056-21, 6.4.3.6).
+const TURNAROUND: Duration = Duration::from_millis(250);
 
 #[derive(Debug, Clone)]
 #[expect(clippy::large_enum_variant, reason = "it is taken apart at once, and released programs match its reading")]
@@ -28,6 +30,8 @@ enum Stage {
     /// So many pieces were sent.
     WakeUp(u8),
     AwaitIdentification,
+    /// The pause before this speed is selected.
+    Turnaround(u32),
     /// For this speed.
     SelectOption(u32),
     AwaitData,
@@ -81,6 +85,7 @@ impl Dialogue {
                 self.stage = Stage::WakeUp(sent + 1);
                 Step::Send(WAKE_UP_PIECE.to_vec())
             }
+            Stage::Turnaround(_) => Step::Await(TURNAROUND),
             Stage::SelectOption(baud) if self.last_request == REQUEST => {
                 self.ask(message::option_select(baud), Stage::SelectOption(baud))
             }
@@ -110,12 +115,16 @@ impl Dialogue {
     }
 
     pub(crate) fn handle_bytes(&mut self, bytes: &[u8]) {
-        if !self.is_listening() {
+        if !self.is_listening() && !matches!(self.stage, Stage::Turnaround(_)) {
             return;
         }
         self.heard.extend(bytes.iter().take(message::LONGEST));
         if matches!(self.stage, Stage::AwaitIdentification) {
             self.take_identification();
+        }
+        // An older MULTICAL does not wait to be told.
+        if matches!(self.stage, Stage::Turnaround(_)) && message::has_data(&self.heard) {
+            self.await_data(None);
         }
         // Data without a BCC are whole only when no ETX follows.
         let is_checked = |readout: Readout| readout.is_checked;
@@ -131,10 +140,8 @@ impl Dialogue {
         match identification.mode() {
             Mode::A => self.await_data(None),
             Mode::B(baud) => self.await_data(Some(baud)),
-            // An older MULTICAL does not wait to be told.
-            Mode::C(_) if message::has_data(&self.heard) => self.await_data(None),
-            Mode::C(_) if self.speed == Speed::Fixed => self.stage = Stage::SelectOption(FIRST_BAUD),
-            Mode::C(baud) => self.stage = Stage::SelectOption(baud),
+            Mode::C(_) if self.speed == Speed::Fixed => self.stage = Stage::Turnaround(FIRST_BAUD),
+            Mode::C(baud) => self.stage = Stage::Turnaround(baud),
         }
     }
 
@@ -142,7 +149,9 @@ impl Dialogue {
     pub(crate) const fn handle_gap(&mut self) {}
 
     pub(crate) fn handle_timeout(&mut self) {
-        if self.is_listening() {
+        if let Stage::Turnaround(baud) = self.stage {
+            self.stage = Stage::SelectOption(baud);
+        } else if self.is_listening() {
             self.end_attempt();
         }
     }

@@ -1,13 +1,16 @@
 //! EN 61107: its three modes, its check character, and the registers of a heat meter.
 
+use std::time::Duration;
+
 use proptest::prelude::*;
 use protocol::en61107::message;
-use protocol::exchange::{Answer, LineFault, PortMode};
+use protocol::exchange::{Answer, Exchange, LineFault, MeterDialogue, PortMode, Step};
 use protocol::meter::{Address, Dialect, Quality, Quantity, Reading};
 use protocol::optical::Speed;
 use protocol::telnet::Parity;
 
 use super::{Sent, decoded, read, reading, values};
+use crate::common::target;
 
 const DATA: &str = "6.8(0012.345*MWh)6.26(00471.10*m3)9.21(00000042)\r\n6.8*01(0010.000*MWh)F(0)9.20(65432109)\r\n\
                     6.6(0011.0*kW)9.4(090.1*C&070.2*C)6.31(0009000*h)6.8.1()8.26.1(00000000*m3)\r\n\
@@ -67,6 +70,23 @@ fn a_meter_of_mode_c_is_told_its_own_speed_or_behind_a_gateway_to_keep_300() {
         };
         assert_eq!(reading(read_any(speed, meter)).identity, "65432109");
     }
+}
+
+#[test]
+fn the_option_select_waits_until_the_meter_listens_and_is_left_out_if_data_come_first() {
+    let identified = || {
+        let mut exchange = Exchange::read(&target(Address::En61107(0), 2));
+        while matches!(exchange.poll(), Step::Send(_)) {}
+        exchange.handle_bytes(b"/ABC5HEAT\r\n");
+        assert_eq!(exchange.poll(), Step::Await(Duration::from_millis(250)));
+        exchange
+    };
+    let mut waiting = identified();
+    waiting.handle_timeout();
+    assert_eq!(waiting.poll(), Step::Send(b"\x06050\r\n".to_vec()));
+    let mut sending = identified();
+    sending.handle_bytes(&block(DATA));
+    assert!(matches!(sending.poll(), Step::Done(Answer::Reading(_))));
 }
 
 #[test]
