@@ -13,7 +13,7 @@ use protocol::coded;
 use protocol::meter::Quality;
 
 use super::continuation::RunsOfBuildings;
-use super::duplicate_devices::DeviceIndex;
+use super::duplicate_devices::{self, DeviceIndex};
 use super::histories::POLLED;
 use super::issued_runs::IssuedRuns;
 use super::meters::by_key;
@@ -133,8 +133,10 @@ impl Draft {
             rows.extend(Calculator::with_evidence(store, &bills, counter).await?);
         }
         for RunRow { row, .. } in &mut rows {
-            let duplicate = self.devices.add(row);
-            row.remarks.extend(duplicate);
+            if let Some(other) = self.devices.add(row) {
+                let remark = duplicate_devices::remark(store, row, other).await?;
+                row.remarks.push(remark);
+            }
         }
         let adjoins = |run: &&Run| self.calculator.period.contains(run.period.to) && self.calculator.follows(run);
         let before: Vec<&Run> = self.issued_runs.in_force().filter(adjoins).collect();

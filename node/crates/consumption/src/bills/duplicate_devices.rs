@@ -1,9 +1,8 @@
 //! Finds one device under two names, in a run and in the issued runs of the same days: the same serial number, at the same time, with
 //! the same values.
 
-use std::collections::HashMap;
+use std::collections::BTreeSet;
 use std::hash::{BuildHasher as _, RandomState};
-use std::ops::RangeInclusive;
 use std::sync::{Mutex, PoisonError};
 
 use billing::Row;
@@ -16,48 +15,51 @@ use protocol::codes::Message;
 const DIGITS_MIN: usize = 5;
 const PAGE_ROWS: u32 = 2_000;
 
-#[derive(Debug)]
+/// The part of a row that is compared. A draft keeps one for each of its rows, so it owns no text.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Seen {
+    /// The hash of the serial number and the register. It comes first, so that a device's rows are neighbours.
+    device: u64,
     meter_id: u64,
-    meter: Box<str>,
-    times: RangeInclusive<u64>,
-    values: RangeInclusive<i64>,
+    times: [u64; 2],
+    values: [i64; 2],
 }
 
-/// The rows so far, by a hash of their device and register.
+/// The rows so far.
 #[derive(Debug, Default)]
 pub(crate) struct DeviceIndex {
     hasher: RandomState,
-    seen: Mutex<HashMap<u64, Vec<Seen>>>,
+    seen: Mutex<BTreeSet<Seen>>,
 }
 
-fn overlap<T: Ord>(one: &RangeInclusive<T>, other: &RangeInclusive<T>) -> bool {
-    one.start().max(other.start()) < one.end().min(other.end())
+fn overlap<T: Ord>([begin, end]: [T; 2], [other_begin, other_end]: [T; 2]) -> bool {
+    begin.max(other_begin) < end.min(other_end)
+}
+
+/// Returns the remark for `row`, whose device is also that of the meter `other_id`.
+pub(super) async fn remark(store: &mut BillingStore, row: &Row, other_id: u64) -> Result<Message, DatabaseError> {
+    let name = store.meters(&[other_id]).await?.pop().map_or_else(|| format!("#{other_id}"), |meter| meter.name);
+    let meter = row.meter.as_str().min(&name);
+    let other = row.meter.as_str().max(&name);
+    Ok(coded!(remark::DeviceTwice { meter, other }))
 }
 
 impl DeviceIndex {
-    /// Returns the remark for `row`, if an earlier row was of the same device.
-    pub fn add(&self, row: &Row) -> Option<Message> {
+    /// Adds `row`. Returns the id of another meter, if an earlier row of that meter was of the same device.
+    pub fn add(&self, row: &Row) -> Option<u64> {
         let has_serial = row.identity.bytes().filter(u8::is_ascii_digit).count() >= DIGITS_MIN;
         let (begin, end) = row.begin.zip(row.end).filter(|_| has_serial && row.used != Some(0))?;
-        let new = Seen {
-            meter_id: row.meter_id,
-            meter: row.meter.as_str().into(),
-            times: row.begin_at..=row.end_at,
-            values: begin..=end,
+        let device = self.hasher.hash_one((&row.identity, row.counter.name()));
+        let new = Seen { device, meter_id: row.meter_id, times: [row.begin_at, row.end_at], values: [begin, end] };
+        let lowest = Seen { device, meter_id: 0, times: [0; 2], values: [i64::MIN; 2] };
+        let is_duplicate = |old: &&Seen| {
+            old.meter_id != new.meter_id && overlap(old.times, new.times) && overlap(old.values, new.values)
         };
         let mut seen = self.seen.lock().unwrap_or_else(PoisonError::into_inner);
-        let same = seen.entry(self.hasher.hash_one((&row.identity, row.counter.name()))).or_default();
-        let is_duplicate = |old: &&Seen| {
-            old.meter_id != new.meter_id && overlap(&old.times, &new.times) && overlap(&old.values, &new.values)
-        };
-        let remark = same.iter().find(is_duplicate).map(|old| {
-            let meter = new.meter.as_ref().min(old.meter.as_ref());
-            let other = new.meter.as_ref().max(old.meter.as_ref());
-            coded!(remark::DeviceTwice { meter, other })
-        });
-        same.push(new);
-        remark
+        let other =
+            seen.range(lowest..).take_while(|old| old.device == device).find(is_duplicate).map(|old| old.meter_id);
+        seen.insert(new);
+        other
     }
 
     /// Adds the stored rows of `run`. Returns how many of them are of a device that an earlier row had.
