@@ -1,6 +1,7 @@
 """Makes the calls of every_reply.txt, and validates each reply against the node's OpenAPI description.
 
-Arguments: HOST:PORT, a token, the path of authorities.pem, and the plant's present day. A call that only reads is also made by GET.
+Arguments: HOST:PORT, a token, the path of authorities.pem, and the plant's present day.
+A call that only reads is also made by GET.
 """
 
 import datetime
@@ -72,7 +73,9 @@ class Node:
             for line in [response.readline()] if is_endless else response.readlines():
                 self.replies[name] = json.loads(line)
                 # The first choice of a stream's line is its message, and the second an error.
-                self.validate(self.replies[name], described.get("x-oai-itemSchema", {}).get("anyOf", [described["schema"]])[0])
+                self.validate(
+                    self.replies[name], described.get("x-oai-itemSchema", {}).get("anyOf", [described["schema"]])[0]
+                )
         return "ok" if name in self.replies else "no message"
 
 
@@ -139,7 +142,9 @@ def main() -> None:
     address, token, authorities, today = sys.argv[1:]
     node = Node(address, token, authorities)
     lines = [line for line in Path(__file__).with_suffix(".txt").read_text().splitlines() if line and line[0] != "#"]
-    calls = {path.removeprefix(PREFIX) for path, operations in node.description["paths"].items() if "post" in operations}
+    calls = {
+        path.removeprefix(PREFIX) for path, operations in node.description["paths"].items() if "post" in operations
+    }
     faults = [f"{name}: add it to every_reply.txt" for name in sorted(calls - {line.split()[0] for line in lines})]
     for line in lines:
         try:

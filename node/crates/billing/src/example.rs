@@ -18,6 +18,7 @@ use crate::households::{HouseholdEntry, households};
 use crate::input;
 use crate::item::Item;
 use crate::place::{Labels, Place};
+use crate::price_list::TemperatureRule;
 use crate::price_list::{Basis, ListedCharge, Measure};
 use crate::row::Row;
 use crate::rules::Rules;
@@ -79,8 +80,8 @@ impl Used {
         let needs = [
             ("--heat", (charge.item() == Item::Heat || rule.is_some()) && self.heat.is_none()),
             ("--water", needs_water && self.water.is_none()),
-            ("--supply", rule.is_some_and(|rule| rule.needs_supply()) && self.supply.is_none()),
-            ("--return", rule.is_some_and(|rule| rule.needs_return()) && self.back.is_none()),
+            ("--supply", rule.is_some_and(TemperatureRule::needs_supply) && self.supply.is_none()),
+            ("--return", rule.is_some_and(TemperatureRule::needs_return) && self.back.is_none()),
         ];
         needs.into_iter().find(|(_, is_lacking)| *is_lacking).map(|(option, _)| option)
     }

@@ -96,7 +96,7 @@ pub(crate) fn check_main_meters(terms: Terms<'_>, slices: &mut [Slice<'_>]) {
 pub(crate) fn check_shared(tariff: &Tariff, counter: Counter, mains: &mut [&mut Slice<'_>], homes: &[&mut Slice<'_>]) {
     let sum = |slices: &[&mut Slice<'_>]| slices.iter().map(|slice| slice.kwh(counter)).sum::<Decimal>().round();
     let (main, homes) = (sum(mains), sum(homes));
-    let is_settled = || mains.iter().flat_map(|main| main.rows_of(counter)).all(|row| row.is_settled());
+    let is_settled = || mains.iter().flat_map(|main| main.rows_of(counter)).all(Row::is_settled);
     let most = homes * Decimal::from(LOSSES_FACTOR) + Decimal::from(LOSSES_KWH);
     if tariff.allocation == Allocation::Meters && !homes.is_zero() && main > most && !is_settled() {
         let meters = names(mains.iter().flat_map(|main| main.rows_of(counter)));

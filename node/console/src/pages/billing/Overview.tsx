@@ -19,7 +19,11 @@ import { w } from "./words";
 
 const MOST_CHANGED = 8;
 const notes = words({
-  leftOut: ["Days that another run has billed are left out, first:", "已由其他批次出账的日期已略去，首个为：", "Tage, die ein anderer Lauf abgerechnet hat, sind ausgelassen, zuerst:"],
+  leftOut: [
+    "Days that another run has billed are left out, first:",
+    "已由其他批次出账的日期已略去，首个为：",
+    "Tage, die ein anderer Lauf abgerechnet hat, sind ausgelassen, zuerst:",
+  ],
   toRun: ["That run", "查看该批次", "Zu diesem Lauf"],
 });
 

@@ -61,7 +61,9 @@ export function EditOutlet({ outlet, onSaved, onClose }: Props) {
       {!outlet && <Input label={w.name} class="ask" hint={w.nameHint} required {...field("name")} />}
       <Input label={w.url} class="ask" kind="key" hint={outlet ? w.stays : w.urlHint} placeholder={outlet?.receiver} required={!outlet} {...field("url")} />
       {(isWebhook || isBroker) && <Input label={isBroker ? w.password : w.key} class="ask" kind="password" hint={secretHint} {...field("secret")} />}
-      {isWebhook && <Input label={w.header} class="ask" kind="password" hint={w.headerHint} placeholder={outlet?.headerNames.join(", ")} {...field("headers")} />}
+      {isWebhook && (
+        <Input label={w.header} class="ask" kind="password" hint={w.headerHint} placeholder={outlet?.headerNames.join(", ")} {...field("headers")} />
+      )}
       {/^(https|mqtts):/.test(url) && <Input label={w.authority} class="ask" hint={w.authorityHint} {...field("authority_file")} />}
       <PlacePicker label={w.selector} class="ask" {...field("selector")} />
       {isBroker && (

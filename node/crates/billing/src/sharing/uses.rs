@@ -290,7 +290,7 @@ impl UseCalculator<'_> {
         for found @ (home, ..) in measured {
             let rows = || home.iter().flat_map(|stay| self.meters.rows(stay));
             let times = median.map_or(Decimal::ZERO, |median| rate(found) / median);
-            if times > SPREAD_MAX.into() && !rows().any(|row| row.is_settled()) {
+            if times > SPREAD_MAX.into() && !rows().any(Row::is_settled) {
                 return Err(coded!(remark::UseFarAbove { meters: names(rows()), times: times.round() }));
             }
         }

@@ -51,7 +51,7 @@ impl Folder {
         let name = format!(".{outlet}.zone");
         let plant = plant.clone();
         let read_or_write = move |folder: &Path| {
-            match base::encoding::read_file(&folder.join(&name)) {
+            match base::encoding::read_file(folder.join(&name)) {
                 Ok(text) => {
                     if let Ok(zone) = TimeZoneDatabase::bundled().get(text.trim()) {
                         return Ok(zone);

@@ -14,7 +14,7 @@ use super::webhook::Webhook;
 use crate::Feed;
 
 pub(super) enum Receiver {
-    Webhook(Webhook),
+    Webhook(Box<Webhook>),
     Broker(Box<Broker>),
     Folder(Folder),
 }
@@ -26,7 +26,7 @@ impl Receiver {
         }
         Ok(match Target::of(settings).map_err(|wrong| wrong.text)? {
             Target::Webhook { url, secret, headers } => {
-                Self::Webhook(Webhook::new(url, secret, headers, authority_path(settings).as_deref())?)
+                Self::Webhook(Box::new(Webhook::new(url, secret, headers, authority_path(settings).as_deref())?))
             }
             Target::Broker { broker, topic } => {
                 let home_assistant =
