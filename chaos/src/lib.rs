@@ -9,6 +9,7 @@
 //!   programs     starts `hearth` nodes and MariaDB servers
 //!   webhook      receives what an outlet pushes
 //!   pages        the calls of the web console, timed
+//!   aim          a time or a rate beside its aim
 //!   demo         all of these, to look at and to break
 //!   scenario     one fault in a whole site                               --> what has to hold, check by check
 //!   suite        random faults under a workload        --> a verdict on every promise, a report
@@ -28,6 +29,7 @@
 //!   read_rates   a year's ledger of a large plant      --> time of its pages
 //! ```
 
+mod aim;
 pub mod archive;
 pub mod billing;
 pub mod city;

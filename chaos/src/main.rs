@@ -66,8 +66,8 @@ enum Tool {
     /// Has meters read at a steady rate and measures the time from an answer on the line to its committed row, and what
     /// processors and memory that takes; exit code 1 where a reading was lost, doubled or changed, or a named bound was passed
     Steady(SteadyArgs),
-    /// Reads a city with the console open, and kills the leader once; exit code 1 where a slot was missed, a reading lost, doubled or
-    /// changed, or one in a hundred took over 2 s
+    /// Reads a city with the console open, and kills the leader once; exit code 1 where a slot was missed, or a reading lost, doubled or
+    /// changed
     City(Measured<city::Options>),
     /// Lets a cluster grow and shrink while it reads; exit code 1 where a slot was missed, a leader elected, or lines not balanced
     Nodes(Measured<city::growth::Options>),

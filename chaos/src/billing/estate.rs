@@ -1,4 +1,4 @@
-//! Homes with five allocators each, whose buildings' costs for the last calendar year are known.
+//! Homes with five allocators each, whose buildings' costs for the last calendar year are known. The year before is issued first.
 //!
 //! An allocator is heard on every day. Only the days that a run reads are written: all of them where the user changes in the middle
 //! of a month, and otherwise just the months that the leader would have made of them. If a run read more, it would hold their rows.
@@ -53,6 +53,10 @@ impl Estate {
         (format!("{}-01-01", self.year), format!("{}-01-01", self.year + 1))
     }
 
+    pub fn earlier_period(&self) -> (String, String) {
+        (format!("{}-01-01", self.year - 1), format!("{}-01-01", self.year))
+    }
+
     pub fn lines(&self) -> Vec<LineSpec> {
         lines(self.buildings)
     }
@@ -93,8 +97,10 @@ impl Estate {
             }
         }
         let (from, to) = self.period();
-        let rows =
-            (0..self.buildings).map(|number| format!("m{number},{from},1000\nm{number},{to},{}\n", 1_000 + MAIN_KWH));
+        let days = [self.earlier_period().0, from, to];
+        let rows = (0..self.buildings).flat_map(|number| {
+            (0..).zip(&days).map(move |(years, day)| format!("m{number},{day},{}\n", 1_000 + years * MAIN_KWH))
+        });
         vec![("households", households), ("readings", format!("meter,day,energy [kWh]\n{}", String::from_iter(rows)))]
     }
 
@@ -103,7 +109,16 @@ impl Estate {
         let [name, currency, heat_price, preset, tax_percent] =
             ["bench", "EUR", "0.10", "germany", "19"].map(str::to_owned);
         let rules = [("hot_water_use_percent".to_owned(), String::new())].into();
-        Tariff { name, from: self.period().0, currency, heat_price, preset, rules, tax_percent, ..Tariff::default() }
+        Tariff {
+            name,
+            from: self.earlier_period().0,
+            currency,
+            heat_price,
+            preset,
+            rules,
+            tax_percent,
+            ..Tariff::default()
+        }
     }
 
     pub fn truth(&self) -> Truth {
@@ -112,12 +127,14 @@ impl Estate {
         Truth { heat_kwh, cents: 10 * heat_kwh, silent: 0, statements: statements.into() }
     }
 
-    /// Fills `counter_day`, `counter_month`, and `reading` with the telegrams of both ends of the year.
+    /// Fills `counter_day`, `counter_month`, and `reading` with the telegrams of the ends of both years.
     pub async fn store_readings(&self) -> Result<()> {
         let mut conn = connect(&self.url).await?;
         conn.query_drop("REPLACE INTO keeper_progress VALUES ('rolled', UTC_DATE(), 0, 'UTC')").await?;
         let last_id: u32 = conn.query_first("SELECT MAX(meter_id) FROM meter").await?.context("no meters")?;
-        let (december, (from, to)) = (format!("'{}-12-01'", self.year - 1), self.period());
+        let december = format!("'{}-12-01'", self.year - 2);
+        let (earlier, from) = self.earlier_period();
+        let (_, to) = self.period();
         let units = |day: &str| format!("1000 * rate * (DAYOFYEAR({day}) - 1)");
         let due = |day: &str| format!("1000 * rate * DAYOFYEAR(MAKEDATE(YEAR({day}), 1) - INTERVAL 1 DAY)");
         let due_date = |day: &str| format!("CONCAT(YEAR({day}) - 1, '-12-31')");
@@ -133,7 +150,7 @@ impl Estate {
                 (format!("({december} + INTERVAL seq DAY)"), format!("({december} + INTERVAL seq MONTH)"));
             let months = format!(
                 "INSERT INTO counter_month SELECT meter_id, 'allocator_units', {month}, {}, {}, {}, {}, 10000000 + n, 1000 * rate DIV 24 \
-                 FROM {allocators}, seq_0_to_13 ORDER BY meter_id, seq",
+                 FROM {allocators}, seq_0_to_25 ORDER BY meter_id, seq",
                 end(&month),
                 end(&format!("LAST_DAY({month})")),
                 due(&month),
@@ -141,7 +158,7 @@ impl Estate {
             );
             let days = format!(
                 "INSERT INTO counter_day SELECT meter_id, 'allocator_units', {day}, {day}, {day}, {}, {}, {}, 10000000 + n, 0 \
-                 FROM {allocators}, seq_0_to_426 WHERE n DIV {ALLOCATORS} % {MOVING} = 0 ORDER BY meter_id, seq",
+                 FROM {allocators}, seq_365_to_792 WHERE n DIV {ALLOCATORS} % {MOVING} = 0 ORDER BY meter_id, seq",
                 units(&day),
                 due(&day),
                 due_date(&day)
@@ -150,7 +167,7 @@ impl Estate {
                 "INSERT INTO reading (meter_id, slot, kind, read_at, node_id, line_id, epoch, quality, attempts, identity, raw, extra) \
                  SELECT meter_id, day, 1, day, 1, line_id, 1, 0, 1, 10000000 + n, REPEAT('h', 50), \
                  JSON_OBJECT('allocator_units', {}, 'due_allocator_units', {}, 'due_date', {}) \
-                 FROM {allocators}, (SELECT DATE '{from}' AS day UNION SELECT DATE '{to}') ends ORDER BY meter_id, day",
+                 FROM {allocators}, (SELECT DATE '{earlier}' AS day UNION SELECT DATE '{from}' UNION SELECT DATE '{to}') ends ORDER BY meter_id, day",
                 units("day"),
                 due("day"),
                 due_date("day")

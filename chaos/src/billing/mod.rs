@@ -2,13 +2,16 @@
 //! or for a year of allocators, whose statements are then written as PDF files.
 //!
 //! ```text
-//!   one node and a private MariaDB --> meters, households, a tariff, readings --> DraftRun, timed --> totals against the truth
+//!   one node and a private MariaDB --> meters, households, tariffs, readings --> a year of issued runs
+//!                                      --> DraftRun, timed --> totals against the truth
 //! ```
 //!
 //! The aims are in `docs/develop/benchmarks.md`.
 
 mod estate;
+mod history;
 mod plant;
+mod report;
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -17,10 +20,9 @@ use anyhow::{Context as _, Result, bail, ensure};
 use estate::Estate;
 use mysql_async::prelude::Queryable as _;
 use plant::{Plant, Truth, connect};
-use protocol::api::admin::{
-    DraftRunRequest, ExportRunRequest, ImportFileRequest, LineSpec, MeterSpec, RunTotals, Tariff,
-};
-use serde::Serialize;
+use protocol::api::admin::{DraftRunRequest, ExportRunRequest, ImportFileRequest, LineSpec, MeterSpec, Tariff};
+pub use report::Report;
+use report::{Files, Row};
 use tokio::time::{interval, sleep, timeout};
 
 use crate::pages::{Pages, Times};
@@ -49,6 +51,9 @@ pub struct Options {
     /// Fail if 10,000 of their PDF files take longer
     #[arg(long, value_name = "SECONDS", requires = "homes")]
     pdf_seconds_max: Option<f64>,
+    /// Do not time the search and the page of a home, which release 0.4.0 lacks
+    #[arg(long)]
+    without_homes: bool,
     /// The buffer pool of the private server, MiB
     #[arg(long, default_value_t = 1024)]
     pool_mib: u32,
@@ -58,40 +63,12 @@ pub struct Options {
     /// Fail if the node's peak memory is higher
     #[arg(long, value_name = "MB")]
     mb_max: Option<u64>,
+    /// Fail if the node's memory rises by more during a run
+    #[arg(long, value_name = "MB")]
+    rise_mb_max: Option<u64>,
     /// Fail if the last run takes more than so many times as long as the first
     #[arg(long, value_name = "RATIO")]
     ratio_max: Option<f64>,
-}
-
-#[derive(Debug, Clone, Serialize)]
-pub struct Report {
-    rows: Vec<Row>,
-    /// The last run's time by the first one's.
-    ratio: f64,
-    /// Wrong totals and missed aims.
-    failures: Vec<String>,
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct Row {
-    meters: u32,
-    seconds: f64,
-    /// Of the node during the run, and how much more that is than before it.
-    peak_mb: u64,
-    rise_mb: u64,
-    progress_messages: u64,
-    totals: RunTotals,
-    /// Of the first statements.
-    pdf: Option<Files>,
-    /// The search and the page of a home, after the run.
-    calls: Times,
-}
-
-#[derive(Debug, Clone, Copy, Serialize)]
-struct Files {
-    count: u64,
-    seconds: f64,
-    bytes: usize,
 }
 
 /// Measures in `dir`, which must be empty.
@@ -108,7 +85,7 @@ pub async fn run(hearth: &Path, options: &Options, dir: &Path) -> Result<Report>
         let measured = if options.homes.is_some() {
             share(&cluster, meters, database.url()).await
         } else {
-            bill(&cluster, meters, database.url()).await
+            bill(&cluster, meters, database.url(), options).await
         };
         let (row, truth) = measured.with_context(|| format!("size {meters}"))?;
         failures.extend(row.failures(truth, options));
@@ -125,19 +102,31 @@ fn node(cluster: &Cluster) -> Result<&Node> {
     cluster.up().next().context("no node runs")
 }
 
-async fn bill(cluster: &Cluster, meters: u32, url: String) -> Result<(Row, Truth)> {
+/// Wraps a change that the audit log needs a reason for.
+fn with_reason<T>(message: T) -> tonic::Request<T> {
+    let mut request = tonic::Request::new(message);
+    request.metadata_mut().insert_bin("hearth-reason-bin", tonic::metadata::MetadataValue::from_bytes(b"benchmark"));
+    request
+}
+
+async fn bill(cluster: &Cluster, meters: u32, url: String, options: &Options) -> Result<(Row, Truth)> {
     let plant = Plant::new(meters, url.clone()).await?;
     prepare(
         cluster,
         &url,
         (plant.lines(), plant.meters()),
         vec![("households", plant.households_csv())],
-        plant.tariff(),
+        plant.tariffs(),
     )
     .await?;
     plant.store_readings().await?;
+    history::issue(node(cluster)?, plant.earlier_periods()).await?;
     let (mut row, run) = draft(node(cluster)?, plant.period(), meters).await?;
-    let calls = Pages::of_homes(&node(cluster)?.console(), run).await?;
+    let console = node(cluster)?.console();
+    let mut calls = Pages::of_runs(&console);
+    if !options.without_homes {
+        calls = calls.and(Pages::of_homes(&console, run).await?);
+    }
     for _ in 0..CALL_ROUNDS {
         calls.open_once(&mut row.calls).await;
     }
@@ -146,8 +135,9 @@ async fn bill(cluster: &Cluster, meters: u32, url: String) -> Result<(Row, Truth
 
 async fn share(cluster: &Cluster, homes: u32, url: String) -> Result<(Row, Truth)> {
     let estate = Estate::new(homes, url.clone()).await?;
-    prepare(cluster, &url, (estate.lines(), estate.meters()), estate.files(), estate.tariff()).await?;
+    prepare(cluster, &url, (estate.lines(), estate.meters()), estate.files(), vec![estate.tariff()]).await?;
     estate.store_readings().await?;
+    history::issue(node(cluster)?, [estate.earlier_period()]).await?;
     let (row, run) = draft(node(cluster)?, estate.period(), homes).await?;
     Ok((Row { pdf: Some(write_files(node(cluster)?, run).await?), ..row }, estate.truth()))
 }
@@ -168,7 +158,7 @@ async fn prepare(
     url: &str,
     (lines, specs): (Vec<LineSpec>, Vec<MeterSpec>),
     files: Vec<(&str, String)>,
-    tariff: Tariff,
+    tariffs: Vec<Tariff>,
 ) -> Result<()> {
     let meters = specs.len();
     eprintln!("{meters} meters: importing");
@@ -187,22 +177,21 @@ async fn prepare(
     let mut billing = node(cluster)?.billing();
     for (kind, text) in files {
         let (kind, file_name) = (kind.to_owned(), format!("{kind}.csv"));
-        let mut request = tonic::Request::new(ImportFileRequest {
+        let request = with_reason(ImportFileRequest {
             kind,
             file: text.into(),
             file_name: file_name.clone(),
             ..Default::default()
         });
-        request
-            .metadata_mut()
-            .insert_bin("hearth-reason-bin", tonic::metadata::MetadataValue::from_bytes(b"benchmark"));
         if let Some(error) =
             billing.import_file(request).await.with_context(|| file_name.clone())?.into_inner().errors.first()
         {
             bail!("{file_name}: row {}: {}", error.row, error.message);
         }
     }
-    billing.set_tariff(tariff).await.context("the tariff")?;
+    for tariff in tariffs {
+        billing.set_tariff(tariff).await.context("the tariff")?;
+    }
     // Beside statements that fill whole partitions, its queries would scan all rows newer than their snapshot, once for each meter.
     timeout(LIMIT, until_idle(&mut node(cluster)?.heat())).await.context("the analysis of the new meters")??;
     Ok(())
@@ -247,67 +236,4 @@ async fn draft(node: &Node, (from, to): (String, String), meters: u32) -> Result
         },
         run.id,
     ))
-}
-
-impl Row {
-    fn amount(&self) -> &str {
-        self.totals.amounts.get("EUR").map_or("", String::as_str)
-    }
-
-    fn failures(&self, truth: Truth, options: &Options) -> Vec<String> {
-        let Self { meters, totals, .. } = self;
-        let compared = [
-            ("heat in kWh", totals.heat_kwh.clone(), truth.heat_kwh.to_string()),
-            ("amount", self.amount().to_owned(), format!("{}.{:02}", truth.cents / 100, truth.cents % 100)),
-            ("number of statements", totals.statements.to_string(), truth.statements.to_string()),
-            ("number of estimated rows", totals.estimated.to_string(), truth.silent.to_string()),
-            ("number of held rows and problems", (totals.held + totals.problems).to_string(), "0".to_owned()),
-        ];
-        let wrong = compared.iter().filter(|(_, found, right)| found != right);
-        let wrong = wrong.map(|(what, found, right)| format!("the {what} is {found}, not {right}"));
-        let missed = [
-            (self.progress_messages == 0).then(|| "there was no progress to see".to_owned()),
-            options.seconds_max.filter(|most| self.seconds > *most).map(|most| format!("it took more than {most} s")),
-            options.mb_max.filter(|most| self.peak_mb > *most).map(|most| format!("it took more than {most} MB")),
-            options
-                .pdf_seconds_max
-                .filter(|most| self.pdf.is_none_or(|pdf| pdf.seconds > *most))
-                .map(|most| format!("its PDF files took more than {most} s")),
-        ];
-        let failed = self.calls.slower_than(u64::MAX).map(|call| format!("the call for {call} failed"));
-        wrong
-            .chain(failed)
-            .chain(missed.into_iter().flatten())
-            .map(|failure| format!("size {meters}: {failure}"))
-            .collect()
-    }
-}
-
-impl Report {
-    /// The report for people.
-    pub fn table(&self) -> String {
-        let head = "| meters or homes | run s | peak memory MB | rise MB | estimated rows | heat kWh | amount EUR |\n\
-                    |---:|---:|---:|---:|---:|---:|---:|\n";
-        let line = |row: &Row| {
-            let (Row { meters, seconds, peak_mb, rise_mb, totals, .. }, amount) = (row, row.amount());
-            let RunTotals { estimated, heat_kwh, .. } = totals;
-            format!("| {meters} | {seconds:.1} | {peak_mb} | {rise_mb} | {estimated} | {heat_kwh} | {amount} |\n")
-        };
-        let rows: String = self.rows.iter().map(line).collect();
-        let verdict = if self.is_kept() { "all totals are right".to_owned() } else { self.failures.join("\n") };
-        let files = |Files { count, seconds, bytes }| {
-            format!("{count} PDF files took {seconds:.1} s, and have {} MB\n", bytes / 1_000_000)
-        };
-        let files: String = self.rows.iter().filter_map(|row| row.pdf).map(files).collect();
-        let calls =
-            String::from_iter(self.rows.last().into_iter().flat_map(|row| row.calls.table()).map(|line| line + "\n"));
-        format!(
-            "{head}{rows}\n{files}{calls}the last run took {:.1} times as long as the first\n{verdict}\n",
-            self.ratio
-        )
-    }
-
-    pub const fn is_kept(&self) -> bool {
-        self.failures.is_empty()
-    }
 }

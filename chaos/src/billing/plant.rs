@@ -1,8 +1,10 @@
 //! A plant whose bill is known: its meters and households, and their readings, which are written straight into the tables.
 //!
 //! ```text
-//!   day 0           15                      45             60
-//!       |-----------|------ the month ------|--------------|      a reading at each midnight
+//!   day -345 ... -15      0           15                      45             60
+//!       |--- ... ---|-----|-----------|------ the month ------|--------------|
+//!       a reading every   a reading at each midnight
+//!       30 days
 //! ```
 //!
 //! All meters follow the same uneven curve, each at its own scale. So only estimates from neighbours give the true total.
@@ -25,6 +27,8 @@ const END_DAY: u32 = 45;
 const LAST_DAY: u32 = 60;
 /// Before day 0, so that the high/low check has a year to compare with.
 const EARLIER_MONTHS: u32 = 13;
+/// Of 30 days each, up to the first day. The silent meters lack the reading at the end of every other one.
+const EARLIER_RUNS: u32 = 12;
 /// The register on day 0.
 const FIRST_KWH: u32 = 50_000;
 /// Of each hundred meters, one answers with a false zero once, and one is silent after `SILENT_AFTER_DAY`.
@@ -43,6 +47,8 @@ pub struct Plant {
     url: String,
     /// The dates of the days from 0 on, up to the one after the last.
     dates: Vec<String>,
+    /// The first days of the earlier runs, the oldest first.
+    earlier_dates: Vec<String>,
 }
 
 /// What a run has to arrive at.
@@ -99,8 +105,13 @@ impl Plant {
         let (days, first) = (LAST_DAY + 1, LAST_DAY + 3);
         let dates =
             format!("SELECT CAST(UTC_DATE() - INTERVAL ({first} - seq) DAY AS CHAR) FROM seq_0_to_{days} ORDER BY seq");
-        let dates = connect(&url).await?.query(dates).await?;
-        Ok(Self { meters, url, dates })
+        let earlier_dates = format!(
+            "SELECT CAST(UTC_DATE() - INTERVAL ({first} - {FIRST_DAY} + 30 * seq) DAY AS CHAR) FROM seq_1_to_{EARLIER_RUNS} ORDER BY seq DESC"
+        );
+        let mut conn = connect(&url).await?;
+        let dates = conn.query(dates).await?;
+        let earlier_dates = conn.query(earlier_dates).await?;
+        Ok(Self { meters, url, dates, earlier_dates })
     }
 
     fn date(&self, day: u32) -> &str {
@@ -110,6 +121,12 @@ impl Plant {
     /// The first day, and the one after the last.
     pub fn period(&self) -> (String, String) {
         (self.date(FIRST_DAY).to_owned(), self.date(END_DAY).to_owned())
+    }
+
+    /// Returns the periods of the runs before it, the oldest first.
+    pub fn earlier_periods(&self) -> impl Iterator<Item = (String, String)> {
+        let ends = self.earlier_dates.iter().skip(1).cloned().chain([self.date(FIRST_DAY).to_owned()]);
+        self.earlier_dates.iter().cloned().zip(ends)
     }
 
     pub fn lines(&self) -> Vec<LineSpec> {
@@ -136,11 +153,14 @@ impl Plant {
         })
     }
 
-    /// 1 EUR per m2 for the period, and 0.10 per kWh.
-    pub fn tariff(&self) -> Tariff {
+    /// 0.10 EUR per kWh, and in the period also 1 EUR per m2.
+    pub fn tariffs(&self) -> Vec<Tariff> {
         let (from, to) = self.period();
         let [name, currency, per, area_price, heat_price] = ["bench", "EUR", "term", "1", "0.10"].map(str::to_owned);
-        Tariff { name, from, to, currency, per, area_price, heat_price, ..Tariff::default() }
+        let tariff = Tariff { name, from, to, currency, per, area_price, heat_price, ..Tariff::default() };
+        let first_day = self.earlier_dates.first().cloned().unwrap_or_default();
+        let earlier = Tariff { from: first_day, to: tariff.from.clone(), area_price: String::new(), ..tariff.clone() };
+        vec![earlier, tariff]
     }
 
     pub fn truth(&self) -> Truth {
@@ -166,23 +186,31 @@ impl Plant {
         Ok(conn.query_drop("ANALYZE TABLE reading, reading_day").await?)
     }
 
-    /// A table of `meter_id, line_id, identity, slot, joules, millilitres, quality`. It repeats `scale` and `curve`.
-    fn readings(&self, days: (u32, u32), meters: &str) -> String {
-        let ((first, last), begin) = (days, self.date(0));
-        let is_zero = format!("(n % 100 = {WITH_ZERO} AND seq = {FIRST_DAY} + 1 + n DIV 100 % 28)");
-        let kwh = format!("IF({is_zero}, 0, {FIRST_KWH} + (4 + n % 9) * (8 * seq + seq % 7))");
+    /// A table of `meter_id, line_id, identity, slot, joules, millilitres, quality`, for the days whose number `day` meets `days`. It
+    /// repeats `scale` and `curve`.
+    fn readings(&self, days: &str, meters: &str) -> String {
+        let begin = self.date(0);
+        let is_zero = format!("(n % 100 = {WITH_ZERO} AND day = {FIRST_DAY} + 1 + n DIV 100 % 28)");
+        let kwh = format!("IF({is_zero}, 0, {FIRST_KWH} + (4 + n % 9) * (8 * day + GREATEST(day, 0) % 7))");
+        let all_days = format!(
+            "SELECT CAST(seq AS SIGNED) AS day FROM seq_0_to_{LAST_DAY} \
+             UNION SELECT {FIRST_DAY} - 30 * CAST(seq AS SIGNED) FROM seq_1_to_{EARLIER_RUNS}"
+        );
+        let is_silent =
+            format!("n % 100 = {SILENT} AND (day > {SILENT_AFTER_DAY} OR day < 0 AND ({FIRST_DAY} - day) % 60 = 30)");
         format!(
-            "(SELECT meter_id, line_id, CAST(10000000 + n AS CHAR) AS identity, '{begin}' + INTERVAL seq DAY AS slot, \
+            "(SELECT meter_id, line_id, CAST(10000000 + n AS CHAR) AS identity, '{begin}' + INTERVAL day DAY AS slot, \
              {kwh} * 3600000 AS joules, {kwh} * 40000 AS millilitres, 256 * {is_zero} AS quality \
              FROM (SELECT meter_id, line_id, CAST(SUBSTRING(name, 2) AS SIGNED) AS n FROM meter WHERE {meters}) meters, \
-             seq_{first}_to_{last} WHERE n % 100 <> {SILENT} OR seq <= {SILENT_AFTER_DAY}) readings"
+             ({all_days}) days WHERE {days} AND NOT ({is_silent})) readings"
         )
     }
 
     async fn store_telegrams(&self) -> Result<()> {
         let mut conn = connect(&self.url).await?;
         for day in 0..=LAST_DAY {
-            let readings = self.readings((day, day), "TRUE");
+            let readings =
+                self.readings(&if day == 0 { "day <= 0".to_owned() } else { format!("day = {day}") }, "TRUE");
             let insert = format!(
                 "INSERT INTO reading (meter_id, slot, kind, read_at, node_id, line_id, epoch, energy_joule, volume_millilitre, \
                  quality, attempts, identity, raw) \
@@ -222,7 +250,7 @@ impl Plant {
                  identity_last, steps_back, doubts, worst_gap_s) \
                  SELECT meter_id, slot, 1, slot, slot, joules, joules, slot, millilitres, millilitres, identity, identity, \
                  0, quality, 86400 FROM {} ORDER BY meter_id, slot",
-                self.readings((0, LAST_DAY), &meters)
+                self.readings("TRUE", &meters)
             );
             conn.query_drop(insert).await.context("table reading_day")?;
             conn.query_drop(self.insert_months(&meters)).await.context("table reading_month")?;

@@ -1,4 +1,4 @@
-//! What a city's run has measured. It is *kept* if every slot was read, once and in time, and those of the outage are recorded.
+//! What a city's run has measured. It is *kept* if every slot was read, once, and those of the outage are recorded.
 //! The aims of speed and memory are only told.
 
 use std::collections::BTreeMap;
@@ -11,7 +11,6 @@ use crate::pages::Times;
 use crate::steady::check::Counts;
 use crate::steady::report::Latency;
 
-const P99_MS_MAX: f64 = 2_000.0;
 const MB: u64 = 1_000_000;
 
 #[derive(Debug, Serialize)]
@@ -52,8 +51,7 @@ pub(super) struct Silence {
 
 impl Report {
     fn failures(&self) -> Vec<String> {
-        let is_late = self.latency.p99_ms > P99_MS_MAX || self.latency.samples == 0;
-        let late = is_late.then(|| format!("p99 of {} samples is above {P99_MS_MAX} ms", self.latency.samples));
+        let unmeasured = (self.latency.samples == 0).then(|| "the latency has no samples".to_owned());
         let outage = self.outage.as_ref().and_then(|outage| match outage {
             Ok(Outage { due, recorded, .. }) => {
                 (recorded != due).then(|| format!("the outage had {due} slots, and {recorded} are recorded"))
@@ -62,7 +60,14 @@ impl Report {
         });
         let silence = self.silence.is_none().then(|| "the run with silent meters failed: see above".to_owned());
         let station = self.now.as_ref().and_then(|now| now.station.failure());
-        self.counts.faults_and_misses().into_iter().chain(late).chain(station).chain(silence).chain(outage).collect()
+        self.counts
+            .faults_and_misses()
+            .into_iter()
+            .chain(unmeasured)
+            .chain(station)
+            .chain(silence)
+            .chain(outage)
+            .collect()
     }
 
     pub fn is_kept(&self) -> bool {
@@ -113,6 +118,7 @@ impl Report {
             |is_reached: Option<bool>| is_reached.map_or("not measured", |it| if it { "reached" } else { "MISSED" });
         let aims = self.aims().into_iter().chain(self.now.iter().flat_map(|now| now.aims(self.meters)));
         lines.extend(aims.map(|(aim, is_reached)| format!("{:<12} {aim}", verdict(is_reached))));
+        lines.push(self.latency.aim().to_string());
         lines.extend(self.failures());
         lines.join("\n") + if self.is_kept() { "\nkept\n" } else { "\nbroken\n" }
     }

@@ -75,6 +75,6 @@ impl fmt::Display for Detection {
         for (kind, Counts { planted, found, side_effects, false_alarms }) in &self.kinds {
             writeln!(f, "| {kind} | {planted} | {found} | {side_effects} | {false_alarms} |")?;
         }
-        writeln!(f, "\n{:.1} % of the planted faults of equipment are found within five days", self.found_percent())
+        writeln!(f, "\n{:.1} % of the planted faults of equipment are found", self.found_percent())
     }
 }

@@ -22,6 +22,7 @@ use protocol::api::admin::{DraftRunRequest, LineSpec, MeterSpec};
 use serde::Serialize;
 use tokio::time::sleep;
 
+use crate::aim::{self, Aim};
 use crate::clock::Stamp;
 use crate::field::Field;
 use crate::field::config::Config;
@@ -40,8 +41,8 @@ const LABELLED_ONE_IN: usize = 43;
 /// These lines are really read, so many seconds apart.
 const LIVE_LINES: usize = 5;
 const INTERVAL_S: u32 = 10;
-/// The rules need up to four whole days to tell a fault from a long weekend.
-const FAULTS_DAYS_AGO: Range<f64> = 4.0..5.0;
+/// The aim for the analysis of one day.
+const DAY_SECONDS_MAX: f64 = 600.0;
 /// How long readings are watched while nothing is analysed.
 const REST: Duration = Duration::from_secs(20);
 /// How often each call of a page is made. The longest counts.
@@ -60,6 +61,9 @@ pub struct Options {
     /// Hours from reading to reading in these days
     #[arg(long, default_value_t = 24, value_parser = clap::value_parser!(u32).range(1..=24))]
     hours_apart: u32,
+    /// The faults begin so many days before the last analysed midnight, or up to one day earlier
+    #[arg(long, default_value_t = 2, value_parser = clap::value_parser!(u32).range(1..=7))]
+    fault_days: u32,
     /// The buffer pool of the private server, MiB
     #[arg(long, default_value_t = 4096)]
     pool_mib: u32,
@@ -84,7 +88,7 @@ pub struct Report {
     during_analysis: Delay,
     pages: Times,
     detection: Detection,
-    /// Missed aims.
+    /// Failed calls, missed slots and passed bounds.
     failures: Vec<String>,
 }
 
@@ -96,13 +100,14 @@ pub async fn run(hearth: &Path, options: &Options, seed: u64, dir: &Path) -> Res
     let url = database.url();
     let mut cluster = Cluster::start_with(&hearth, dir, &[format!("\n[mysql]\nendpoints = [\"{url}\"]\n")]).await?;
     let field = field(options.meters, seed, dir)?;
-    let town = Arc::new(Town::settle(field, Climate::Winter, Stamp::now(), options.days, FAULTS_DAYS_AGO));
+    let faults_days_ago = f64::from(options.fault_days)..f64::from(options.fault_days + 1);
+    let town = Arc::new(Town::settle(field, Climate::Winter, Stamp::now(), options.days, faults_days_ago));
     let live = Config { lines: town.config.lines.iter().take(LIVE_LINES).cloned().collect(), ..town.config.clone() };
     let field = Field::open(&live).await?;
     eprintln!("importing {} meters", options.meters);
     register(&cluster, &town, field.endpoints()).await?;
     let mut report = measure(cluster.up().next().context("no node runs")?, &town, &url, options).await?;
-    report.failures = report.missed_aims(options);
+    report.failures = report.failures(options);
     cluster.kill_all().await?;
     database.stop().await?;
     Ok(report)
@@ -197,7 +202,7 @@ async fn open_history(town: &Arc<Town>, url: &str) -> Result<History> {
 }
 
 impl Report {
-    fn missed_aims(&self, options: &Options) -> Vec<String> {
+    fn failures(&self, options: &Options) -> Vec<String> {
         let slow = options.page_ms_max.into_iter().flat_map(|most| self.pages.slower_than(most));
         let missed = [
             options.seconds_max.filter(|most| self.day_seconds > *most).map(|most| format!("a day took over {most} s")),
@@ -205,16 +210,21 @@ impl Report {
             (options.found_percent_min.filter(|least| self.detection.found_percent() < *least))
                 .map(|least| format!("under {least} % of the faults were found")),
         ];
-        slow.map(|page| format!("too slow: {page}")).chain(missed.into_iter().flatten()).collect()
+        slow.map(|page| format!("too slow: {page}"))
+            .chain(self.pages.failures())
+            .chain(missed.into_iter().flatten())
+            .collect()
     }
 
     /// The report for people.
     pub fn table(&self) -> String {
         let Self { meters, history_seconds, day_seconds, at_rest, during_analysis, detection, .. } = self;
-        let verdict = if self.is_kept() { "no aim is missed".to_owned() } else { self.failures.join("\n") };
+        let verdict = if self.is_kept() { "kept".to_owned() } else { self.failures.join("\n") };
+        let day = Aim::at_most("the analysis of one day", *day_seconds, DAY_SECONDS_MAX, "s");
+        let aims = aim::lines(self.pages.aims().chain([day]));
         format!(
             "{meters} meters: all days analysed in {history_seconds:.0} s, one day in {day_seconds:.1} s\n\
-             readings at rest: {at_rest}\nreadings during the analysis: {during_analysis}\n\n{}\n\n{detection}\n{verdict}\n",
+             readings at rest: {at_rest}\nreadings during the analysis: {during_analysis}\n\n{}\n\n{detection}\n{aims}{verdict}\n",
             self.pages.table().join("\n")
         )
     }

@@ -10,6 +10,16 @@ use crate::programs::Console;
 const ROWS: u32 = 50;
 
 impl Pages {
+    /// The two calls of `hearth billing list`.
+    pub fn of_runs(console: &Console) -> Self {
+        let billing = || BillingClient::new(console.clone());
+        let calls = [
+            ("runs", call!(billing(), list_runs, api::ListRunsRequest {})),
+            ("outdated runs", call!(billing(), list_outdated_runs, api::ListOutdatedRunsRequest::default())),
+        ];
+        Self(calls.map(|(name, call)| (name.to_owned(), call)).into())
+    }
+
     pub fn of_billing(console: &Console, run: u64) -> Self {
         let (billing, delivery) = (|| BillingClient::new(console.clone()), || DeliveryClient::new(console.clone()));
         let households = |only: &str, search: &str, sort: &str| {

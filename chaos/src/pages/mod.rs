@@ -7,12 +7,16 @@ use futures::future::BoxFuture;
 use serde::Serialize;
 use tokio::time::{Instant, sleep};
 
+use crate::aim::Aim;
+
 /// From one round of all pages to the next.
 const EVERY: Duration = Duration::from_secs(10);
 
 /// Begins the name of a question across the whole plant that is no part of daily work.
 const RARE: &str = "rare: ";
 const RARE_MS_MAX: u64 = 20_000;
+/// The aim for every other call.
+const DAILY_MS_MAX: u64 = 1_000;
 
 /// Makes the call of a page.
 type Call = Box<dyn Fn() -> BoxFuture<'static, Result<(), tonic::Status>> + Send + Sync>;
@@ -74,6 +78,20 @@ impl Times {
     pub fn slower_than(&self, most_ms: u64) -> impl Iterator<Item = &String> {
         let limit = move |page: &str| if page.starts_with(RARE) { RARE_MS_MAX } else { most_ms };
         self.0.keys().filter(move |page| self.longest(page).is_none_or(|ms| ms > limit(page)))
+    }
+
+    /// Returns a failure for each page of which a call failed.
+    pub fn failures(&self) -> impl Iterator<Item = String> {
+        self.0.keys().filter(|page| self.longest(page).is_none()).map(|page| format!("the call for {page} failed"))
+    }
+
+    /// Returns the slowest call of daily work and the slowest rare question, each with its aim.
+    pub(crate) fn aims(&self) -> impl Iterator<Item = Aim> {
+        [(false, DAILY_MS_MAX), (true, RARE_MS_MAX)].into_iter().filter_map(|(is_rare, most_ms)| {
+            let pages = self.0.keys().filter(|page| page.starts_with(RARE) == is_rare);
+            let (longest_ms, page) = pages.filter_map(|page| Some((self.longest(page)?, page))).max()?;
+            Some(Aim::at_most(&format!("the slowest call, {page}"), longest_ms as f64, most_ms as f64, "ms"))
+        })
     }
 
     /// For people.

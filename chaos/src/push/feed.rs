@@ -14,13 +14,14 @@ use serde::{Deserialize, Serialize};
 use tokio::io::AsyncReadExt as _;
 
 use super::until;
+use crate::aim::Aim;
 use crate::clock::Stamp;
 use crate::programs::{CONTEXTS_VARIABLE, Cluster, peak_bytes};
 use crate::webhook::Webhook;
 
-const P99_MS_MAX: i64 = 2_000;
-/// Three times the load of `make bench-feed`: such a reader catches up in half the time that it was away.
-const READINGS_PER_SECOND_MIN: f64 = 15_000.0;
+/// The aims for a webhook, and for a reader that catches up.
+const P99_MS_MAX: f64 = 2_000.0;
+const READINGS_PER_SECOND_MIN: f64 = 50_000.0;
 
 /// A batch of the feed, and so many of its keys.
 type Position = (u64, u64);
@@ -131,14 +132,15 @@ async fn catch_up(hearth: &Path, cluster: &Cluster) -> Result<(u64, u64)> {
 }
 
 impl Figures {
-    pub(super) fn failures(&self, stored: u64) -> impl Iterator<Item = String> + use<> {
-        let failures = [
-            (self.caught_up < stored).then(|| format!("the feed has {} of {stored} readings", self.caught_up)),
-            (self.webhook_p99_ms > P99_MS_MAX).then(|| format!("the webhook's p99 is over {P99_MS_MAX} ms")),
-            (self.caught_up_per_second < READINGS_PER_SECOND_MIN)
-                .then(|| format!("the reader takes fewer than {READINGS_PER_SECOND_MIN} readings a second")),
-        ];
-        failures.into_iter().flatten()
+    pub(super) fn failure(&self, stored: u64) -> Option<String> {
+        (self.caught_up < stored).then(|| format!("the feed has {} of {stored} readings", self.caught_up))
+    }
+
+    pub(super) fn aims(&self) -> [Aim; 2] {
+        [
+            Aim::at_most("p99 from the commit to the webhook", self.webhook_p99_ms as f64, P99_MS_MAX, "ms"),
+            Aim::at_least("one reader", self.caught_up_per_second, READINGS_PER_SECOND_MIN, "readings/s"),
+        ]
     }
 
     pub(super) fn lines(&self) -> String {

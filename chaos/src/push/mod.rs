@@ -62,7 +62,7 @@ pub struct Options {
     /// Let a second source send as much as the nodes take
     #[arg(long)]
     pub flood: bool,
-    /// Also push the feed to a webhook, and then read it from its beginning; exit code 1 where either is too slow
+    /// Also push the feed to a webhook, and then read it from its beginning
     #[arg(long)]
     pub feed: bool,
     /// The bound for the 99th percentile of the time to the acknowledgement

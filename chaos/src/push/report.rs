@@ -8,11 +8,16 @@ use super::Options;
 use super::check::Rows;
 use super::feed::Figures;
 use super::load::Load;
+use crate::aim::{self, Aim};
+
+/// The aim for the time to the acknowledgement.
+const P99_MS_MAX: f64 = 250.0;
 
 #[derive(Debug, Serialize)]
 pub struct Report {
     meters: u32,
     seconds: f64,
+    due_per_second: u32,
     /// Acknowledged; each was delivered `copies` times.
     telegrams_per_second: f64,
     copies: u32,
@@ -27,6 +32,8 @@ pub struct Report {
     drain_s: f64,
     /// During the load.
     cpu_s: BTreeMap<String, f64>,
+    /// Of all nodes, for one copy of a telegram.
+    cpu_us_per_message: f64,
     /// Since each node started, so with the import.
     peak_mb: BTreeMap<String, u64>,
     feed: Option<Figures>,
@@ -55,9 +62,13 @@ impl Report {
                 .filter(|bound| peak_mb.values().any(|mb| mb > bound))
                 .map(|bound| format!("a node took over {bound} MB")),
         ];
+        let of_nodes = cpu_s.iter().filter(|(name, _)| peak_mb.contains_key(*name)).map(|(_, seconds)| seconds);
+        let messages = f64::from(options.rate) * f64::from(options.seconds) * f64::from(options.copies);
+        let cpu_us_per_message = of_nodes.sum::<f64>() * 1e6 / messages;
         Self {
             meters: options.meters,
             seconds,
+            due_per_second: options.rate,
             telegrams_per_second: f64::from(options.rate) * f64::from(options.seconds) / seconds,
             copies: options.copies,
             requests,
@@ -68,6 +79,7 @@ impl Report {
             readings,
             drain_s,
             cpu_s,
+            cpu_us_per_message,
             peak_mb,
             feed: None,
             failures: failures.into_iter().flatten().collect(),
@@ -75,7 +87,7 @@ impl Report {
     }
 
     pub(super) fn with_feed(mut self, feed: Option<Figures>) -> Self {
-        self.failures.extend(feed.iter().flat_map(|feed| feed.failures(self.readings.expected)));
+        self.failures.extend(feed.as_ref().and_then(|feed| feed.failure(self.readings.expected)));
         Self { feed, ..self }
     }
 
@@ -96,6 +108,7 @@ impl Report {
             p99_ms,
             max_ms,
             drain_s,
+            cpu_us_per_message,
             ..
         } = self;
         let (Rows { expected, lost, wrong }, messages) = (self.readings, rate * f64::from(*copies));
@@ -104,13 +117,18 @@ impl Report {
         let peaks: String = self.peak_mb.iter().map(|(name, mb)| format!("   {name} {mb}")).collect();
         let failures: String = self.failures.iter().map(|text| format!("FAILED: {text}\n")).collect();
         let feed = self.feed.as_ref().map(Figures::lines).unwrap_or_default();
+        let aims = [
+            Aim::carried(*rate, f64::from(self.due_per_second)),
+            Aim::at_most("p99 of the acknowledgement", *p99_ms, P99_MS_MAX, "ms"),
+        ];
+        let aims = aim::lines(aims.into_iter().chain(self.feed.iter().flat_map(Figures::aims)));
         format!(
             "{meters} meters for {seconds:.1} s: {rate:.0} telegrams a second, in {messages:.0} messages\n\
              requests       {requests}   repeated {repeats}\n\
              acknowledged   p50 {p50_ms:.1} ms   p99 {p99_ms:.1} ms   longest {max_ms:.1} ms\n\
              readings       {expected}   lost {lost}   wrong {wrong}   spools empty after {drain_s:.1} s\n\
-             cores       {cores}\n\
-             peak MB     {peaks}\n{feed}{failures}"
+             cores       {cores}   nodes {cpu_us_per_message:.1} us a message\n\
+             peak MB     {peaks}\n{feed}{aims}{failures}"
         )
     }
 }

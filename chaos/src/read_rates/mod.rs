@@ -16,6 +16,7 @@ use anyhow::{Context as _, Result, ensure};
 use protocol::api::admin as api;
 use serde::Serialize;
 
+use crate::aim;
 use crate::clock::Stamp;
 use crate::pages::{Pages, Times};
 use crate::programs::{Cluster, MariaDb, Node};
@@ -83,6 +84,7 @@ pub async fn run(hearth: &Path, options: &Options, dir: &Path) -> Result<Report>
     for _ in 0..PAGE_ROUNDS {
         all.open_once(&mut pages).await;
     }
+    ensure!(pages.failures().next().is_none(), "the call of a page has failed: see above");
     // Without a selector, and with one.
     for selector in ["", "unit=*"] {
         check_year(node, options, midnight, selector).await?;
@@ -143,7 +145,9 @@ impl Report {
     pub fn table(&self) -> String {
         let Self { meters, count_seconds, pages, too_slow } = self;
         let too_slow = String::from_iter(too_slow.iter().map(|page| format!("too slow: {page}\n")));
-        format!("{meters} meters: two days counted in {count_seconds} s\n\n{}\n\n{too_slow}", pages.table().join("\n"))
+        let table = pages.table().join("\n");
+        let aims = aim::lines(pages.aims());
+        format!("{meters} meters: two days counted in {count_seconds} s\n\n{table}\n\n{aims}{too_slow}")
     }
 
     pub const fn is_kept(&self) -> bool {

@@ -9,10 +9,11 @@ use super::Options;
 use super::check::Counts;
 use super::sampler::Looks;
 use super::usage::{Taken, Usage};
+use crate::aim::{Aim, CARRIED_PERCENT};
 
 const MIB: f64 = 1024.0 * 1024.0;
-/// A load is carried with at least this share of what is due, percent.
-const CARRIED_PERCENT: f64 = 99.0;
+/// The aim for the time from the line to the committed row.
+const P99_MS_MAX: f64 = 2_000.0;
 
 /// What must not be passed; what is not named is only told.
 #[derive(Debug, Clone, Copy, PartialEq, Default, Args)]
@@ -48,6 +49,10 @@ pub struct Latency {
 }
 
 impl Latency {
+    pub(crate) fn aim(&self) -> Aim {
+        Aim::at_most("p99 from the line to the row", self.p99_ms, P99_MS_MAX, "ms")
+    }
+
     /// For people.
     pub fn table(&self) -> String {
         let Self { p50_ms, p95_ms, p99_ms, max_ms, .. } = self;
@@ -188,6 +193,7 @@ impl Report {
         ];
         lines.extend(self.usage.processes.iter().map(|process| self.process(process)));
         lines.extend(self.machine());
+        lines.push(self.latency.aim().to_string());
         lines.extend(self.failures.iter().cloned());
         lines.join("\n") + "\n" + self.verdict + "\n"
     }
