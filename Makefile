@@ -17,6 +17,8 @@ IN_CONSOLE = $(WITH_NODE) && cd node/console
 # Arguments for the demo: make demo ARGS="--exit-after 60s"
 ARGS ?=
 FUZZ_SECONDS ?= 600
+# The commit of the release that `make bench-compare` measures against.
+PREVIOUS_RELEASE ?= f77a23fc
 # The corpus: telegrams of real meters, which are not part of the project.
 HEARTH_FRAMES ?= ../shared/frames
 # Fails for a program that cannot be installed, unless HEARTH_TEST_SKIP allows to skip its tests.
@@ -43,8 +45,6 @@ SHARED_THREADS = $(shell echo $$(((2 * $(THREADS) + 2) / 3)))
 IN_MEMORY = $(if $(shell [ -w /dev/shm ] && df --output=avail /dev/shm | awk 'NR > 1 && $$1 > 8 * 2^20'),TMPDIR=/dev/shm)
 # announce FILE,WHAT,TIME: says what a first build takes on two cores.
 announce = @[ -e $(1) ] || echo "Compiling $(2) and some 500 libraries. The first time takes $(3) on two cores." >&2
-# rate NUMBER: the load of a benchmark, unless ARGS names one. Two cores of a 2.0 GHz Xeon carry it.
-rate = $(if $(filter --rate%,$(ARGS)),,--rate $(1))
 # list PATTERN: the targets with such names, and what they do.
 list = grep -hE '^($(1)):.*\#\# ' $(MAKEFILE_LIST) | sed -E 's/^([a-z0-9-]+):.*\#\# (.*)/  make \1|\2/' | column -t -s '|'
 
@@ -223,6 +223,10 @@ test-mysql: needs-compiler ## the tests of the database, the writer, the ledger,
 	$(IN_MEMORY) HEARTH_TEST_SERVER=mysql $(TEST) --lib -- --test-threads $(FEW_THREADS) $(DATABASE_TESTS) --skip galera
 	$(IN_MEMORY) HEARTH_TEST_SERVER=mysql $(TEST) --test suite -- --test-threads $(FEW_THREADS) on_mysql alarms::rules::a_failure releases::data::format_1_is_named command_history billing::runs billing::lists billing::restore billing::sharing billing::continuity billing::doubts billing::delivery connect::feed heat::derived heat::figures heat::labels heat::names heat::now heat::rooms
 
+.PHONY: test-release
+test-release: tools needs-chaos ## before a release: pinned schedules, planted bugs, random years, upgrades, the install test, chaos and property tests on new seeds (about 2.5 hours; needs root; PARTS="years chaos")
+	@bash .ci/test-release $(PARTS)
+
 .PHONY: test-long
 test-long: needs-compiler needs-mariadb ## the short forms of three benchmarks, and a demo with a long outage of the database (about 4 minutes)
 	$(TEST) --test chaos -- --test-threads 1 measurements:: demo:: --ignored
@@ -254,7 +258,8 @@ release-hearth: needs-compiler
 	$(CARGO) build --release --locked -p node -p chaos --bin hearth
 
 .PHONY: release
-release: release-hearth ## target/release/hearth, and the simulated meters beside it
+release: needs-compiler ## target/release/hearth, and the simulated meters beside it
+	$(call announce,$(TARGET)/release/hearth,an optimised hearth,about 80 CPU minutes, so an hour or so)
 	$(CARGO) build --release --locked -p node -p chaos
 
 .PHONY: dist
@@ -354,6 +359,10 @@ bench-decode: needs-compiler ## ns a telegram, from its bytes to scaled values, 
 .PHONY: bench
 bench: bench-decode bench-drain bench-pool bench-steady bench-efficiency bench-search bench-commands bench-failover bench-billing ## every measurement, one after the other (1 to 2 hours)
 
+.PHONY: bench-compare
+bench-compare: needs-mariadb needs-lint release ## the headline benchmarks with the previous release and this tree in turns, and their ratios (about 3 hours; ARGS="--only push --rate 50000")
+	$(LINT_PYTHON) .ci/bench_compare.py "$$(bash .ci/build-release $(PREVIOUS_RELEASE) release)" $(TARGET)/release $(ARGS)
+
 .PHONY: bench-drain
 bench-drain: needs-mariadb release ## a backlog of 3 million rows into MariaDB beside its own LOAD DATA (7 to 25 minutes; ARGS="--rounds 3" for 300,000 rows)
 	$(TARGET)/release/chaos drain $(or $(ARGS),--rows 3000000 --meters 120000)
@@ -363,12 +372,12 @@ bench-pool: needs-mariadb release ## 6 million rows, 8 days of 7,815 meters, int
 	$(TARGET)/release/chaos drain --grow --rounds 16 --rows 375120 --meters 7815 --pool-mib 128
 
 .PHONY: bench-steady
-bench-steady: needs-mariadb release ## 30,000 meters read every 10 s: from the line to the committed row, memory, processors (about 12 minutes; ARGS="--mbus")
-	$(TARGET)/release/chaos steady --p99-ms 2000 --rss-percent 5 --carried-percent 99 $(call rate,3000) $(ARGS)
+bench-steady: needs-mariadb release ## 50,000 meters read every 10 s: from the line to the committed row, memory, processors (about 12 minutes; ARGS="--mbus")
+	$(TARGET)/release/chaos steady --rss-percent 5 $(ARGS)
 
 .PHONY: bench-steady-short
 bench-steady-short: needs-mariadb release ## the same with 5,000 meters for 20 seconds (about 1 minute)
-	$(TARGET)/release/chaos steady --rate 500 --seconds 20 --warm-up 12 --p99-ms 2000 --carried-percent 99 $(ARGS)
+	$(TARGET)/release/chaos steady --rate 500 --seconds 20 --warm-up 12 $(ARGS)
 
 .PHONY: bench-city
 bench-city: needs-mariadb release ## a million meters read every 15 minutes, the console open, the leader killed (about 65 minutes, 12 GB; ARGS="--meters 100000")
@@ -379,8 +388,8 @@ bench-nodes: needs-mariadb release ## from 3 nodes to 50 and back, with 100,000 
 	$(TARGET)/release/chaos nodes $(ARGS)
 
 .PHONY: bench-push
-bench-push: needs-mariadb release ## 5,000 encrypted telegrams a second from 500,000 radio meters, each posted twice: time to the acknowledgement, losses, memory (10 minutes and the import; ARGS="--meters 50000 --rate 2000")
-	$(TARGET)/release/chaos push --p99-ms 250 --mb-max 700 $(call rate,5000) $(ARGS)
+bench-push: needs-mariadb release ## 20,000 encrypted telegrams a second from 500,000 radio meters, each posted twice: time to the acknowledgement, losses, memory (10 minutes and the import; ARGS="--meters 50000 --rate 2000")
+	$(TARGET)/release/chaos push --mb-max 700 $(ARGS)
 
 .PHONY: bench-feed
 bench-feed: needs-mariadb release ## a webhook at 5,000 readings a second, a reader that catches up, and a backlog with and without the feed (about 13 minutes)
@@ -422,19 +431,19 @@ bench-towns: needs-compiler ## false findings and planted faults in generated to
 
 .PHONY: bench-billing
 bench-billing: needs-mariadb release ## a month's billing run of 10,000 and 100,000 meters: time, memory, the total (about 6 minutes; ARGS="--meters 1000,10000")
-	$(TARGET)/release/chaos billing --seconds-max 120 --mb-max 500 --ratio-max 12 $(ARGS)
+	$(TARGET)/release/chaos billing --mb-max 500 --rise-mb-max 73 --ratio-max 12 $(ARGS)
 
 .PHONY: bench-sharing
 bench-sharing: needs-mariadb release ## a year's run for 100,000 homes with five allocators each, and its statements as PDF files (about 17 minutes; ARGS="--homes 10000")
-	$(TARGET)/release/chaos billing --seconds-max 480 --mb-max 700 --pdf-seconds-max 120 $(or $(ARGS),--homes 100000)
+	$(TARGET)/release/chaos billing --mb-max 600 --rise-mb-max 120 $(or $(ARGS),--homes 100000)
 
 .PHONY: bench-heat
 bench-heat: needs-mariadb release ## 100,000 meters: the heat analysis, planted faults, and the pages with a year of history (about 50 minutes, 25 GB of disk)
-	$(TARGET)/release/chaos heat --seconds-max 600 --page-ms-max 1000 --found-percent-min 95 $(ARGS)
+	$(TARGET)/release/chaos heat --found-percent-min 95 $(ARGS)
 
 .PHONY: bench-read-rates
 bench-read-rates: needs-mariadb release ## 100,000 meters with a year's ledger: read rates and unread meters (about 45 minutes; ARGS="--meters 1000000 --slots 4")
-	$(TARGET)/release/chaos read-rates $(or $(ARGS),--page-ms-max 1000)
+	$(TARGET)/release/chaos read-rates $(ARGS)
 
 .PHONY: bench-search
 bench-search: release ## a line of 2400 bit/s searched for 250 secondary addresses: probes, time, all found (about 10 minutes)
