@@ -184,7 +184,7 @@ fn say_next(config: &Config) {
     if config.builtin_dir().exists() {
         eprintln!("the old files stay in {}: delete that folder when all is well", config.builtin_dir().display());
     }
-    eprintln!("the cluster can have more nodes now (docs/operate/database-move.md)");
+    eprintln!("the cluster can have more nodes now (docs/operate/database.md#move-to-a-server)");
 }
 
 fn failure(error: &DatabaseError, more: &str) -> Failure {

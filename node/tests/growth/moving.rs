@@ -1,4 +1,4 @@
-//! `hearth database move` as docs/operate/database-move.md describes it.
+//! `hearth database move` as docs/operate/database.md#move-to-a-server describes it.
 
 use std::fs::File;
 use std::io::{BufRead as _, BufReader, Read as _};

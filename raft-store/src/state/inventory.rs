@@ -1,4 +1,5 @@
-//! What has to be in the database, the archive and the spools, whatever they say of themselves (docs/develop/decisions/inventory.md).
+//! What has to be in the database, the archive and the spools, whatever they say of themselves
+//! (docs/develop/decisions/database.md#the-inventory).
 //!
 //! ```text
 //!   journal       each change of billing data, numbered; a file on several nodes has its rows

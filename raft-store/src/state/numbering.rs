@@ -1,4 +1,5 @@
-//! How ids and numbers continue after a restore, so that none is given twice (docs/develop/decisions/inventory.md).
+//! How ids and numbers continue after a restore, so that none is given twice
+//! (docs/develop/decisions/database.md#the-inventory).
 //!
 //! A restored state cannot know how far its counters went after it was saved, or in an earlier restore of the same backup. But no counter
 //! outruns the clock. So each continues from the time since 2026, in a unit that is shorter than the time it takes to give one id.

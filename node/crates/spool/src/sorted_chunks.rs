@@ -1,5 +1,5 @@
 //! A backlog is delivered in chunks, each sorted by meter: rows of one meter side by side are less work for the database
-//! (docs/develop/decisions/writers.md).
+//! (docs/develop/decisions/database.md#sorted-bulk-writes).
 //!
 //! ```text
 //!   stored       after | 1 2 3 4 5 6 7 8 9 ............ | upto     read and sorted once, in memory until all of it is given

@@ -238,7 +238,7 @@ async fn execute(session: &mut Session, statement: &str, may_be_done: bool) -> R
 /// A MariaDB server that was killed while it created a table with partitions leaves their files behind. It then says
 /// that the table exists, though it does not know it. Removes those files and creates the table again. (Of a table that
 /// the server knows a creation "if not exists" never fails.) Some releases of MariaDB cannot start any more after such
-/// a kill: see docs/develop/decisions/migrations.md.
+/// a kill: see docs/develop/decisions/database.md#our-own-migration-runner.
 async fn create_over_leftovers(
     session: &mut Session,
     statement: &str,
