@@ -103,7 +103,7 @@ pub enum DaemonError {
     Credentials(#[from] TlsError),
     #[error(
         "node {node} was removed from the cluster, and stops: to come back as a new node, move {data_dir} away, run \
-         `hearth join` again, and carry over its spool (docs/operate/disaster-recovery.md)"
+         `hearth join` again, and carry over its spool (docs/operate/recovery.md)"
     )]
     Removed { node: NodeId, data_dir: String },
     #[error(
@@ -113,13 +113,13 @@ pub enum DaemonError {
     Duplicate { node: NodeId, name: String, address: String, data_dir: String },
     #[error(
         "node {node} is a former member: its database says that the cluster was recovered without this data directory. To come \
-         back as a new node, move {data_dir} away and run `hearth join` (docs/operate/disaster-recovery.md)"
+         back as a new node, move {data_dir} away and run `hearth join` (docs/operate/recovery.md)"
     )]
     Superseded { node: NodeId, data_dir: String },
     #[error(
         "node {node} lacks {entries} entries that it has acknowledged, so {data_dir} is an older copy or its disk has lost writes: \
          remove the node and join again, or start it once with --accept-lost-entries while all other voters run \
-         (docs/operate/disaster-recovery.md)"
+         (docs/operate/recovery.md)"
     )]
     LostEntries { node: NodeId, entries: u64, data_dir: String },
     #[error("{part} failed: {reason}")]

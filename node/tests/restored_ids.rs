@@ -1,4 +1,4 @@
-//! No id or number is given twice, whichever backup is restored, however often (docs/operate/backup.md).
+//! No id or number is given twice, whichever backup is restored, however often (docs/operate/recovery.md).
 
 use std::collections::BTreeMap;
 use std::path::Path;

@@ -102,7 +102,7 @@ groups:
         annotations:
           summary: "The database of cluster {{ $labels.cluster }} went back to an earlier state"
           description: "A dump was loaded, or a replica that lagged was promoted. The spools are replayed."
-          action: "`hearth status` says what was replayed and what is lost (docs/operate/database-recovery.md)."
+          action: "`hearth status` says what was replayed and what is lost (docs/operate/recovery.md)."
 
       - alert: HearthRowsRejected
         expr: sum by (cluster) (increase(hearth_database_rows_rejected_total[6h])) > 0

@@ -258,9 +258,7 @@ async fn restore_database(args: &Restore, out: Out) -> Result<(), Failure> {
     let refused = |text: String| Err(Failure::Refused(text));
     if !config.mysql.builtin {
         let file = args.config.display();
-        return refused(format!(
-            "{file} has no built-in database: for a server, see docs/operate/database-recovery.md"
-        ));
+        return refused(format!("{file} has no built-in database: for a server, see docs/operate/recovery.md"));
     }
     let identity = Identity::load(&config.node.data_dir).map_err(anyhow::Error::from)?;
     let verified = args.source.verify(config.backup.passphrase.get())?;

@@ -238,7 +238,7 @@ impl Office {
         self.on_its_machine(&format!("database restore {} --yes", dump.file)).expect("it is restored");
     }
 
-    /// Takes a backup and a dump, as docs/operate/backup.md says.
+    /// Takes a backup and a dump, as docs/operate/recovery.md says.
     pub fn save(&self, name: &str) {
         self.admin.run(&format!("backup create {name}.backup"));
         self.on_its_machine(&format!("database dump {name}.dump")).expect("it is dumped");

@@ -1,4 +1,4 @@
-//! Issued runs and what people have entered outlast an older dump, by the commands of docs/operate/database-recovery.md.
+//! Issued runs and what people have entered outlast an older dump, by the commands of docs/operate/recovery.md.
 
 use std::io::Write as _;
 use std::process::Stdio;

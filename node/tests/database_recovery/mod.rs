@@ -1,4 +1,4 @@
-//! A database that goes back under a running cluster, as docs/operate/database-recovery.md describes it.
+//! A database that goes back under a running cluster, as docs/operate/recovery.md describes it.
 
 pub mod plant;
 mod retention;

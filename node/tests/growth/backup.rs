@@ -1,4 +1,4 @@
-//! The backups of a built-in database, and both restores of docs/operate/backup.md.
+//! The backups of a built-in database, and both restores of docs/operate/recovery.md.
 
 use std::io::{BufRead as _, BufReader};
 use std::path::{Path, PathBuf};

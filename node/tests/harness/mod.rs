@@ -163,7 +163,7 @@ impl Node {
         complaint(&output)
     }
 
-    /// Like [`Node::restore`], and carries the spool over, as docs/operate/backup.md says.
+    /// Like [`Node::restore`], and carries the spool over, as docs/operate/recovery.md says.
     pub fn restore_with_spool(&self, backup: &Path) -> String {
         let former = tempfile::tempdir_in(self.config.parent().expect("a folder")).expect("a scratch directory");
         let move_spool = |from: &Path, to: &Path| {

@@ -1,4 +1,4 @@
-//! What is in doubt after the cluster or its database went back in time, until a person has decided (docs/operate/backup.md).
+//! What is in doubt after the cluster or its database went back in time, until a person has decided (docs/operate/recovery.md).
 
 use super::level::FeatureLevel;
 use super::numbering::LostTime;

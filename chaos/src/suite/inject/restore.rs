@@ -1,4 +1,4 @@
-//! An operator restores the cluster or the whole plant, or recovers the cluster, as docs/operate/backup.md says.
+//! An operator restores the cluster or the whole plant, or recovers the cluster, as docs/operate/recovery.md says.
 //!
 //! ```text
 //!   backup, dump --> redecode --> restore --> import a meter --> restore the same again --> the others join --> keep the links

@@ -1,4 +1,4 @@
-//! Decisions about the database that hearth leaves to a person (docs/operate/database-recovery.md).
+//! Decisions about the database that hearth leaves to a person (docs/operate/recovery.md).
 
 use base::clock::cluster_now;
 use mysql::Retention;

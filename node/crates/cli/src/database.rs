@@ -1,4 +1,4 @@
-//! The subcommands of `hearth database` that ask the running cluster (docs/operate/database-recovery.md).
+//! The subcommands of `hearth database` that ask the running cluster (docs/operate/recovery.md).
 
 use client::confirm::confirm;
 use client::failure::Failure;

@@ -1,4 +1,4 @@
-//! Finds the meters that share their id with another device (docs/operate/backup.md).
+//! Finds the meters that share their id with another device (docs/operate/upgrade.md#two-devices-with-one-id).
 //!
 //! Up to release 0.4.0, a restore skipped a fixed number of ids, so two restores of one backup gave the same ones. The other device shows by
 //! its readings from before the meter was added, or by its name in a dump that is restored later. That name is about to be overwritten, so

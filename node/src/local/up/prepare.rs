@@ -127,7 +127,7 @@ fn refuse_remains(config: &Config) -> anyhow::Result<()> {
     }
     if [config.builtin_dir(), data_dir.join(cluster::consensus::FOLDER)].iter().any(|part| part.exists()) {
         bail!(
-            "{} has a node's data, but no {}: put that file back, see docs/operate/disaster-recovery.md, or begin anew in an empty folder",
+            "{} has a node's data, but no {}: put that file back, see docs/operate/recovery.md, or begin anew in an empty folder",
             data_dir.display(),
             base::identity::FILE
         );

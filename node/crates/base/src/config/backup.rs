@@ -10,7 +10,7 @@ use super::days;
 use super::storage::Password;
 
 settings! {
-    /// Automatic backups of the replicated state, which every node writes (docs/operate/backup.md).
+    /// Automatic backups of the replicated state, which every node writes (docs/operate/recovery.md).
     pub struct Backup {
         /// The folder for them, best on another disk. A relative path starts at `node.data_dir`. Nodes may share a folder.
         dir: PathBuf = PathBuf::from("backups"),

@@ -1,4 +1,4 @@
-//! Backups of the replicated state and of a built-in database, and the way from a saved state to a running cluster (docs/operate/backup.md).
+//! Backups of the replicated state and of a built-in database, and the way from a saved state to a running cluster (docs/operate/recovery.md).
 //!
 //! ```text
 //!   file            the bytes of a backup, their checksum and encryption

@@ -1,4 +1,4 @@
-//! The checkpoint in the database, which says how far the cluster has written (docs/operate/database-recovery.md).
+//! The checkpoint in the database, which says how far the cluster has written (docs/operate/recovery.md).
 //!
 //! It is stored twice, in the tables that a dump restores first and last. It also names one recent reading, the witness, for
 //! restores that go in another order or cover only some tables.

@@ -57,7 +57,7 @@ pub enum DatabaseError {
     #[error("{fault}: {OTHER_CLUSTER}")]
     OtherCluster { fault: Fault, owner: String },
     /// The database lacks what the cluster has written: it is empty, partly restored, or behind.
-    #[error("{0}: see `hearth status` and docs/operate/database-recovery.md")]
+    #[error("{0}: see `hearth status` and docs/operate/recovery.md")]
     Incomplete(Fault),
     /// The server has no room left.
     #[error("{0}: make room on the database server")]

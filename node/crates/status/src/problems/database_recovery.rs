@@ -1,4 +1,4 @@
-//! A database that went back, and deletions that wait for a person or for the archive (docs/operate/database-recovery.md).
+//! A database that went back, and deletions that wait for a person or for the archive (docs/operate/recovery.md).
 
 use protocol::api::admin::{Deletion, Problem, StatusReply};
 use protocol::coded;

@@ -1,4 +1,4 @@
-//! What a person has to redo after a restore, and backups that no restore would find (docs/operate/backup.md).
+//! What a person has to redo after a restore, and backups that no restore would find (docs/operate/recovery.md).
 
 use protocol::api::admin::{Problem, StatusReply};
 use protocol::api::peer::SharedId;
@@ -37,7 +37,7 @@ fn ids_shared(view: &ClusterView<'_>) -> Option<Problem> {
             counted(meters, "meter")
         ),
         "remove each meter and add it again, which gives it a new id. Then void the other device's readings, and check bills and \
-         receivers of the feed (docs/operate/backup.md)",
+         receivers of the feed (docs/operate/upgrade.md#two-devices-with-one-id)",
     ))
 }
 

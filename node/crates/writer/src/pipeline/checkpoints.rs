@@ -1,4 +1,4 @@
-//! Notices a database that went back (docs/operate/database-recovery.md).
+//! Notices a database that went back (docs/operate/recovery.md).
 //!
 //! ```text
 //!   connected --> tables of one checkpoint? --no--> held, until they are or a person resumes
