@@ -68,7 +68,7 @@ describe.each(HOUSES)("at $width px", ({ width, building, line, code }) => {
     await press(page, "Show", ".billing-hint");
     await fill(page, "main", { q: building });
     await page.waitForFunction(() => document.querySelectorAll("tbody tr").length === 1);
-    await reads(page, "tbody", `${building} · Unit 1 · Flat 1-202not entered`);
+    await reads(page, "tbody", `${building} · Entrance 1 · Flat 1-202not entered`);
     await press(page, "Enter…");
     await answer(page, { account: `${code}-7004`, name: "Li Wei", area: "110" });
     await reads(page, "main", "Nothing was found.");

@@ -25,7 +25,7 @@ try {
   await page.waitForSelector(".needs[aria-busy=false]");
   await page.waitForSelector(".problems li", { hidden: true });
   await take("console.png", 1000, ".findings");
-  await page.locator(".findings a::-p-text(Poor cooling)").click();
+  await page.locator(".findings a::-p-text(Low ΔT)").click();
   await page.waitForSelector("aside ::-p-text(Compare with neighbours)");
   await take("finding.png", 840, ".day-charts .marked");
   await page.goto(

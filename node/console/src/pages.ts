@@ -67,7 +67,7 @@ export const GROUPS: readonly Group[] = [
   {
     title: ["Heat", "热量", "Wärme"],
     pages: [
-      { path: at.plant(), title: ["Plant", "热网", "Anlage"], about: ["heat building energy temperature cooling unit", "热量 楼栋 能耗 温度 温差 单位", "Wärme Gebäude Energie Temperatur Spreizung Einheit"], key: "p", View: Plant },
+      { path: at.plant(), title: ["Plant", "热网", "Anlage"], about: ["heat building energy temperature ΔT cooling unit", "热量 楼栋 能耗 温度 温差 单位", "Wärme Gebäude Energie Temperatur Spreizung Einheit"], key: "p", View: Plant },
       { path: at.compare(), title: ["Compare", "对比", "Vergleich"], about: ["chart year before", "图表 同比 去年同期", "Diagramm Vorjahr"], key: "v", View: Compare },
       { path: at.findings(), title: ["Findings", "诊断", "Befunde"], about: ["faults work list round", "故障 工单 巡检", "Störungen Arbeitsliste Rundgang"], key: "f", View: Findings, titleOf: findingsTitle },
     ],

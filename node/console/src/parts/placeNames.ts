@@ -15,7 +15,7 @@ const NUMBERED: Readonly<Record<string, (value: string) => Translated<string>>> 
   station: (value) => [`Station ${value}`, `${value} 换热站`, `Station ${value}`],
   community: (value) => [`Community ${value}`, `${value} 小区`, `Liegenschaft ${value}`],
   building: (value) => [`Building ${value}`, `${value} 号楼`, `Gebäude ${value}`],
-  unit: (value) => [`Unit ${value}`, `${value} 单元`, `Aufgang ${value}`],
+  unit: (value) => [`Entrance ${value}`, `${value} 单元`, `Aufgang ${value}`],
   household: (value) => [`Flat ${value}`, `${value} 室`, `Wohnung ${value}`],
 };
 

@@ -145,7 +145,7 @@ mod tests {
 
     #[test]
     fn a_sentence_has_rounded_amounts() {
-        let expected = "meter m1 cools the water by 12.3 K, against a target of 30.0 K: 1.24 m3 of excess water a day";
+        let expected = "meter m1 has a ΔT of 12.3 K, against a target of 30.0 K: 1.24 m3 of excess water a day";
         assert_eq!(shown(Kind::PoorCooling, [12_345, 30_000]).what, expected);
         assert_eq!(
             shown(Kind::StuckMeter, [0, 170_000_000]).what,

@@ -190,7 +190,7 @@ pub fn explanation(charge: &Charge, language: Language) -> Vec<String> {
     let mean = if is_return {
         ["mean return #", "平均回水温度 #", "mittlerer Rücklauf #"]
     } else {
-        ["mean cooling #", "平均温差 #", "mittlere Spreizung #"]
+        ["mean ΔT #", "平均温差 #", "mittlere Spreizung #"]
     };
     let figures = [
         figure(mean, &term.figure, unit),

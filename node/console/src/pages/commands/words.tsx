@@ -72,7 +72,7 @@ export const w = words({
   station: ["Station", "换热站", "Station"],
   community: ["Community", "小区", "Liegenschaft"],
   building: ["Building", "楼栋", "Gebäude"],
-  unit: ["Unit", "单元", "Aufgang"],
+  unit: ["Entrance", "单元", "Aufgang"],
   household: ["Household", "住户", "Nutzeinheit"],
   meters: ["Meters", "热表", "Zähler"],
   meter: ["Meter", "热表", "Zähler"],

@@ -22,7 +22,7 @@ const w = words({
   meters: ["Meters", "热表", "Zähler"],
   label: ["Label", "标签", "Label"],
   room: ["Target room temperature, °C", "目标室温，°C", "Soll-Raumtemperatur, °C"],
-  cooling: ["Target cooling, K", "目标供回水温差，K", "Soll-Spreizung, K"],
+  cooling: ["Target ΔT, K", "目标供回水温差，K", "Soll-Spreizung, K"],
   calibration: ["Calibration valid until", "检定有效期至", "Geeicht bis"],
   other: ["Another label", "其他标签", "Anderes Label"],
   name: ["Its name", "标签名", "Sein Name"],

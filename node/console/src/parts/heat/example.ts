@@ -15,7 +15,7 @@ export const FINDINGS = message(ListFindingsReplySchema, {
     id,
     kind: "poor-cooling",
     state: "open",
-    what: "meter S03-14-main cools the water by 12.5 K, against a target of 30.0 K",
+    what: "meter S03-14-main has a ΔT of 12.5 K, against a target of 30.0 K",
     check: "look for an open bypass, or a valve that does not close",
     meter: "S03-14-main",
     labels: { station: "S03", building: "14" },

@@ -30,7 +30,7 @@ export const FIGURES: readonly Figure[] = [
   { key: "return", name: ["Return", "回水温度", "Rücklauf"], unit: "°C", value: (figures) => figures.returnCelsius },
   {
     key: "cooling",
-    name: ["Cooling ΔT", "供回水温差", "Spreizung"],
+    name: ["ΔT", "供回水温差", "Spreizung"],
     unit: "K",
     value: (figures) => figures.coolingKelvin,
     estimated: (figures) => Math.max(ofEnergy(figures), ofVolume(figures)),

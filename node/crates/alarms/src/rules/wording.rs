@@ -149,7 +149,8 @@ pub(super) fn trouble(plant: &Plant, name: &str, rule: &AlarmRule, limit: &Limit
     let measured = subject_text(subject);
     let breach = breach_text(limit);
     let value = value_text(subject, cause.value);
-    let place = format!("{} {}", location.level, location.name);
+    let level = if location.level == "unit" { "entrance" } else { location.level };
+    let place = format!("{level} {}", location.name);
     let Cause { breaking, counted, .. } = cause;
     let found = match (cause.scope.is_meter(), subject.state().is_empty()) {
         (true, true) => format!("{measured} is {value}, {breach}"),

@@ -11,12 +11,13 @@ const SEPARATORS: [char; 7] = [' ', '\t', '\u{a0}', '\u{3000}', ',', '，', '·'
 /// From here on, Unicode has the scripts that are written without spaces.
 const UNSPACED: char = '\u{2e80}';
 /// What people say beside a number, and what no label has in it.
-const KINDS_OF_PLACE: [&str; 17] = [
+const KINDS_OF_PLACE: [&str; 18] = [
     "region",
     "station",
     "community",
     "building",
     "unit",
+    "entrance",
     "flat",
     "区域",
     "换热站",
@@ -98,6 +99,7 @@ mod tests {
     #[test]
     fn places_are_found_as_people_write_them() {
         assert_eq!(texts("Garden, Building 12"), ["garden", "12"]);
+        assert_eq!(texts("Building 12 · Entrance 2 · Flat 301"), ["12", "2", "301"]);
         assert_eq!(texts("Müller · Gebäude 3 / Wohnung 7"), ["müller", "3", "7"]);
         assert_eq!(texts("花园12号楼2单元301室"), ["花园", "12", "2", "301"]);
         assert_eq!(

@@ -37,7 +37,7 @@ const WAIT_INTERVAL: Duration = Duration::from_millis(500);
 pub enum Command {
     /// Show the present power, flow and temperatures of a place, with its closed valves, cold homes and open alarms
     Now(now::Args),
-    /// Show energy, power, volume, temperatures and cooling of a place or a meter
+    /// Show energy, power, volume, temperatures and ΔT of a place or a meter
     Show(Show),
     /// Show or set the unit in which the plant shows energy
     Unit {

@@ -111,7 +111,7 @@ fn places_text(reply: &api::GetHeatNowReply) -> String {
         "FLOW (m3/h)",
         "SUPPLY (°C)",
         "RETURN (°C)",
-        "DELTA T (K)",
+        "ΔT (K)",
         "METERS",
         "OLDEST",
         "STALE",
@@ -155,7 +155,7 @@ fn curve_text(reply: &api::GetHeatCurveReply) -> String {
         "SUPPLY (°C)",
         "DAY BEFORE (°C)",
         "RETURN (°C)",
-        "DELTA T (K)",
+        "ΔT (K)",
         "ESTIMATED",
     ];
     let cells = |(point, before): (&api::HeatPoint, &api::HeatPoint)| {

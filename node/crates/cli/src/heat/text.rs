@@ -85,7 +85,7 @@ pub(super) fn heat_text(reply: &api::GetHeatReply, by: By) -> String {
         "VOLUME (m3)",
         "SUPPLY (°C)",
         "RETURN (°C)",
-        "COOLING (K)",
+        "ΔT (K)",
         "kWh/m2",
         "ESTIMATED",
         "OUTDOOR (°C)",

@@ -291,7 +291,7 @@ async fn the_documented_queries_give_right_answers() {
         ("Consumption by household", vec!["|S|C1|B1||101|2.000|1.000"]),
         ("What was billed", vec!["2|A|B1 / 101|2026-01-01|2026-02-01|2.000|2.000|EUR"]),
         ("Frozen meters", vec!["a|2|3600000"]),
-        ("Delta-T by building", vec!["C1|B1|25.000"]),
+        ("ΔT by building", vec!["C1|B1|25.000"]),
         ("Worst communities", vec!["C2|0|1|0.0", "C1|1|0|100.0"]),
         ("Meters that did not read, and why", vec!["b|no-answer|1"]),
         ("Peak load of a station by hour", vec!["S|2026-01-09 07:00|2.000000"]),

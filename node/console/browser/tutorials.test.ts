@@ -1,8 +1,8 @@
-// The walks of docs/walks, each as its page describes it.
+// The tutorials of docs/tutorials, each as its page describes it.
 import { beforeAll, describe, expect, test } from "vitest";
 import { Demo } from "./demo";
 import { answer, browses, click, downloaded, fill, fitsPhone, isUsable, press, reads, send, type Visitor, visits } from "./visitor";
-import { PATIENCE_MS, townOf, Walk } from "./walk";
+import { PATIENCE_MS, townOf, Tutorial } from "./tutorial";
 
 const DAY = 86_400_000;
 const ENGLISH = {
@@ -34,130 +34,130 @@ async function technician(visitor: Visitor, suffix: string, words: typeof ENGLIS
   const { demo } = visitor;
   const page = await visitor.newPage();
   if (suffix) await page.evaluateOnNewDocument(() => Object.defineProperty(navigator, "language", { value: "zh-CN" }));
-  const walk = await Walk.begin(`technician${suffix}`, demo, page);
-  await walk.open(words.lines);
-  await walk.choose(words.find);
-  await reads(page, "label:has([name=address])", walk.named(words.address));
-  await reads(page, "label:has([name=name])", walk.named(words.name));
+  const tutorial = await Tutorial.begin(`technician${suffix}`, demo, page);
+  await tutorial.open(words.lines);
+  await tutorial.choose(words.find);
+  await reads(page, "label:has([name=address])", tutorial.named(words.address));
+  await reads(page, "label:has([name=name])", tutorial.named(words.name));
   await fill(page, "main", { address: await demo.tells(/a spare gateway is at (\S+)/), name: "cellar" });
-  await walk.choose(words.scan);
+  await tutorial.choose(words.scan);
   await page.waitForSelector(".setup-meters li:nth-child(2)", { timeout: PATIENCE_MS });
-  await walk.picture(`walk-scan${suffix}`);
-  await walk.choose(words.add);
+  await tutorial.picture(`tutorial-scan${suffix}`);
+  await tutorial.choose(words.add);
   for (const meter of ["cellar-12345678", "cellar-87654321"]) await reads(page, `[aria-label='${meter}'] .vals`, "kWh");
-  await walk.picture(`walk-reading${suffix}`);
+  await tutorial.picture(`tutorial-reading${suffix}`);
 
   const key = await demo.tells(/radio-m001 lacks its key, which is (\S+)/);
   const row = 'tr:has(a[href$="radio-m001"])';
-  await walk.open(words.radio);
-  await reads(page, row, walk.named(words.noKey));
-  await walk.picture(`walk-heard${suffix}`);
-  await walk.choose(words.addKey, row);
+  await tutorial.open(words.radio);
+  await reads(page, row, tutorial.named(words.noKey));
+  await tutorial.picture(`tutorial-heard${suffix}`);
+  await tutorial.choose(words.addKey, row);
   await answer(page, { key });
-  await reads(page, row, walk.named(words.decrypted));
+  await reads(page, row, tutorial.named(words.decrypted));
   await press(page, "radio-m001", row);
   await reads(page, ".vals", "kWh");
   await reads(page, ".reception", "roof-west");
-  await walk.picture(`walk-radio-meter${suffix}`);
+  await tutorial.picture(`tutorial-radio-meter${suffix}`);
 }
 
 describe("in one town", () => {
   const visitor = visits(undefined, undefined, townOf("README"));
-  const begin = async (name: string) => Walk.begin(name, visitor.demo, await visitor.newPage());
+  const begin = async (name: string) => Tutorial.begin(name, visitor.demo, await visitor.newPage());
   beforeAll(() => visitor.demo.prints("the past is analysed"), 180_000);
 
   test("the technician reads a first line and a first radio meter", () => technician(visitor, "", ENGLISH), 180_000);
 
   test("the engineer takes on a finding, and records a visit", async () => {
-    const walk = await begin("engineer");
-    const { page } = walk;
-    await walk.open("Heat › Findings");
+    const tutorial = await begin("engineer");
+    const { page } = tutorial;
+    await tutorial.open("Heat › Findings");
     await reads(page, ".findings tbody tr:first-child", "Cold home");
-    await walk.picture("walk-findings");
-    await walk.choose("Stuck meter", ".findings");
+    await tutorial.picture("tutorial-findings");
+    await tutorial.choose("Stuck meter", ".findings");
     await reads(page, ".check", "check the flow sensor");
     await page.waitForSelector(".day-charts .marked");
-    await walk.picture("walk-finding");
-    await walk.choose("Acknowledge…");
+    await tutorial.picture("tutorial-finding");
+    await tutorial.choose("Acknowledge…");
     await answer(page, { note: "I go there on Monday" });
-    await walk.choose("Record a visit…");
+    await tutorial.choose("Record a visit…");
     await answer(page, { result: "confirmed", note: "The impeller was blocked" });
     await reads(page, ".visits", "ConfirmedThe impeller was blocked");
-    await walk.picture("walk-visit");
+    await tutorial.picture("tutorial-visit");
   });
 
   test("the clerk bills a year", async () => {
-    const walk = await begin("clerk");
-    const { page } = walk;
+    const tutorial = await begin("clerk");
+    const { page } = tutorial;
     const json = (...command: string[]) => JSON.parse(visitor.demo.hearth(...command, "-o", "json"));
-    await walk.open("Billing › Tariffs and costs");
+    await tutorial.open("Billing › Tariffs and costs");
     await reads(page, "tbody", "Cedar Lodge");
-    await walk.picture("walk-tariffs");
+    await tutorial.picture("tutorial-tariffs");
 
     const first: string = json("tariff", "list").tariffs[0].from;
     const last = new Date(Date.parse(first) + 364 * DAY).toISOString().slice(0, 10);
-    await walk.choose("Runs", ".pages");
-    await walk.choose("Draft a run…");
+    await tutorial.choose("Runs", ".pages");
+    await tutorial.choose("Draft a run…");
     await answer(page, { first, last });
     await reads(page, ".billing-to-do", "1 row is held");
-    await walk.picture("walk-draft");
+    await tutorial.picture("tutorial-draft");
 
-    await walk.choose("Start the review");
+    await tutorial.choose("Start the review");
     await page.waitForSelector(".billing-curve");
-    await walk.picture("billing-review");
+    await tutorial.picture("billing-review");
     const counted = Number(json("billing", "rows", "1", "--status", "held").rows[0].row.used_in_unit);
-    await walk.choose("Give an amount…");
+    await tutorial.choose("Give an amount…");
     await send(page, { amount: "300", reason: "agreed with the tenant" });
     await reads(page, "dialog [role=alert]", "300 kWh is far from the calculated");
     await answer(page, { amount: String(counted + 300) });
     await reads(page, "main", "No row is held for review.");
 
-    await walk.choose("Overview", ".billing-tabs");
+    await tutorial.choose("Overview", ".billing-tabs");
     await reads(page, ".billing-doubts", "weather");
-    await walk.choose("Confirm…");
+    await tutorial.choose("Confirm…");
     await answer(page, { reason: "first year" });
-    await walk.choose("Issue…");
+    await tutorial.choose("Issue…");
     await answer(page);
     await reads(page, ".billing-state", "Issued by demo");
-    await walk.choose("Statements", ".billing-tabs");
+    await tutorial.choose("Statements", ".billing-tabs");
     await press(page, "Cedar Lodge", "tbody");
     await reads(page, ".billing-statement", "Capacity");
-    await walk.picture("walk-statement");
+    await tutorial.picture("tutorial-statement");
     await click(page, ".crumbs a:last-of-type");
-    await walk.choose("Download…");
+    await tutorial.choose("Download…");
     expect(await downloaded(page, "PDF", "dialog")).toMatch(/^%PDF/);
   }, 180_000);
 
   test("the integrator follows the feed", async () => {
-    const walk = await begin("integrator");
-    expect(JSON.parse(walk.type())).toHaveProperty("energy_joule");
-    await walk.typeUntil('"meter":"line-001-m002"');
-    walk.type();
-    expect(JSON.parse(walk.type()).rows).toHaveLength(2);
-    walk.type();
-    await walk.typeUntil(".csv");
-    await walk.open("System › Outlets");
-    await reads(walk.page, ".outlets", "Last delivery");
-    await walk.picture("walk-outlet");
-    walk.type();
-    expect(walk.blocksLeft).toBe(0);
+    const tutorial = await begin("integrator");
+    expect(JSON.parse(tutorial.type())).toHaveProperty("energy_joule");
+    await tutorial.typeUntil('"meter":"line-001-m002"');
+    tutorial.type();
+    expect(JSON.parse(tutorial.type()).rows).toHaveLength(2);
+    tutorial.type();
+    await tutorial.typeUntil(".csv");
+    await tutorial.open("System › Outlets");
+    await reads(tutorial.page, ".outlets", "Last delivery");
+    await tutorial.picture("tutorial-outlet");
+    tutorial.type();
+    expect(tutorial.blocksLeft).toBe(0);
   });
 
   test("the administrator restores the database, and loses no reading", async () => {
-    const walk = await begin("administrator");
-    await walk.page.goto("about:blank");
-    expect(walk.type()).toContain("keys of meters");
-    walk.type();
-    walk.type();
-    await walk.typeUntil("replayed");
-    await walk.page.goto(visitor.demo.address);
-    await walk.open("Today");
-    await reads(walk.page, ".problems", "replayed");
-    await walk.picture("walk-restore");
-    await walk.typeUntil("moved@example.com");
-    walk.type();
-    expect(walk.blocksLeft).toBe(0);
-    await walk.page.close();
+    const tutorial = await begin("administrator");
+    await tutorial.page.goto("about:blank");
+    expect(tutorial.type()).toContain("keys of meters");
+    tutorial.type();
+    tutorial.type();
+    await tutorial.typeUntil("replayed");
+    await tutorial.page.goto(visitor.demo.address);
+    await tutorial.open("Today");
+    await reads(tutorial.page, ".problems", "replayed");
+    await tutorial.picture("tutorial-restore");
+    await tutorial.typeUntil("moved@example.com");
+    tutorial.type();
+    expect(tutorial.blocksLeft).toBe(0);
+    await tutorial.page.close();
     await visitor.demo.stop();
     await visitor.demo.prints("\nas promised");
   }, 240_000);
@@ -168,41 +168,41 @@ describe("on the live screen", () => {
 
   test("the dispatcher follows a failed station from its alarm to its end", async () => {
     const { demo } = visitor;
-    const walk = await Walk.begin("dispatcher", demo, await visitor.newPage());
-    const { page } = walk;
-    await walk.open("Today › Alarm rules");
-    await walk.choose("Cold supply");
-    await reads(page, "dialog", walk.named("Clears at (°C)"));
+    const tutorial = await Tutorial.begin("dispatcher", demo, await visitor.newPage());
+    const { page } = tutorial;
+    await tutorial.open("Today › Alarm rules");
+    await tutorial.choose("Cold supply");
+    await reads(page, "dialog", tutorial.named("Clears at (°C)"));
     await fill(page, "dialog", { limit: "50", clearsAt: "55", duration: "10", timeUnit: "s" });
-    await walk.choose("Try on the last 7 days", "dialog");
+    await tutorial.choose("Try on the last 7 days", "dialog");
     await reads(page, ".rule-trial", "would have raised no alarm");
-    await walk.picture("walk-rule");
-    await walk.choose("Save rule", "dialog");
+    await tutorial.picture("tutorial-rule");
+    await tutorial.choose("Save rule", "dialog");
     await reads(page, ".rules", "Supply temperature below 50 °C for 10 s");
-    expect(walk.type()).toContain("cold-supply");
+    expect(tutorial.type()).toContain("cold-supply");
 
-    await walk.linger();
-    await walk.open("Today");
-    await reads(page, ".now-head", walk.named("The network now"));
+    await tutorial.linger();
+    await tutorial.open("Today");
+    await reads(page, ".now-head", tutorial.named("The network now"));
     demo.press("s");
-    await walk.typeUntil("station Harbour");
-    await reads(page, ".tile.is-critical", `north${walk.named("Critical")}`);
+    await tutorial.typeUntil("station Harbour");
+    await reads(page, ".tile.is-critical", `north${tutorial.named("Critical")}`);
     await page.waitForSelector(".alarm-dot.is-critical");
     await reads(page, ".now-alarms", "Station Harbour: supply temperature below 50 °C");
     expect(await page.$$(".now-alarms ::-p-text(cold-supply)")).toHaveLength(1);
-    await walk.linger();
-    await walk.picture("walk-now");
+    await tutorial.linger();
+    await tutorial.picture("tutorial-now");
     await press(page, "Station Harbour", ".now-alarms");
     await reads(page, ".line-chart", "Limit 50 °C");
-    await walk.choose("Acknowledge");
+    await tutorial.choose("Acknowledge");
     await answer(page, { note: "Li drives to Harbour" });
     await reads(page, "aside", "Li drives to Harbour");
-    await walk.picture("walk-alarm");
+    await tutorial.picture("tutorial-alarm");
 
     demo.press("s");
-    await walk.typeUntil("ended");
-    await reads(page, ".alarm-state", walk.named("Ended"));
-    expect(walk.blocksLeft).toBe(0);
+    await tutorial.typeUntil("ended");
+    await reads(page, ".alarm-state", tutorial.named("Ended"));
+    expect(tutorial.blocksLeft).toBe(0);
   }, 300_000);
 
   test("a leak raises the demo's rule on low pressure, and the station's page shows the controller's points", async () => {

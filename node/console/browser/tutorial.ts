@@ -1,4 +1,4 @@
-// A walk of the manual, as its reader follows it. With PICTURES, which names a folder, the walk's pictures are taken too.
+// A tutorial of the manual, as its reader follows it. With PICTURES, which names a folder, the tutorial's pictures are taken too.
 import { type SpawnSyncReturns, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -12,7 +12,7 @@ export const PATIENCE_MS = 90_000;
 const LINGER_MS = 75_000;
 
 function manual(name: string): string {
-  return readFileSync(new URL(`../../../docs/walks/${name}.md`, import.meta.url), "utf8");
+  return readFileSync(new URL(`../../../docs/tutorials/${name}.md`, import.meta.url), "utf8");
 }
 
 /** The size of the town that a page tells its reader to start. */
@@ -20,7 +20,7 @@ export function townOf(name: string): string[] {
   return /make demo ARGS="--nodes 1 (.*?)(?: --exit-after|")/.exec(manual(name))?.[1]?.split(" ") ?? [];
 }
 
-export class Walk {
+export class Tutorial {
   private readonly text: string;
   /** The blocks of commands that have not been typed yet. The demo has been started. */
   private readonly blocks: string[];
@@ -37,14 +37,14 @@ export class Walk {
   }
 
   /** Opens the demo's link. */
-  static async begin(name: string, demo: Demo, page: Page): Promise<Walk> {
+  static async begin(name: string, demo: Demo, page: Page): Promise<Tutorial> {
     await page.setViewport({ width: 1200, height: 920 });
     await page.goto(demo.link);
     await page.waitForSelector(".top");
-    return new Walk(name, demo, page);
+    return new Tutorial(name, demo, page);
   }
 
-  /** A text of the console, which the walk has to print in bold. */
+  /** A text of the console, which the tutorial has to print in bold. */
   named(label: string): string {
     expect(this.text).toContain(`**${label}**`);
     return label;
@@ -61,7 +61,7 @@ export class Walk {
     await press(this.page, this.named(label), within);
   }
 
-  /** Types the walk's next block of commands into a shell, and returns what it prints. */
+  /** Types the tutorial's next block of commands into a shell, and returns what it prints. */
   type(): string {
     const { status, stdout, stderr } = this.shell(this.blocks.shift());
     expect(status, stderr).toBe(0);
@@ -75,7 +75,7 @@ export class Walk {
   }
 
   private shell(block: string | undefined): SpawnSyncReturns<string> {
-    if (block === undefined) throw new Error("the walk has no more commands");
+    if (block === undefined) throw new Error("the tutorial has no more commands");
     const script = block.replaceAll("/tmp/town", this.demo.folder).replaceAll("https://NODE", this.demo.address);
     const env = { ...this.demo.environment, PATH: `${dirname(HEARTH)}:${process.env.PATH}`, no_proxy: "*" };
     return spawnSync("bash", ["-e", "-c", script], { cwd: this.folder, env, encoding: "utf8" });
