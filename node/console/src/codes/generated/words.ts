@@ -98,7 +98,7 @@ export const LEVEL_NAMES: Words = {
   "household": ["Flat", "房号", "Wohnung"],
   "region": ["Region", "区域", "Region"],
   "station": ["Station", "换热站", "Station"],
-  "unit": ["Unit", "单元", "Aufgang"],
+  "unit": ["Entrance", "单元", "Aufgang"],
 };
 
 export const MISSED: Words = {
