@@ -267,7 +267,7 @@ dist: needs-dist release-hearth ## target/dist: an archive of the stripped heart
 	bash packaging/dist release
 
 .PHONY: pictures
-pictures: needs-mariadb needs-pictures console-modules programs ## the pictures of the README and of the walks, taken from the demo (about 6 minutes)
+pictures: needs-mariadb needs-pictures console-modules programs ## the pictures of the README and of the tutorials, taken from the demo (about 6 minutes)
 	$(WITH_NODE) && bash docs/pictures/take
 
 .PHONY: deb

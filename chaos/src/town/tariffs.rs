@@ -31,7 +31,7 @@ per = "year"
 bands = [{ up_to = 4, price = 58 }, { amount = 48, price = 46 }]
 
 [[charge]]
-name = "Cooling"
+name = "ΔT charge"
 basis = "temperature-difference"
 per = "year"
 unit = "MWh"

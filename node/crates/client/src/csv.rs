@@ -375,7 +375,7 @@ mod tests {
         for rows in [&lines[..], &lines[..1], &lines[1..]] {
             assert_eq!(columns(rows), columns::<api::Line>(&[]));
         }
-        assert!(List::of("lines", &lines).csv().rows[1].contains(&"node=2".to_owned()));
+        assert!(List::of("lines", &lines).csv().rows.last().expect("a row").contains(&"node=2".to_owned()));
         let result_parameters = [("name".to_owned(), "x".to_owned())].into();
         assert_eq!(columns(&[api::Act { result_parameters, ..Default::default() }]), columns::<api::Act>(&[]));
         assert_eq!(columns(&[api::Command::filled()]), columns(&[api::Command::default()]));

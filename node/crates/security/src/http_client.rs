@@ -96,13 +96,6 @@ mod tests {
 
     use super::*;
 
-    /// RFC 4231, test case 2.
-    #[test]
-    fn a_request_is_signed_with_hmac_sha256() {
-        let expected = "sha256=5bdcc146bf60754e6a042426089575c75a003f089d2739839dec58b964ec3843";
-        assert_eq!(signature("Jefe", b"what do ya want for nothing?"), expected);
-    }
-
     /// Answers one request with `head` and so many bytes.
     fn service(head: &'static str, bytes: usize) -> String {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port");

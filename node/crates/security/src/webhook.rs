@@ -50,6 +50,14 @@ fn hex(bytes: &[u8]) -> String {
 mod tests {
     use super::*;
 
+    /// RFC 4231, test case 2.
+    #[test]
+    fn a_request_is_signed_with_hmac_sha256() {
+        let expected = "sha256=5bdcc146bf60754e6a042426089575c75a003f089d2739839dec58b964ec3843";
+        let [(_, signature), ..] = signature_headers("Jefe", "msg_1", 0, b"what do ya want for nothing?");
+        assert_eq!(signature, expected);
+    }
+
     #[test]
     fn the_standard_signature_is_that_of_the_standard_s_own_library() {
         let body = br#"{"test": 2432232314}"#;

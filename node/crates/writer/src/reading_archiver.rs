@@ -145,7 +145,7 @@ mod tests {
         for look in 0..period.as_secs() * 1_000 / LOOK_MS {
             let span = look * LOOK_MS..(look + 1) * LOOK_MS;
             let due = Vec::from_iter(paths.iter().filter(|path| has_turn_in(&span, path, period)).cloned());
-            assert!(due.len() <= 2 && !has_turn_in(&span, &paths[0], Duration::ZERO));
+            assert!(due.len() <= 2 && !due.iter().any(|path| has_turn_in(&span, path, Duration::ZERO)));
             read.extend(due);
         }
         read.sort();

@@ -277,7 +277,7 @@ mod tests {
         );
         for query in ["place.building=7", r#"place={"building":"7"}"#] {
             let request = admin::GetBuildingRequest::decode(&*of_query("Billing/GetBuilding", query)).expect("valid");
-            assert_eq!(request.place["building"], "7");
+            assert_eq!(request.place.get("building").expect("a building"), "7");
         }
         let compared = of_query("Heat/Compare", r#"subjects=[{"meter":"a"},{"meter":"b"}]"#);
         assert_eq!(admin::CompareRequest::decode(&*compared).expect("valid").subjects.len(), 2);

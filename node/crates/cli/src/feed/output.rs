@@ -132,7 +132,7 @@ mod tests {
             assert!(after_run(b"a note", zone.as_ref()).starts_with("a note\n"));
             for cut in 0..once.len() {
                 let expected = if cut == once.len() - 1 { &twice } else { &once };
-                assert_eq!(&after_run(&once.as_bytes()[..cut], zone.as_ref()), expected, "cut at {cut}");
+                assert_eq!(&after_run(once.as_bytes().split_at(cut).0, zone.as_ref()), expected, "cut at {cut}");
             }
         }
     }

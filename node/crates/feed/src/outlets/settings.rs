@@ -318,7 +318,10 @@ mod tests {
             |url, headers: &str| api::OutletSettings { headers: Some(headers.to_owned()), ..given(url, Some("key")) };
         let webhook = new(with("https://erp/a", "Authorization: Bearer s3cret&=#\n\nX-Plant: 北")).expect("valid");
         let Ok(Target::Webhook { url, headers, .. }) = Target::of(&webhook) else { unreachable!() };
-        assert_eq!((url.as_str(), headers["authorization"].as_bytes()), ("https://erp/a", &b"Bearer s3cret&=#"[..]));
+        assert_eq!(
+            (url.as_str(), headers.get("authorization").expect("a header").as_bytes()),
+            ("https://erp/a", &b"Bearer s3cret&=#"[..])
+        );
         assert_eq!((has_later_login(&webhook), &*webhook.receiver), (true, "https://erp"));
         let names = |given| header_names(&changed(Some(&webhook), given, None, &Registry::default()).expect("valid"));
         assert_eq!(names(api::OutletSettings::default()), ["authorization", "x-plant"]);

@@ -121,7 +121,7 @@ mod tests {
             return_milli_celsius: Some(99_980),
             ..ExportRow::default()
         });
-        let values = ["energy", "volume", "supply_temp", "return_temp"].map(|key| state[key].as_f64());
+        let values = ["energy", "volume", "supply_temp", "return_temp"].map(|key| state.get(key)?.as_f64());
         assert_eq!(values, [Some(900.0), None, Some(26.2), None]);
     }
 }
