@@ -76,7 +76,10 @@ async fn lock(one: &TestDatabase, two: &TestDatabase) {
     lock.renew(&mut first).await.unwrap();
     lock.release(&mut first, Ok(())).await.unwrap();
     two.until(is_held, "0").await;
-    take_lock(&mut second).await.release(&mut second, Ok(())).await.unwrap();
+    let lock = take_lock(&mut second).await;
+    one.until(is_held, "1").await;
+    lock.release(&mut second, Ok(())).await.unwrap();
+    one.until(is_held, "0").await;
 
     let brief = config::Mysql { migrate_timeout: Duration::from_secs(1), ..one.config() };
     let mut dead = connect(&brief, SessionPurpose::Write).await.unwrap();
