@@ -52,7 +52,7 @@ fn a_mistake_is_named_with_its_line_or_its_charge() {
         ("basis = \"heat\"\nprice = 5", "charge \"A\": unit is missing"),
         ("basis = \"time\"\nprice = 5", "per is missing"),
         ("basis = \"time\"\nper = \"term\"\nprice = 5", "need the end of the term"),
-        ("basis = \"time\"\nper = \"year\"\nprice = -5", "price \"-5\" is not understood"),
+        ("basis = \"time\"\nper = \"year\"\nprice = 0.123456789", "price \"0.123456789\" is not understood"),
         ("basis = \"water\"\nprice = 5\nmonths = [0]", "months \"0\""),
         ("basis = \"water\"\nprice = 5\nreference = 30", "a charge by water has no reference"),
         ("basis = \"area\"\nper = \"year\"\nbands = [{ up_to = 9, price = 1 }]", "do not cover every quantity"),

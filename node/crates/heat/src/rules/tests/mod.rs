@@ -165,7 +165,7 @@ impl Building {
             target_cooling: self.target_cooling,
             is_vacant: self.has_accounts == Some(false),
             has_account: self.has_accounts == Some(true),
-            suspensions: if *place == places[HOME] { &self.suspensions } else { &[] },
+            suspensions: if Some(place) == places.get(HOME) { &self.suspensions } else { &[] },
             faulty_until: closed().filter(|told| told.0 == meter).map(|told| day_of(told.2.end - 1)).max(),
             open: open.get(meter).map_or(&[], Vec::as_slice),
         });
@@ -222,7 +222,7 @@ fn a_suspended_home_is_reported_only_if_it_draws_heat() {
     for every in [1, 24] {
         // The risers keep its pipes warm, as those of a stuck meter are.
         let still = || Building::with_fault(every, (Kind::StuckMeter, HOME, |hour| scaled(hour, 0.0)), 50);
-        assert_eq!(still().story_of(HOME)[0].0, Kind::StuckMeter);
+        assert_eq!(still().story_of(HOME).first().expect("a finding").0, Kind::StuckMeter);
         assert_eq!(suspended(still()).story_of(HOME), []);
         let heated = suspended(Building::new(every, |_, _, hour| hour));
         assert_eq!(heated.story(), [(HOME, Kind::HeatWhileSuspended, BEGIN + 1..52)]);
