@@ -30,12 +30,19 @@ pub(super) struct EventLog {
     began: Instant,
     is_printed: Arc<AtomicBool>,
     newest_first: Arc<Mutex<VecDeque<Event>>>,
+    /// What a visitor needs in order to begin, such as the link to the console.
+    essentials: Arc<Mutex<Vec<String>>>,
 }
 
 impl EventLog {
     /// Counts from now, and prints each event.
     pub(super) fn new() -> Self {
-        Self { began: Instant::now(), is_printed: Arc::new(AtomicBool::new(true)), newest_first: Arc::default() }
+        Self {
+            began: Instant::now(),
+            is_printed: Arc::new(AtomicBool::new(true)),
+            newest_first: Arc::default(),
+            essentials: Arc::default(),
+        }
     }
 
     /// Since the demo began.
@@ -61,6 +68,19 @@ impl EventLog {
     /// The demo did something that a person could have done by hand with `command`.
     pub(super) fn add_with_command(&self, text: &str, command: &str) {
         self.add(format!("{text}   $ {command}"));
+    }
+
+    /// Keeps `text` for [`Self::print_essentials`].
+    pub(super) fn keep_essential(&self, text: String) {
+        self.essentials.lock().unwrap_or_else(PoisonError::into_inner).push(text);
+    }
+
+    /// Prints the essentials once more, together, so that nobody has to pick them out of the log.
+    pub(super) fn print_essentials(&self) {
+        if self.is_printed.load(Ordering::Relaxed) {
+            let essentials = self.essentials.lock().unwrap_or_else(PoisonError::into_inner).join("\n    ");
+            print_line(&format!("\nThe town is ready.\n    {essentials}\n"));
+        }
     }
 
     /// The newest events first.

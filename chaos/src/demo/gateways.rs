@@ -81,6 +81,7 @@ impl Gateways {
             let text = format!("{} lacks its key, which is {}", device.name, device.transmitter.key().key);
             self.events
                 .add_with_command(&text, &format!("hearth radio key add {}", device.transmitter.serial_number()));
+            self.events.keep_essential(text);
         }
     }
 

@@ -53,41 +53,44 @@ const LINES_PER_RADIO_BUILDING: u32 = 10;
 #[derive(Debug, Clone, clap::Args)]
 #[command(after_help = script::HELP)]
 pub struct Args {
+    /// The town of the tutorials: one node, 32 wired meters, two radio buildings and a year of readings, for two hours in /tmp/town
+    #[arg(long, conflicts_with = "script")]
+    tutorial: bool,
     /// Play these steps instead of showing the live screen
     #[arg(long, value_name = "FILE")]
     script: Option<PathBuf>,
     /// Let it run this long (30s, 5m) instead of showing the live screen
-    #[arg(long, value_name = "DURATION", value_parser = parse_duration, conflicts_with = "script")]
+    #[arg(long, value_name = "DURATION", value_parser = parse_duration, conflicts_with = "script", default_value_if("tutorial", "true", "2h"))]
     exit_after: Option<Duration>,
     /// Keep all data in this directory, which must be empty or absent
-    #[arg(long, value_name = "DIR")]
+    #[arg(long, value_name = "DIR", default_value_if("tutorial", "true", "/tmp/town"))]
     keep: Option<PathBuf>,
     /// Nodes at the beginning
-    #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u8).range(1..=20))]
+    #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u8).range(1..=20), default_value_if("tutorial", "true", "1"))]
     nodes: u8,
     /// Simulated lines
-    #[arg(long, default_value_t = 40, value_parser = clap::value_parser!(u32).range(1..))]
+    #[arg(long, default_value_t = 40, value_parser = clap::value_parser!(u32).range(1..), default_value_if("tutorial", "true", "4"))]
     lines: u32,
     /// Simulated meters on all lines together
-    #[arg(long, default_value_t = 800, value_parser = clap::value_parser!(u32).range(1..))]
+    #[arg(long, default_value_t = 800, value_parser = clap::value_parser!(u32).range(1..), default_value_if("tutorial", "true", "32"))]
     meters: u32,
     /// How many of the lines are serial ports (pseudo-terminals); the others are TCP gateways
-    #[arg(long, default_value_t = 10)]
+    #[arg(long, default_value_t = 10, default_value_if("tutorial", "true", "0"))]
     serial: u32,
     /// How many of the others, at most, are behind DTUs that connect to the nodes
-    #[arg(long, default_value_t = 4)]
+    #[arg(long, default_value_t = 4, default_value_if("tutorial", "true", "0"))]
     dialin: u32,
     /// Further buildings whose meters, allocators and room sensors send by radio; else one for each 10 lines
-    #[arg(long, value_parser = clap::value_parser!(u32).range(..=1_000))]
+    #[arg(long, value_parser = clap::value_parser!(u32).range(..=1_000), default_value_if("tutorial", "true", "2"))]
     radio_buildings: Option<u32>,
     /// How many stations have a controller; else all
-    #[arg(long)]
+    #[arg(long, default_value_if("tutorial", "true", "0"))]
     controllers: Option<usize>,
     /// Seconds from reading to reading of one meter
     #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u32).range(1..))]
     interval_s: u32,
     /// Days of readings before today; 0 also leaves out households, weather and the tariff
-    #[arg(long, default_value_t = 62, value_parser = clap::value_parser!(u32).range(..=365))]
+    #[arg(long, default_value_t = 62, value_parser = clap::value_parser!(u32).range(..=365), default_value_if("tutorial", "true", "365"))]
     history_days: u32,
     /// The town's weather over the year
     #[arg(long, value_enum, default_value_t = Climate::Seasons)]

@@ -396,7 +396,9 @@ async fn found(
                 Err(error) => events.add(format!("you are not logged in: {error:#}")),
             }
             node.add_administrator(BROWSER_USER, password).await?;
-            events.add(format!("in a browser: {}", browser_address(&node.address.to_string(), password)));
+            let link = format!("in a browser: {}", browser_address(&node.address.to_string(), password));
+            events.add(link.clone());
+            events.keep_essential(link);
         }
     }
     Ok(())

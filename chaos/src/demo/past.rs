@@ -79,6 +79,7 @@ impl Past {
         self.town.until_analysed(&mut heat, from).await?;
         let findings = heat.list_findings(ListFindingsRequest::default()).await.context("findings")?.into_inner().total;
         self.events.add_with_command(&format!("the past is analysed: {findings} findings"), "hearth finding list");
+        self.events.print_essentials();
         Ok(Some(findings))
     }
 }

@@ -26,7 +26,9 @@ pub(super) async fn open(dir: &Path, events: &EventLog) -> Result<Field> {
     let field = Field::open(&Config { dir: dir.join(&config.dir), ..config }.completed()?).await?;
     for endpoint in field.endpoints() {
         let address = endpoint.trim_start_matches("tcp://");
-        events.add_with_command(&format!("a spare gateway is at {address}"), &format!("hearth read {address}"));
+        let text = format!("a spare gateway is at {address}");
+        events.add_with_command(&text, &format!("hearth read {address}"));
+        events.keep_essential(text);
     }
     Ok(field)
 }

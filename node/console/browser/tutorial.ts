@@ -17,7 +17,7 @@ function manual(name: string): string {
 
 /** The size of the town that a page tells its reader to start. */
 export function townOf(name: string): string[] {
-  return /make demo ARGS="--nodes 1 (.*?)(?: --exit-after|")/.exec(manual(name))?.[1]?.split(" ") ?? [];
+  return /make demo ARGS="(?:--nodes 1 )?(.*?)"/.exec(manual(name))?.[1]?.split(" ") ?? [];
 }
 
 export class Tutorial {

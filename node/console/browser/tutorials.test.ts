@@ -64,7 +64,7 @@ async function technician(visitor: Visitor, suffix: string, words: typeof ENGLIS
 describe("in one town", () => {
   const visitor = visits(undefined, undefined, townOf("README"));
   const begin = async (name: string) => Tutorial.begin(name, visitor.demo, await visitor.newPage());
-  beforeAll(() => visitor.demo.prints("the past is analysed"), 180_000);
+  beforeAll(() => visitor.demo.prints("The town is ready"), 180_000);
 
   test("the technician reads a first line and a first radio meter", () => technician(visitor, "", ENGLISH), 180_000);
 

@@ -220,7 +220,10 @@ async fn a_rule_is_checked_and_stays_within_the_role_and_area_of_its_user() {
     let Some(town) = Town::start(1, &[4, 4], "").await else { return };
     let admin = &town.network.admin;
     for (options, why) in [
-        ("--quantity energy --above 5", "is no present value, and no point of the selected devices: write one of power"),
+        (
+            "--quantity energy --above 5",
+            "is no present value, and no point of the selected devices: write one of power",
+        ),
         ("--quantity supply_temp --below 122F", "from -50 to 250 °C"),
         ("--quantity supply_temp --below 50 --clears-at 45", "cannot clear at 45 °C"),
         ("--quantity flow --above 1 --duration 4d", "at most 72 hours"),

@@ -47,7 +47,10 @@ async fn a_building_is_saved_as_a_whole_or_not_at_all_and_its_meter_that_is_read
     let elm = office.user("elm", "--role engineer --area community=Elm");
     elm.says("household import more.csv community=Elm building=3", &["0 households and 1 meter changed"]);
 
-    admin.is_refused("household set building=New household=1 --account N-1", "For a new building, enter its flats first");
+    admin.is_refused(
+        "household set building=New household=1 --account N-1",
+        "For a new building, enter its flats first",
+    );
     admin.run("household set building=New household=1 --account N-1 --new-building");
     admin.run("cost set Repair building=New --from 2025-01-01 --last-day 2025-12-31 --amount 6 --currency EUR");
 
