@@ -13,14 +13,14 @@ const SLOTS: &str = "FROM schedule_slot WHERE slot >= ? AND slot < ?";
 
 #[derive(Debug)]
 pub struct BegunSlots {
-    /// The values of [`SLOTS`].
+    /// The start and end of the span, as the values of [`SLOTS`].
     span: [Value; 2],
-    /// `None`: no slot begins.
+    /// The pages of duties that are left; `None` if no slot begins within the span.
     pages: Option<DutyPages>,
 }
 
 impl BegunSlots {
-    /// `span` is in Unix ms.
+    /// Prepares the pages of `meters` for the slots that begin within `span`, in Unix ms.
     pub async fn find(
         session: &mut Session,
         span: Range<u64>,
@@ -48,7 +48,7 @@ impl BegunSlots {
     }
 }
 
-/// Joins `s`, `r` and `x` to the duties `d`. Values: the span, three times.
+/// Returns the SQL that joins the slots `s`, readings `r` and missed slots `x` to the duties `d`. Its values are the span, three times.
 pub fn slot_joins() -> String {
     // The limit keeps the slots a small table of their own. The bounds of `r` and `x` leave out the partitions of other days.
     format!(

@@ -13,7 +13,7 @@ pub struct LedgerClock {
 }
 
 impl LedgerClock {
-    /// `None` where the ledger has not begun.
+    /// Reads the database's time, and the ledger's beginning and horizon. Returns `None` if the ledger has not begun.
     pub async fn read(session: &mut Session) -> Result<Option<Self>, DatabaseError> {
         let sql = format!(
             "SELECT {} AS now_ms, {}, {} FROM ledger_horizon WHERE id = 1",
@@ -27,17 +27,17 @@ impl LedgerClock {
         }))
     }
 
-    /// As `END_CLASS`.
+    /// Returns the end class of a slot that `ends` then, as `END_CLASS` does: 0 up to the horizon, 1 up to now, 2 after now.
     pub fn end_class(self, ends: u64) -> usize {
         if ends > self.now { 2 } else { usize::from(ends > self.horizon) }
     }
 
-    /// The same for a column.
+    /// Returns an SQL expression for the end class of the column `ends`, as [`Self::end_class`] computes it.
     pub fn end_class_sql(self, ends: &str) -> String {
         format!("IF({ends} > {}, 2, {ends} > {})", self.now, self.horizon, ends = millis(ends))
     }
 
-    /// Whether a slot of any schedule has begun within `span`.
+    /// Returns whether a slot of any schedule has begun within `span`.
     pub async fn has_slots(self, session: &mut Session, span: Range<u64>) -> Result<bool, DatabaseError> {
         let bounds = vec![session.moment(span.start.min(self.now + 1))?, session.moment(span.end.min(self.now + 1))?];
         Ok(!session.query("SELECT 1 FROM schedule_slot WHERE slot >= ? AND slot < ? LIMIT 1", bounds).await?.is_empty())

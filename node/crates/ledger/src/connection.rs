@@ -28,34 +28,34 @@ use mysql::{CLOCK_TOLERANCE_MS, Clocks};
 pub enum LedgerError {
     #[error(transparent)]
     Database(#[from] DatabaseError),
-    /// Read the state of the ledger anew.
+    /// Another leader has advanced the ledger. The caller has to read the ledger's state again.
     #[error("the ledger was told up to entry {there} of the log, and not up to {here}: another leader carries it on")]
     Overtaken {
-        /// The entry in the tables.
+        /// The log index that the tables have.
         there: u64,
-        /// The entry that was expected.
+        /// The log index that this leader expected.
         here: u64,
     },
 }
 
-/// Moments are Unix ms.
+/// The progress of the ledger, as `ledger_horizon` stores it. Moments are Unix ms.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct LedgerState {
     /// The entry of the log up to which duties are written.
     pub applied: u64,
-    /// Slots that begin before this are not in the ledger.
+    /// The ledger's beginning: slots that begin before it are not in the ledger.
     pub begins: u64,
-    /// Slots that were over by then are accounted for.
+    /// The horizon: slots that were over by then are accounted for.
     pub horizon: u64,
 }
 
 /// A row of `schedule`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ScheduleRow {
-    /// The same for the same expression and calendar.
+    /// The schedule's id, which is the same for the same expression and calendar.
     pub id: u64,
     pub expression: String,
-    /// Zone and seasons it goes by; empty where it goes by none.
+    /// The time zone and seasons that the schedule follows; empty if it needs none.
     pub calendar: String,
 }
 
@@ -64,21 +64,21 @@ pub struct ScheduleRow {
 pub struct SlotRow {
     pub begin: u64,
     pub end: u64,
-    /// A reading after this moment is late.
+    /// The deadline: a reading after this moment is late.
     pub on_time_until: u64,
-    /// 1 low, 2 normal, 3 high.
+    /// The priority: 1 low, 2 normal, 3 high.
     pub priority: u8,
-    /// 1 the freeze of a day, 2 that of a month.
+    /// The freeze that the slot reads, if any: 1 that of a day, 2 that of a month.
     pub freeze: Option<u8>,
 }
 
-/// Up to when the slots of a schedule are in the table. Moments are Unix ms.
+/// The extent to which the slots of a schedule are in the table. Moments are Unix ms.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct GeneratedSlots {
     pub schedule: u64,
-    /// Slots that begin before this are in the table, from the first one that was needed.
+    /// The end of the generated slots: those that begin before it are in the table, from the first one that was needed.
     pub to: u64,
-    /// Slots that begin from this moment on are not needed; `None` while some meter is due by the schedule.
+    /// The end of the schedule's last duty, from which no slots are needed; `None` while some meter is due by the schedule.
     pub needed_until: Option<u64>,
 }
 
@@ -143,7 +143,7 @@ impl Ledger {
         self.session.execute_with(horizon, now).await.map(|()| true)
     }
 
-    /// The duties in the tables that go on, of the next meters after one; none behind the last.
+    /// Returns the next page of stored open duties, of the meters after `after_meter`. The page is empty after the last meter.
     pub async fn open_duties(&mut self, after_meter: u64) -> Result<Vec<DutyRow>, LedgerError> {
         let sql = format!(
             "SELECT meter_id, {}, schedule_id, line_id, model FROM duty FORCE INDEX (PRIMARY) \
@@ -207,7 +207,7 @@ impl Ledger {
         Ok(self.session.execute_with(sql, vec![applied.into()]).await?)
     }
 
-    /// Up to when slots are written, for every schedule by which some meter is or was due.
+    /// Returns how far slots are generated, for every schedule by which some meter is or was due.
     pub async fn generated_slots(&mut self) -> Result<Vec<GeneratedSlots>, LedgerError> {
         let sql = format!(
             "SELECT s.schedule_id, COALESCE({}, {}) AS made_ms FROM ledger_horizon h JOIN schedule s WHERE h.id = 1 ORDER BY s.schedule_id",
@@ -223,7 +223,8 @@ impl Ledger {
         Ok(generated)
     }
 
-    /// `None` for a schedule without duties. Each change of policy adds a duty for every meter, so they are read in pages.
+    /// Finds until when the slots of `schedule` are needed; `None` if it has no duties. Each change of policy adds a duty for every meter,
+    /// so the duties are read in pages.
     async fn generated_slots_of(&mut self, schedule: u64, to: u64) -> Result<Option<GeneratedSlots>, LedgerError> {
         let mut pages = DutyPages::new(Some(schedule), 0..=u64::MAX, ROWS_PER_QUERY);
         let mut needed_until = None;

@@ -21,14 +21,14 @@ use crate::slot_outcome::{BACKFILLED, LATE, ON_TIME};
 use mysql::PlantZone;
 use mysql::count_marks::is_in_block;
 
-/// Where the end of a slot may lie: 0 before the horizon, 1 between that and now, 2 after now.
+/// The number of end classes, which say where the end of a slot lies: 0 up to the horizon, 1 between that and now, 2 after now.
 pub const END_CLASSES: usize = 3;
 const END_CLASS: &str = "CASE WHEN s.ends > ? THEN 2 WHEN s.ends > ? THEN 1 ELSE 0 END";
 
 const DUTIES: &str = "duty d";
-/// Looking up the slots of so short a time is faster than reading the whole day of each meter.
+/// The longest span that is counted slot by slot, in ms. For so short a time that is faster than reading the whole day of each meter.
 const SHORT_MS: u64 = 2 * 3_600_000;
-/// One statement can do that for so many blocks.
+/// The most blocks that one statement counts slot by slot without paging.
 const UNPAGED_BLOCKS: usize = 10;
 
 /// A statement that counts slots, in pieces.
@@ -46,7 +46,7 @@ pub struct CountStatement {
     counts: [&'static str; 5],
     joins: String,
     condition: String,
-    /// In the order of their places in the pieces.
+    /// The values of the placeholders, in the order in which these appear in the pieces.
     values: Vec<Value>,
     /// Whether it runs for a block of meters at a time, and so stays within its time limit in any plant.
     is_paged: bool,
@@ -60,7 +60,7 @@ pub struct CountMoments {
     horizon: Value,
     from: Value,
     to: Value,
-    /// How far the plant's clocks are ahead of UTC between `from` and `to`, seconds.
+    /// The offset of the plant's clocks from UTC between `from` and `to`, in seconds.
     pub ahead: i32,
 }
 
@@ -95,7 +95,7 @@ pub async fn statements_for(
     Ok(statements)
 }
 
-/// `None` where the ledger has not begun.
+/// Reads the ledger's clock, and combines it with the span of `filter`. Returns `None` if the ledger has not begun.
 pub async fn moments(session: &mut Session, filter: &SlotFilter) -> Result<Option<CountMoments>, DatabaseError> {
     let Some(clock) = LedgerClock::read(session).await? else { return Ok(None) };
     let now = session.moment(clock.now)?;
@@ -110,13 +110,13 @@ impl CountMoments {
         Self { from: moment(from), to: moment(to), ..self.clone() }
     }
 
-    /// The number of the hour in which a slot begins.
+    /// Returns an SQL expression for the number of the local hour in which a slot begins.
     fn hour(&self) -> String {
         let begin = self.begin();
         format!("TO_DAYS({begin}) * 24 + HOUR({begin})")
     }
 
-    /// The number of the day on which a slot begins.
+    /// Returns an SQL expression for the number of the local day on which a slot begins.
     fn day(&self) -> String {
         format!("TO_DAYS({})", self.begin())
     }
@@ -126,14 +126,14 @@ impl CountMoments {
     }
 }
 
-/// A slot in the time asked about that has begun. Values: from, to, now.
+/// Returns the SQL condition that `slot` lies in the queried span and has begun. Values: from, to, now.
 fn has_begun(slot: &str) -> String {
     format!("{slot} >= ? AND {slot} < ? AND {slot} <= ?")
 }
 
-/// A duty that lasts from one moment to another. Values: from, to.
+/// The SQL condition that the duty `d` covers a whole span. Values: from, to.
 const COVERS: &str = "d.due_from <= ? AND (d.due_until IS NULL OR d.due_until >= ?)";
-/// A duty of which some part lies between two moments. Values: to, from.
+/// The SQL condition that the duty `d` overlaps a span. Values: to, from.
 const OVERLAPS: &str = "d.due_from < ? AND (d.due_until IS NULL OR d.due_until > ?)";
 
 fn values<const N: usize>(values: [&Value; N]) -> Vec<Value> {
@@ -165,7 +165,7 @@ fn whole_duties(moments: &CountMoments, by: &[Group]) -> CountStatement {
     }
 }
 
-/// What the statements share that count single slots.
+/// Returns the pieces that all statements share which count single slots.
 fn of_slots(moments: &CountMoments) -> CountStatement {
     let hour = moments.hour();
     let day = moments.day();
@@ -209,7 +209,8 @@ fn day_counts(range: &DayRange, outdated: &[DayRange], filter: &SlotFilter) -> C
     }
 }
 
-/// Reads the readings in the order of their key: looking up each slot takes several times as long.
+/// Returns the statement that counts readings as on time, late or backfilled. It reads them in the order of their key: looking up each slot
+/// takes several times as long.
 fn readings(moments: &CountMoments) -> CountStatement {
     let CountMoments { now, horizon, from, to, .. } = moments;
     CountStatement {
@@ -240,7 +241,7 @@ fn missed_slots(moments: &CountMoments) -> CountStatement {
     }
 }
 
-/// Of a time that does not reach into the future.
+/// Returns the statement that looks up each due slot and counts all outcomes. The span must not reach into the future.
 fn each_slot(moments: &CountMoments) -> CountStatement {
     let CountMoments { now, horizon, from, to, .. } = moments;
     CountStatement {
@@ -256,7 +257,7 @@ fn each_slot(moments: &CountMoments) -> CountStatement {
 }
 
 impl CountStatement {
-    /// Only of meters whose count of `day` is outdated.
+    /// Restricts the statement to the meters whose count of `day` is outdated.
     fn of_outdated_meters(self, day: &DayRange) -> Self {
         let first_table = "rollup_due u JOIN duty d ON d.meter_id = u.meter_id";
         Self { first_table, condition: format!("{} AND {}", self.condition, day.outdated_meters()), ..self }
@@ -276,13 +277,13 @@ impl CountStatement {
         Self { condition: format!("{} AND ({})", self.condition, blocks.join(" OR ")), is_paged, ..self }
     }
 
-    /// As [`by_name`], with its values.
+    /// Returns the complete SQL, with the columns of [`by_name`], and its values.
     pub fn query(self, filter: &SlotFilter, by: &[Group], limit: u32) -> (String, Vec<Value>) {
         let tables = format!("({}) v{}", self.sql_by_id(filter, by), name_joins(by.iter().map(|group| group.sql), "v"));
         (by_name(&tables, by, limit), self.values.into_iter().chain(filter.values()).collect())
     }
 
-    /// The same with ids in place of names.
+    /// Returns the inner query, which groups the counts by ids in place of names.
     fn sql_by_id(&self, filter: &SlotFilter, by: &[Group]) -> String {
         let mut ids: Vec<_> = by.iter().map(|group| self.id(group)).collect();
         ids.sort_unstable();
@@ -302,7 +303,7 @@ impl CountStatement {
         )
     }
 
-    /// The duties with the tables that `filter` is about.
+    /// Returns the tables that the statement begins with: the duties, and those that `filter` refers to.
     fn first_tables(&self, filter: &SlotFilter) -> String {
         if self.first_table == DUTIES && filter.names_meters() {
             return filter.duties("d");
@@ -310,7 +311,7 @@ impl CountStatement {
         format!("{}{}", self.first_table, name_joins([filter.conditions().as_str()], "d"))
     }
 
-    /// The expression for the id by which the name in `group` is looked up, and its column.
+    /// Returns the expression for the id by which the name in `group` is looked up, and its column.
     fn id(&self, group: &Group) -> (&str, &'static str) {
         match group.name {
             "line" => ("d.line_id", "line_id"),
@@ -325,7 +326,7 @@ impl CountStatement {
     }
 }
 
-/// A SELECT of a name for each of `by`, where the end of the slots lies, and the counts, which are in `v` among the `tables`.
+/// Returns a query for a name for each of `by`, the end class, and the sums of the counts. The counts are in `v` among the `tables`.
 fn by_name(tables: &str, by: &[Group], limit: u32) -> String {
     let names: String = by.iter().map(|group| format!("{} AS by_{}, ", group.sql, group.name)).collect();
     let first_columns = column_numbers(by.len() + 1);
@@ -347,7 +348,7 @@ pub fn name_joins<'a>(expressions: impl IntoIterator<Item = &'a str>, table: &st
     joins.map(|(alias, name, id)| format!(" LEFT JOIN {name} {alias} ON {alias}.{id} = {table}.{id}")).collect()
 }
 
-/// `1, 2, 3`
+/// Returns the numbers of the first `count` columns as a list for SQL, such as `1, 2, 3`.
 fn column_numbers(count: usize) -> String {
     (1..=count).map(|number| number.to_string()).collect::<Vec<_>>().join(", ")
 }

@@ -21,9 +21,9 @@ use mysql::PlantZone;
 /// Whole days that follow each other.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DayRange {
-    /// Their first moment, Unix ms.
+    /// The first moment of the days, in Unix ms.
     pub from: u64,
-    /// The first moment after them, Unix ms.
+    /// The first moment after the days, in Unix ms.
     pub to: u64,
     /// The first and the last day.
     pub days: (Date, Date),
@@ -34,13 +34,13 @@ pub struct CountedDays {
     pub counted: Vec<DayRange>,
     /// Single counted days on which the day counts of some meters are outdated.
     pub outdated: Vec<DayRange>,
-    /// The time between the counted days: from, and to, Unix ms.
+    /// The spans outside the counted days: from and to, in Unix ms.
     pub uncounted: Vec<(u64, u64)>,
 }
 
 impl DayRange {
-    /// A condition for rows `t` of `slot_tally`: of these days, and not outdated. `outdated` are all days with outdated
-    /// counts.
+    /// Returns an SQL condition for the rows `t` of `slot_tally` that are of these days and not outdated. `outdated` are all days with
+    /// outdated counts.
     pub fn day_counts(&self, outdated: &[Self]) -> String {
         let (first, last) = self.days;
         let days = format!("t.day BETWEEN '{first}' AND '{last}'");
@@ -52,7 +52,7 @@ impl DayRange {
         format!("{days} AND NOT EXISTS (SELECT 1 FROM rollup_due u WHERE {request})")
     }
 
-    /// A condition for rows `u` of `rollup_due`: the count of their meter is outdated on the first of these days.
+    /// Returns an SQL condition for the rows `u` of `rollup_due` whose meter has an outdated count on the first of these days.
     pub fn outdated_meters(&self) -> String {
         format!("u.span = {} AND u.day = '{}'", day_counts::SPAN, self.days.0)
     }
@@ -63,8 +63,8 @@ impl CountedDays {
         Self { uncounted: vec![span], ..Self::default() }
     }
 
-    /// What is counted of the slots that begin from `from` on and before `to`, Unix ms. Where `zone` is given, days
-    /// that were counted in another one do not count.
+    /// Splits the span between `from` and `to`, in Unix ms, into counted days and the rest. If `zone` is given, days that were counted in a
+    /// zone with other days are taken as uncounted.
     pub async fn of(
         session: &mut Session,
         (from, to): (u64, u64),

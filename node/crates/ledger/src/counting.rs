@@ -6,7 +6,7 @@ use sql::connection::{DatabaseError, Session};
 
 use crate::{day_counts, quarter_counts};
 
-/// Returns false where there was nothing to do.
+/// Does one step of counting the closed days and quarters. Returns false if there was nothing to do.
 pub async fn count_closed_slots(
     session: &mut Session,
     zone: &PlantZone,

@@ -6,22 +6,22 @@ use std::ops::RangeInclusive;
 use protocol::MissReason;
 use roaring::RoaringTreemap;
 
-/// By the id of the source.
+/// The coverage of each source, by the source's id.
 pub type GatewayCoverage = BTreeMap<u64, SourceCoverage>;
 
 /// What is known of the gateways of one source. Moments are Unix ms.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct SourceCoverage {
-    /// Of earlier deliveries nothing is known.
+    /// The moment since which deliveries are tracked. Nothing is known of earlier ones.
     pub known_since: u64,
-    /// The last delivery of each, and the meters that it has heard.
+    /// The last delivery of each gateway, and the meters that it has heard.
     pub gateways: Vec<(u64, RoaringTreemap)>,
-    /// Of each gateway whose last messages were unreadable: the slots that began in this span have no other from it.
+    /// A span for each gateway whose last messages were unreadable. The slots that began in it have no readable message from that gateway.
     pub unreadable: Vec<RangeInclusive<u64>>,
 }
 
 impl SourceCoverage {
-    /// Why no message of `meter` has been taken `since`.
+    /// Returns why no message of `meter` has been accepted since the moment `since`.
     pub fn reason(&self, meter: u64, since: u64) -> MissReason {
         if self.is_unreadable(meter, since) {
             MissReason::Unreadable
@@ -32,13 +32,13 @@ impl SourceCoverage {
         }
     }
 
-    /// Whether messages that may be of `meter` were refused `since`, and no gateway that has heard it has delivered others.
+    /// Returns whether messages that may be of `meter` were refused `since`, and no gateway that has heard it has delivered others.
     fn is_unreadable(&self, meter: u64, since: u64) -> bool {
         let has_delivered = |(last, meters): &(u64, RoaringTreemap)| *last >= since && meters.contains(meter);
         self.unreadable.iter().any(|span| span.contains(&since)) && !self.gateways.iter().any(has_delivered)
     }
 
-    /// Whether nothing has arrived `since` from any gateway that has heard `meter`; if none has, from any at all.
+    /// Returns whether nothing has arrived `since` from any gateway that has heard `meter`; if none has, from any at all.
     fn is_silent(&self, meter: u64, since: u64) -> bool {
         let [silent, delivering] =
             [true, false].map(|is_silent| self.gateways.iter().filter(move |(last, _)| (*last < since) == is_silent));

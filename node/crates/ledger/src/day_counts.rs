@@ -29,7 +29,7 @@ use mysql::rollup::requests::{
 
 /// The `span` of requests in `rollup_due` for this table.
 pub const SPAN: u8 = RollupSpan::SlotsOfDay as u8;
-/// Stands for the zone of the days while the table is emptied.
+/// The name that stands for the zone of the days while the table is emptied.
 const NO_ZONE: &str = "-";
 
 const DAYS: Table = Table { name: "slot_tally", on_duplicate: OnDuplicate::Replace { key_columns: 5 } };
@@ -72,7 +72,7 @@ pub async fn count_requested(session: &mut Session, zone: &PlantZone, now: UnixM
     Ok(if stored { requests.numbers.len() } else { 0 })
 }
 
-/// The rows of each of `meters`, which is a list for SQL.
+/// Counts the slots of `day`, and returns the rows of `slot_tally` by meter. `meters` is a list of ids for SQL.
 pub async fn count(
     session: &mut Session,
     zone: &PlantZone,
@@ -91,7 +91,8 @@ pub async fn count(
     Ok(day_counts)
 }
 
-/// Returns false where the days are those of another zone by now.
+/// Replaces the day counts of the meters whose requests are unchanged, and removes those requests. Returns false if the counted days are
+/// those of another zone by now.
 async fn store(
     session: &mut Session,
     zone: &PlantZone,
@@ -131,7 +132,8 @@ pub async fn request_closed_day(
     Ok(true)
 }
 
-/// The first day that was not requested as a whole, and the last of its meters that was.
+/// Returns the first day that was not requested as a whole, and the last of its meters that was. After a change of zone it discards the
+/// counts, and starts over at the ledger's beginning.
 async fn next_day(session: &mut Session, zone: &PlantZone) -> Result<Option<(Date, u64)>, DatabaseError> {
     let progress = progress(session, COUNTED_DAYS_KEY).await?;
     if let Some(counted) = progress.as_ref().filter(|counted| counted.zone == zone.name()) {
@@ -148,7 +150,7 @@ async fn next_day(session: &mut Session, zone: &PlantZone) -> Result<Option<(Dat
     Ok(Some((first, 0)))
 }
 
-/// The day counts are those of another zone's days, which overlap with the days of this one.
+/// Deletes all day counts and their requests. They are those of another zone's days, which overlap with the days of this one.
 async fn forget_days(session: &mut Session, first: Date) -> Result<(), DatabaseError> {
     // From here on no summary uses them, until the days of the new zone are counted.
     set_progress(session, COUNTED_DAYS_KEY, (first, 0), NO_ZONE).await?;
@@ -156,7 +158,7 @@ async fn forget_days(session: &mut Session, first: Date) -> Result<(), DatabaseE
     session.execute_with("DELETE FROM rollup_due WHERE span = ?", vec![SPAN.into()]).await
 }
 
-/// The meter and its row of `slot_tally`.
+/// Converts a row of counts into its meter and its row of `slot_tally`.
 fn day_row(row: &Row, day: Date) -> Option<(u64, NamedRow)> {
     let meter_id = cell(row, "meter_id")?;
     let it = |column: &str| cell::<Value>(row, column);
@@ -168,7 +170,7 @@ fn day_row(row: &Row, day: Date) -> Option<(u64, NamedRow)> {
     Some((meter_id, values))
 }
 
-/// The zone whose days are counted; `None` while that changes.
+/// Returns the zone whose days are counted; `None` before counting has begun, and while the zone changes.
 pub async fn zone(session: &mut Session) -> Result<Option<PlantZone>, DatabaseError> {
     let counted = progress(session, COUNTED_DAYS_KEY).await?.filter(|counted| counted.zone != NO_ZONE);
     Ok(counted.map(|counted| PlantZone::new(&counted.zone)))

@@ -6,13 +6,13 @@ use std::ops::RangeInclusive;
 
 use sql::connection::{DatabaseError, Session, only};
 
-/// The slots or duties that one query looks at.
+/// The number of slots or duties that one query looks at.
 pub const ROWS_PER_QUERY: usize = 100_000;
 
-/// The ranges that are left, in ascending order.
+/// The ranges of meters that are left to read, in ascending order.
 #[derive(Debug)]
 pub struct DutyPages {
-    /// `None`: the duties of all schedules.
+    /// The schedule whose duties are read; `None` for all schedules.
     schedule: Option<u64>,
     meters: Option<RangeInclusive<u64>>,
     duties_per_page: usize,
@@ -26,7 +26,7 @@ pub struct DutyPage {
 }
 
 impl DutyPages {
-    /// A page exceeds `duties_per_page` only to keep the duties of a meter together.
+    /// Creates the pages for the duties of `meters`. A page exceeds `duties_per_page` only to keep the duties of a meter together.
     pub const fn new(schedule: Option<u64>, meters: RangeInclusive<u64>, duties_per_page: usize) -> Self {
         Self { schedule, meters: Some(meters), duties_per_page }
     }

@@ -4,9 +4,9 @@
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DutyRow {
     pub meter: u64,
-    /// Slots that begin from this moment on are due.
+    /// The duty's beginning: slots that begin from this moment on are due.
     pub from: u64,
-    /// Slots that begin from this moment on are not; `None` while the duty goes on.
+    /// The duty's end: slots that begin from this moment on are not due. `None` while the duty goes on.
     pub until: Option<u64>,
     pub schedule: u64,
     pub line: u64,

@@ -14,7 +14,7 @@ use crate::quarter_counts::{self, TimeCount};
 use mysql::PlantZone;
 use mysql::count_marks::BLOCK;
 
-/// Meter ids of one statement, which returns a row or more for each.
+/// The number of meter ids that one statement covers. It returns a row or more for each.
 const PAGE: u64 = 1_000;
 
 #[derive(Debug)]
@@ -22,16 +22,16 @@ pub struct HourSlots {
     pub block: u64,
     pub hour: Range<u64>,
     pub duties: Vec<DutySlots>,
-    /// As [`closed_quarters`] gave them before the count.
+    /// The hour's rows of `slot_total`, as [`closed_quarters`] returned them before the count.
     quarter_rows: Option<Vec<TimeCount>>,
 }
 
 #[derive(Debug)]
 pub struct DutySlots {
     pub meter: u64,
-    /// With the beginning of the duty.
+    /// The outcome of the slots. Its `due_at` is the beginning of the duty.
     pub outcome: Outcome,
-    /// Due, on time, late, backfilled, missed.
+    /// The numbers of due, on-time, late, backfilled and missed slots.
     pub counts: [u64; 5],
 }
 
@@ -39,7 +39,8 @@ fn pages(block: u64) -> impl Iterator<Item = RangeInclusive<u64>> {
     (block * BLOCK..(block + 1) * BLOCK).step_by(PAGE as usize).map(|first| first..=first + PAGE - 1)
 }
 
-/// `None` unless `slot_total` has a valid count of the whole hour. If it has, it will also notice a late record.
+/// Returns the block's rows of `slot_total` for `hour`, or `None` unless they are a valid count of the whole hour. If they are, that table
+/// will also notice a late record.
 pub async fn closed_quarters(
     session: &mut Session,
     block: u64,

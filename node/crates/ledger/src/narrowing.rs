@@ -8,15 +8,15 @@ use mysql::meter_sets::among;
 use mysql::meter_sets::around;
 
 const LISTED_MAX: usize = 5_000;
-/// Reading a pack takes about as long as looking up so many rows.
+/// The number of rows that can be looked up in about the time that reading one pack takes.
 const ROWS_PER_PACK: usize = 10;
 
-/// It may have more meters than the filter selects, which still has to be applied.
+/// The ids of the meters that a filter can select. They may be more than it does select, so the filter still has to be applied.
 #[derive(Debug)]
 pub enum MeterIds {
-    /// In order.
+    /// All ids, in ascending order.
     Listed(Vec<u64>),
-    /// These are the first of them, in order. Without a filter, none is known.
+    /// The first of too many ids to list, in ascending order. Without a filter, none is known.
     Many(Vec<u64>),
 }
 
@@ -37,24 +37,24 @@ impl MeterIds {
         Ok(if ids.len() > LISTED_MAX { Self::Many(ids) } else { Self::Listed(ids) })
     }
 
-    /// None is below this one.
+    /// Returns a lower bound of the ids.
     pub fn lowest(&self) -> u64 {
         let (Self::Listed(ids) | Self::Many(ids)) = self;
         ids.first().copied().unwrap_or(0)
     }
 
-    /// A condition that follows a column, such as `IN (1,2)`.
+    /// Returns a condition that follows a column, such as `IN (1,2)`; `None` if the ids are too many to list.
     pub fn listed(&self) -> Option<String> {
         let Self::Listed(ids) = self else { return None };
         Some(among(ids))
     }
 
-    /// Whether their own rows are read sooner than the packs of their blocks.
+    /// Returns whether reading the meters' own rows is faster than reading the packs of their blocks.
     pub fn is_sparse(&self) -> bool {
         matches!(self, Self::Listed(ids) if ids.len() <= ROWS_PER_PACK * by_block(ids).count())
     }
 
-    /// The first block from this one on that has some of them, with a condition for their ids.
+    /// Returns the first block from `block` on that may have some of the meters, with a condition for their ids.
     async fn block_from(&self, session: &mut Session, block: u64) -> Result<Option<(u64, String)>, DatabaseError> {
         let (Self::Listed(ids) | Self::Many(ids)) = self;
         let known_until = match self {
@@ -70,7 +70,7 @@ impl MeterIds {
         Ok(next.map(|meter| (meter / BLOCK, is_in_block(meter / BLOCK))))
     }
 
-    /// The blocks that have some of them, in order, each with a condition for their ids.
+    /// Returns the blocks that may have some of the meters, in order, each with a condition for their ids.
     pub async fn blocks(&self, session: &mut Session) -> Result<Vec<(u64, String)>, DatabaseError> {
         let mut blocks = Vec::new();
         let mut next = 0;
@@ -81,7 +81,7 @@ impl MeterIds {
         Ok(blocks)
     }
 
-    /// Conditions for ids that together cover them, each once. Many meters have one for each block.
+    /// Returns conditions for ids that together cover each of the meters once. Meters that are too many to list have one for each block.
     pub async fn pages(&self, session: &mut Session) -> Result<Vec<String>, DatabaseError> {
         match self.listed() {
             Some(ids) => Ok(vec![ids]),
@@ -94,7 +94,7 @@ fn by_block(ids: &[u64]) -> impl Iterator<Item = (u64, &[u64])> {
     ids.chunk_by(|one, next| one / BLOCK == next / BLOCK).filter_map(|ids| Some((ids.first()? / BLOCK, ids)))
 }
 
-/// Whether it is plain, without counting their slots, that more than `most` meters were due.
+/// Returns whether more than `most` meters were certainly due, without counting their slots.
 pub async fn has_more_meters(session: &mut Session, filter: &SlotFilter, most: u32) -> Result<bool, DatabaseError> {
     let sql = format!(
         "SELECT DISTINCT STRAIGHT_JOIN d.meter_id FROM {} JOIN (SELECT schedule_id, MIN(slot) AS first, \

@@ -16,30 +16,31 @@ use mysql::PlantZone;
 
 /// The key of `keeper_progress`. Its `after_meter` is the moment at which the last complete pass began.
 const PROGRESS_KEY: &str = "packed";
-/// An older pass is not used. A pass is late where counting is slow, and then counting for a question would time out.
+/// The age from which a pass is no longer used, in ms. A pass is late where counting is slow, and then counting for a question would time
+/// out.
 const LIFE_MS: u64 = 30 * 60_000;
 
 #[derive(Debug)]
 pub struct OpenHours {
     pub counted_at: u64,
     days: RangeInclusive<Date>,
-    /// The end of the question, if no slot has begun since: it then cuts no hour.
+    /// The end of the queried span, if no slot has begun since: it then cuts no hour.
     open_end: Option<u64>,
 }
 
-/// The days of a pass that begins `now`. Tomorrow is empty, and may begin before the next pass ends.
+/// Returns the days of a pass that begins `now`: yesterday, today and tomorrow. Tomorrow is empty, and may begin before the next pass ends.
 pub fn days_of_pass(zone: &PlantZone, now: u64) -> RangeInclusive<Date> {
     let today = zone.day_of(UnixMillis(now));
     today.saturating_sub(1.day())..=today.saturating_add(1.day())
 }
 
-/// Lets questions use a complete pass.
+/// Records that a pass is complete, so that questions use it.
 pub async fn publish(session: &mut Session, zone: &PlantZone, began_at: u64) -> Result<(), DatabaseError> {
     set_progress(session, PROGRESS_KEY, (zone.day_of(UnixMillis(began_at)), began_at), zone.name()).await
 }
 
 impl OpenHours {
-    /// `None` unless there is a recent pass with the days of `zone`.
+    /// Returns the open hours of the last pass; `None` unless that is recent and has the days of `zone`.
     pub async fn of(
         session: &mut Session,
         filter: &SlotFilter,
@@ -60,13 +61,13 @@ impl OpenHours {
         self.days.contains(&day)
     }
 
-    /// Whether all slots that have begun in an hour or a day lie within `span`.
+    /// Returns whether all slots that have begun in an hour or a day lie within `span`.
     pub fn fits(&self, time: &Range<u64>, span: &Range<u64>) -> bool {
         span.contains(&time.start) && (time.end <= span.end || self.open_end == Some(span.end))
     }
 }
 
-/// Whether `filter` selects more than `count` meters. `meters` are those that it can select.
+/// Returns whether `filter` selects more than `count` meters. `meters` are those that it can select.
 pub async fn selects_more_than(
     session: &mut Session,
     filter: &SlotFilter,

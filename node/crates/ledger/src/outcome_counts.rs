@@ -16,14 +16,14 @@ pub struct SlotCounts {
     pub due: u64,
     pub on_time: u64,
     pub late: u64,
-    /// Taken from the meter's own history.
+    /// The slots whose reading was taken from the meter's own history.
     pub backfilled: u64,
     pub missed: u64,
-    /// Over, but a spool may still have the record.
+    /// The slots that are over, but whose record a spool may still have.
     pub waiting: u64,
-    /// Not over.
+    /// The slots that are not over yet.
     pub open: u64,
-    /// Over, and nothing is known of them.
+    /// The slots that are closed, and have neither a reading nor a missed row.
     pub unaccounted: u64,
 }
 
@@ -42,7 +42,8 @@ pub struct OutcomeCounts {
     by: Vec<Group>,
     limit: usize,
     counts: BTreeMap<Vec<String>, OutcomeCount>,
-    /// Those without a node or a reason. Later parts may still give slots another one.
+    /// The number of groups without a node or a reason. Only these count against the limit: later parts may still give slots another node
+    /// or reason.
     certain_groups: usize,
 }
 
@@ -114,7 +115,7 @@ impl OutcomeCounts {
         }
     }
 
-    /// In the order of their names, up to the limit.
+    /// Returns the groups that have due slots, in the order of their names and up to the limit. An ungrouped summary always has one.
     pub fn into_groups(self) -> Vec<SlotCounts> {
         let counts = self.counts.into_iter().map(|(names, sum)| sum.counts(names));
         let mut groups = Vec::from_iter(counts.filter(|counts| counts.due > 0).take(self.limit));

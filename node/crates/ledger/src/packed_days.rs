@@ -32,17 +32,17 @@ use mysql::PlantZone;
 
 const PACKS_AT_ONCE: usize = 100;
 
-/// What the packs have given.
+/// The counts that the packs have given, and the gaps that they leave.
 #[derive(Debug)]
 pub struct FromPacks {
     pub counts: OutcomeCounts,
     /// Spans of time that have to be counted in another way, each with the blocks that lack it.
     pub gaps: BTreeMap<(u64, u64), Vec<u64>>,
-    /// Some counts are those of the last pass over [`OpenHours`].
+    /// Whether some counts are those of the last pass over [`OpenHours`].
     pub has_open_hours: bool,
 }
 
-/// What is asked for.
+/// The parameters of a summary.
 #[derive(Debug, Clone, Copy)]
 pub struct Question<'a> {
     pub filter: &'a SlotFilter,
@@ -54,14 +54,14 @@ pub struct Question<'a> {
 #[derive(Debug)]
 pub struct PackedDays<'a> {
     question: Question<'a>,
-    /// Days and hours, in order.
+    /// The days and hours whose packs are read, in order.
     times: Vec<Range<u64>>,
-    /// The beginnings of those that the last pass over open hours has covered. They are used as it left them.
+    /// The beginnings of the `times` that the last pass over open hours has covered. Their packs are used as it left them.
     open: BTreeSet<u64>,
 }
 
 impl<'a> PackedDays<'a> {
-    /// The whole days and hours of the time that is asked about.
+    /// Finds the whole days and hours of the queried span that packs can answer.
     pub fn of(question: Question<'a>, open_hours: Option<&OpenHours>, clock: LedgerClock) -> Self {
         let Question { filter, by, zone, .. } = question;
         let mut all = Self { question, times: Vec::new(), open: BTreeSet::new() };
@@ -84,7 +84,7 @@ impl<'a> PackedDays<'a> {
         all
     }
 
-    /// The spans of the time asked about that it leaves out, in order.
+    /// Returns the parts of the queried span that these days and hours leave out, in order.
     pub fn rest(&self) -> Vec<(u64, u64)> {
         let filter = self.question.filter;
         let begins = once(filter.from).chain(self.times.iter().map(|time| time.end));
@@ -92,7 +92,7 @@ impl<'a> PackedDays<'a> {
         begins.zip(ends).filter(|(from, to)| from < to).collect()
     }
 
-    /// Stops once there are too many groups.
+    /// Adds up the packs of the blocks of `meters`, and notes the gaps. Stops once there are too many groups.
     pub async fn add_up(&self, session: &mut Session, meters: &MeterIds) -> Result<FromPacks, DatabaseError> {
         let Question { filter, by, zone, limit } = self.question;
         let mut found =
@@ -137,7 +137,7 @@ impl<'a> PackedDays<'a> {
     }
 }
 
-/// Joins adjacent times. Those before the first duty of these `meters` need no pack.
+/// Merges adjacent `missing` times into gaps. Times before the first duty of these `meters` need no pack, and are left out.
 async fn gaps_of(
     session: &mut Session,
     meters: &str,

@@ -24,14 +24,14 @@ pub struct Packing {
     zone: PlantZone,
     began_at: u64,
     has_open_hours: bool,
-    /// With their blocks. The newest is the last, and is packed first.
+    /// The days that are left to pack, each with its block. The newest is the last, and is packed first.
     days_left: Vec<(Date, u64)>,
-    /// Of the day that is being packed, with its block.
+    /// The hours that are left of the day that is being packed, each with its block.
     hours_left: Vec<(Range<u64>, u64)>,
 }
 
 impl Packing {
-    /// Of yesterday and today. `None` until the table is made and the ledger has begun.
+    /// Begins a pass over yesterday and today. Returns `None` until the table is made and the ledger has begun.
     pub async fn of_recent_days(
         session: &mut Session,
         zone: &PlantZone,
@@ -45,7 +45,8 @@ impl Packing {
         Ok(Some(Self { zone: zone.clone(), began_at: clock.now, has_open_hours, days_left, hours_left: Vec::new() }))
     }
 
-    /// Of the earlier days: after late records, an upgrade, a long shutdown or a change of the time zone.
+    /// Begins a pass over the days before yesterday that lack a final pack. They do after late records, an upgrade, a long shutdown or a
+    /// change of the time zone.
     pub async fn of_past_days(session: &mut Session, zone: &PlantZone) -> Result<Option<Self>, DatabaseError> {
         let Some(clock) = clock_with_table(session).await? else { return Ok(None) };
         let Some(counted) = mysql::count_marks::quarters(session).await? else { return Ok(None) };
@@ -68,7 +69,7 @@ impl Packing {
         }))
     }
 
-    /// Packs an hour, or finds those of the next day. `None`: the pass is complete.
+    /// Packs one hour, or finds the hours of the next day. Returns `None` once the pass is complete.
     pub async fn step(mut self, session: &mut Session) -> Result<Option<Self>, DatabaseError> {
         if let Some((hour, block)) = self.hours_left.pop() {
             let slots = HourSlots::count(session, block, hour).await?;
@@ -118,7 +119,7 @@ async fn clock_with_table(session: &mut Session) -> Result<Option<LedgerClock>, 
     Ok(LedgerClock::read(session).await?.filter(|_| has_table))
 }
 
-/// Each block with the beginning of its first duty.
+/// Returns each block with the beginning of its first duty.
 async fn first_duties(session: &mut Session) -> Result<Vec<(u64, u64)>, DatabaseError> {
     let sql = format!("SELECT meter_id DIV {BLOCK} AS block, {} FROM duty GROUP BY 1", as_ms("MIN(due_from)"));
     session.select(&sql, Vec::new(), |row: &Row| cell(row, "block").zip(cell(row, "due_from_ms"))).await

@@ -15,7 +15,7 @@ use sql::row;
 
 const PACKS: Table = Table { name: "slot_pack", on_duplicate: OnDuplicate::Replace { key_columns: 3 } };
 const MINUTE_MS: u64 = 60_000;
-/// The length of a day, also where clocks are changed.
+/// The possible lengths of a day in minutes, also where clocks are changed.
 const DAY_MINUTES: Range<u64> = 21 * 60..27 * 60;
 
 #[derive(Debug)]
@@ -30,7 +30,7 @@ impl StoredPack {
         Self { counts: pack.encode_to_vec(), is_final }
     }
 
-    /// Whether it has the present counts of its `time`. `outdated` are the quarters of its block with a late record.
+    /// Returns whether the pack has the present counts of its `time`. `outdated` are the quarters of its block with a late record.
     pub fn is_valid(&self, time: &Range<u64>, outdated: &BTreeSet<u64>) -> bool {
         self.is_final && outdated.range(time.clone()).next().is_none()
     }
@@ -40,13 +40,13 @@ const fn minutes(time: &Range<u64>) -> u64 {
     (time.end - time.start) / MINUTE_MS
 }
 
-/// Whether there is any pack.
+/// Returns whether there is any pack.
 pub async fn is_in_use(session: &mut Session) -> Result<bool, DatabaseError> {
     let rows = if_table_exists(session.query("SELECT 1 FROM slot_pack LIMIT 1", ()).await)?;
     Ok(rows.is_some_and(|rows| !rows.is_empty()))
 }
 
-/// The packs that a block has of these `times`, by their ends. `lock` ends the statement.
+/// Reads the packs that `block` has of these `times`, keyed by their ends. `lock` is appended to the statement.
 pub async fn read(
     session: &mut Session,
     block: u64,
@@ -93,7 +93,7 @@ pub async fn add_up_day(session: &mut Session, block: u64, hours: &[Range<u64>])
     write(session, block, &day, &StoredPack::new(&builder.finish(&day), is_final)).await
 }
 
-/// The blocks and the bounds of the days that are final.
+/// Returns the block and the bounds of each day's pack that is final.
 pub async fn final_days(session: &mut Session) -> Result<BTreeSet<(u64, (u64, u64))>, DatabaseError> {
     let sql = format!("SELECT block, minutes, {} FROM slot_pack WHERE is_final = 1 AND minutes >= ?", as_ms("ends"));
     let day = |row: &Row| {
@@ -103,7 +103,7 @@ pub async fn final_days(session: &mut Session) -> Result<BTreeSet<(u64, (u64, u6
     Ok(session.select(&sql, vec![DAY_MINUTES.start.into()], day).await?.into_iter().collect())
 }
 
-/// The packs of a block that overlap `time` are no longer final.
+/// Marks the packs of `block` that overlap `time` as no longer final.
 pub async fn outdate(session: &mut Session, block: u64, time: &Range<u64>) -> Result<(), DatabaseError> {
     let sql = "UPDATE slot_pack FORCE INDEX (PRIMARY) SET is_final = 0 \
                WHERE ends > ? AND ends < ? AND ends - INTERVAL minutes MINUTE < ? AND block = ?";

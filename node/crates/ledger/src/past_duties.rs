@@ -15,7 +15,7 @@ use crate::{day_counts, quarter_counts};
 use mysql::count_marks::{BLOCK, outdate_days};
 use mysql::meter_sets::among;
 
-/// Belongs to the transaction that is about to write these `duties`.
+/// Marks the stored counts that `duties` change as outdated. It has to run in the transaction that is about to write them.
 pub async fn outdate_counts(session: &mut Session, duties: &[DutyRow]) -> Result<(), DatabaseError> {
     let counted = mysql::count_marks::quarters(session).await?.unwrap_or_default();
     let duties = Vec::from_iter(duties.iter().filter(|duty| duty.from < counted.end));
@@ -47,7 +47,8 @@ pub async fn outdate_counts(session: &mut Session, duties: &[DutyRow]) -> Result
     outdate_meters(session, &changes).await
 }
 
-/// Each change is a meter, and the time in which other slots are due now.
+/// Marks the counts of the closed days that `changes` touch as outdated. Each change is a meter, and the time in which other slots are due
+/// now.
 async fn outdate_meters(session: &mut Session, changes: &[(u64, Range<u64>)]) -> Result<(), DatabaseError> {
     if changes.is_empty() {
         return Ok(());
@@ -64,7 +65,7 @@ async fn outdate_meters(session: &mut Session, changes: &[(u64, Range<u64>)]) ->
     outdate_days(session, &zone, &days, cluster_now()).await
 }
 
-/// `former` is the end and the schedule that its row has had.
+/// Returns the time in which `duty` changes which slots are due. `former` is the end and the schedule that its row has had.
 fn changed_time(duty: &DutyRow, former: Option<(u64, u64)>) -> Range<u64> {
     let until = duty.until.unwrap_or(u64::MAX);
     let (former_until, schedule) = former.unwrap_or((duty.from, duty.schedule));

@@ -13,18 +13,19 @@ use crate::quarter_counts::{self, OutdatedBlock, TimeCount, count_slots};
 use mysql::QUARTER_MS;
 use mysql::count_marks::quarter_of;
 
-/// A longer time without counts is counted faster by reading the rows of each meter in their order.
+/// The longest span without stored counts that is counted slot by slot, in ms. A longer one is counted faster by reading the rows of each
+/// meter in their order.
 const SLOT_BY_SLOT_MS: u64 = 4 * QUARTER_MS;
 
 #[derive(Debug, Default)]
 pub struct PlantCounts {
     pub time_counts: Vec<TimeCount>,
-    /// The times that they leave out: from, and to, Unix ms.
+    /// The spans that `time_counts` leave out: from and to, in Unix ms.
     pub rest: Vec<(u64, u64)>,
 }
 
 impl PlantCounts {
-    /// Of the slots that begin within `span`, which does not reach into the future.
+    /// Counts the slots that begin within `span`, which must not reach into the future.
     pub async fn of(session: &mut Session, span: Range<u64>) -> Result<Self, DatabaseError> {
         let mut all = Self::default();
         let sql = format!("SELECT {} FROM schedule_slot WHERE slot >= ? AND slot < ?", millis("MIN(slot)"));
@@ -52,7 +53,8 @@ impl PlantCounts {
         Ok(all)
     }
 
-    /// No slot begins between `from` and `span`. What is left to the caller begins at `from`, so that its days are whole.
+    /// Counts a short `span` slot by slot, and leaves a long one to the caller. No slot begins between `from` and `span`. What is left to
+    /// the caller begins at `from`, so that its days are whole.
     async fn add_uncounted(&mut self, session: &mut Session, from: u64, span: Range<u64>) -> Result<(), DatabaseError> {
         if span.end - span.start > SLOT_BY_SLOT_MS {
             self.rest.push((from, span.end));

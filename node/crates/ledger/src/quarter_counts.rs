@@ -25,21 +25,21 @@ use mysql::count_marks::{BLOCK, quarter_of, quarters};
 use mysql::rollup::requests::random_number;
 use mysql::{PlantZone, QUARTER_MS};
 
-/// Other maintenance waits for a step.
+/// The most blocks that one step counts. Other maintenance waits for a step.
 const BLOCKS_PER_STEP: usize = 10;
 
 const QUARTERS: Table = Table { name: "slot_total", on_duplicate: OnDuplicate::Keep };
 
-/// Slots that have the same reason.
+/// The counts of the slots of one moment or quarter that have the same reason.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
 pub struct TimeCount {
-    /// When they begin, or their quarter does, Unix ms.
+    /// The beginning of the slots, or of their quarter, in Unix ms.
     pub slot: u64,
-    /// Empty for slots that were not missed.
+    /// The reason why the slots were missed; empty if they were not.
     pub reason: String,
-    /// When the slots end, Unix ms; 0 where they are all closed.
+    /// The end of the slots, in Unix ms; 0 if they are all closed.
     pub ends: u64,
-    /// Due, on time, late, backfilled, missed.
+    /// The numbers of due, on-time, late, backfilled and missed slots.
     pub counts: [u64; 5],
 }
 
@@ -54,7 +54,7 @@ impl TimeCount {
     }
 }
 
-/// For a statement of [`BegunSlots`].
+/// Returns the SQL columns that count slots by outcome, for a statement of [`BegunSlots`].
 pub fn count_columns() -> String {
     format!(
         "COUNT(*) AS due, CAST(COALESCE({ON_TIME}, 0) AS UNSIGNED) AS on_time, CAST(COALESCE({LATE}, 0) AS UNSIGNED) AS late, \
@@ -62,7 +62,7 @@ pub fn count_columns() -> String {
     )
 }
 
-/// The values of these columns.
+/// Reads the columns of [`count_columns`] from `row`.
 pub fn counts(row: &Row) -> Option<[u64; 5]> {
     Some([cell(row, "due")?, cell(row, "on_time")?, cell(row, "late")?, cell(row, "backfilled")?, cell(row, "missed")?])
 }
@@ -102,7 +102,7 @@ pub fn add(sums: &mut [u64; 5], counts: [u64; 5]) {
     sums.iter_mut().zip(counts).for_each(|(sum, count)| *sum += count);
 }
 
-/// The counts of the quarters that begin within `span`, without the blocks that are outdated.
+/// Returns the counts of the quarters that begin within `span`, without the blocks that are outdated.
 pub async fn counted(session: &mut Session, span: Range<u64>) -> Result<Vec<TimeCount>, DatabaseError> {
     let counts = ["due", "on_time", "late", "backfilled", "missed"]
         .map(|name| format!("CAST(SUM(t.{name}) AS UNSIGNED) AS {name}"));
@@ -117,7 +117,7 @@ pub async fn counted(session: &mut Session, span: Range<u64>) -> Result<Vec<Time
     time_counts(session, &rows)
 }
 
-/// The same of one block, in order. `None`: it is outdated in one of the quarters.
+/// Returns the stored counts of `block` for the quarters that begin within `span`, in order; `None` if it is outdated in one of them.
 pub async fn of_block(
     session: &mut Session,
     span: Range<u64>,
@@ -132,7 +132,7 @@ pub async fn of_block(
     rows.iter().all(|row| cell(row, "outdated") == Some(0_u64)).then(|| time_counts(session, &rows)).transpose()
 }
 
-/// In the order of quarters and blocks.
+/// Returns all outdated blocks, in the order of quarters and blocks.
 pub async fn outdated_blocks(session: &mut Session) -> Result<Vec<OutdatedBlock>, DatabaseError> {
     let sql = format!(
         "SELECT {}, block, outdated FROM slot_total FORCE INDEX (by_outdated) WHERE outdated > 0 ORDER BY begins, block",
@@ -149,7 +149,8 @@ pub async fn outdated_blocks(session: &mut Session) -> Result<Vec<OutdatedBlock>
     rows.iter().map(block).collect::<Option<_>>().ok_or_else(|| session.unexpected("table", "slot_total"))
 }
 
-/// Other slots of a block are due within `time` now. It may have had none, and so no rows.
+/// Marks `block` as outdated in the stored quarters that overlap `time`, because other slots are due now. It may have had no due slots, and
+/// so no rows: these are then added.
 pub async fn outdate_block(session: &mut Session, block: u64, time: Range<u64>) -> Result<(), DatabaseError> {
     let known = quarters(session).await?.unwrap_or_default();
     let number = random_number().max(1);
@@ -181,7 +182,7 @@ pub async fn count_outdated(session: &mut Session, zone: &PlantZone) -> Result<b
     add_next_quarter(session, zone).await
 }
 
-/// The rows of a block in a closed quarter.
+/// Counts the slots of `block` in a closed quarter, and returns its rows of `slot_total`.
 pub async fn rows(session: &mut Session, quarter: u64, block: u64) -> Result<Vec<NamedRow>, DatabaseError> {
     let mut by_reason = BTreeMap::from([(String::new(), [0; 5])]);
     for count in count_slots(session, quarter..quarter + QUARTER_MS, block..=block).await? {
@@ -213,7 +214,8 @@ fn quarter_row(begins: &Value, block: u64, reason: String, outdated: u64, counts
     row! { begins, block, reason, outdated, due, on_time, late, backfilled, missed }
 }
 
-/// An empty table begins with the day of the horizon: `slot_tally` serves the days before.
+/// Adds the next quarter, with all blocks outdated, once the horizon has passed it. Returns whether it did. An empty table begins with the
+/// day of the horizon: `slot_tally` serves the days before.
 async fn add_next_quarter(session: &mut Session, zone: &PlantZone) -> Result<bool, DatabaseError> {
     let sql = format!("SELECT {}, {} FROM ledger_horizon WHERE id = 1", as_ms("begins"), as_ms("horizon"));
     let rows = session.query(&sql, ()).await?;

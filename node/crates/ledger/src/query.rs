@@ -38,7 +38,7 @@ pub const GROUPS: [Group; 12] = [
 ];
 
 impl Group {
-    /// What [`Self::sql`] gives for a slot that `begins` then, Unix ms. `None`: it depends on the meter.
+    /// Returns what [`Self::sql`] gives for a slot that `begins` then, in Unix ms; `None` if the name depends on the meter.
     pub(super) fn name_of_slot(&self, begins: u64, zone: &PlantZone, node: u64, reason: &str) -> Option<String> {
         Some(match self.name {
             "hour" => zone.civil(UnixMillis(begins)).strftime("%Y-%m-%d %H:00").to_string(),
@@ -51,12 +51,12 @@ impl Group {
     }
 }
 
-/// Whether any of these groups is among `by`.
+/// Returns whether any of these groups is among `by`.
 pub fn is_by(by: &[Group], names: &[&str]) -> bool {
     by.iter().any(|group| names.contains(&group.name))
 }
 
-/// That a slot begins within the duty `d`.
+/// Returns the SQL condition that `slot` begins within the duty `d`.
 pub fn is_due(slot: &str) -> String {
     format!("d.due_from <= {slot} AND (d.due_until IS NULL OR {slot} < d.due_until)")
 }
@@ -64,21 +64,21 @@ pub fn is_due(slot: &str) -> String {
 /// Which slots a query is about.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct SlotFilter {
-    /// Slots that begin from this moment on, Unix ms.
+    /// The start of the span in which the slots begin, inclusive, in Unix ms.
     pub from: u64,
-    /// And before this one, Unix ms.
+    /// The end of that span, exclusive, in Unix ms.
     pub to: u64,
-    /// Only slots of meters for which all of these hold.
+    /// The conditions that the meter of a slot has to meet, all of them.
     pub only: Vec<MeterCondition>,
 }
 
 impl SlotFilter {
-    /// Conditions for [`Self::only`] over meter `m` and line `l`, each with places for its values.
+    /// Returns the SQL conditions for [`Self::only`] over meter `m` and line `l`, each after an `AND` and with placeholders for its values.
     pub fn conditions(&self) -> String {
         self.only.iter().map(|condition| format!(" AND {}", condition.sql())).collect()
     }
 
-    /// Whether a condition is about the table of meters.
+    /// Returns whether a condition is about the table of meters.
     pub fn names_meters(&self) -> bool {
         self.only.iter().any(|condition| !condition.is_about_lines())
     }
@@ -87,17 +87,18 @@ impl SlotFilter {
         self.only.iter().any(MeterCondition::is_about_lines)
     }
 
-    /// The conditions about `m`, with their values.
+    /// Returns the SQL conditions about the meter `m`, with their values.
     pub(super) fn of_meters(&self) -> (String, Vec<Value>) {
         MeterCondition::together(&Vec::from_iter(self.only.iter().filter(|it| !it.is_about_lines()).cloned()))
     }
 
-    /// Those about `l`.
+    /// Returns the SQL conditions about the line `l`, with their values.
     pub(super) fn of_lines(&self) -> (String, Vec<Value>) {
         MeterCondition::together(&Vec::from_iter(self.only.iter().filter(|it| it.is_about_lines()).cloned()))
     }
 
-    /// The table of duties under an `alias`, with `m` and `l`. Selected meters come first, so that other duties are not read.
+    /// Returns the table of duties under `alias`, joined with meter `m` and line `l`. Selected meters come first, so that other duties are
+    /// not read.
     pub(super) fn duties(&self, alias: &str) -> String {
         let duty = format!("duty {alias} FORCE INDEX (PRIMARY)");
         let tables =
@@ -114,9 +115,9 @@ impl SlotFilter {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LedgerSlot {
     pub meter: u64,
-    /// When it began, Unix ms.
+    /// The slot's beginning, in Unix ms.
     pub slot: u64,
-    /// `on-time`, `late`, `backfilled` or `missed`.
+    /// The outcome: `on-time`, `late`, `backfilled` or `missed`.
     pub outcome: String,
 }
 
@@ -124,24 +125,24 @@ pub struct LedgerSlot {
 #[derive(Debug, Clone)]
 pub struct LedgerQuery {
     pub(super) connection: SharedConnection,
-    /// The open slots of so many meters are counted when somebody asks, so their counts are the present ones.
+    /// The most meters whose open slots are counted on demand, so that their counts are the present ones.
     pub(super) few_meters: usize,
 }
 
 impl LedgerQuery {
-    /// Connects with its first query.
+    /// Creates the client, which connects with its first query.
     pub fn new(config: &config::Mysql, settings: &config::Ledger) -> Self {
         let config = config::Mysql { statement_timeout: settings.statement_timeout, ..config.clone() };
         Self { connection: SharedConnection::new(config), few_meters: settings.count_ahead_meters.min(FEW_METERS) }
     }
 
-    /// Refuses servers that lack the cluster's last checkpoint.
+    /// Makes the connection refuse servers that lack the cluster's last checkpoint.
     pub fn expecting(self, expected: ExpectedCheckpoint) -> Self {
         Self { connection: self.connection.expecting(expected), ..self }
     }
 
-    /// The slots that begin from one moment on and before another, Unix ms, and are read or marked as missed; of the meters
-    /// whose ids are in `meters`, without its end.
+    /// Returns the slots that begin from `from` on and before `to`, in Unix ms, and are read or marked as missed. `meters` is a range of
+    /// ids, without its end.
     pub async fn ended_slots(
         &self,
         (from, to): (u64, u64),
@@ -175,12 +176,12 @@ impl LedgerQuery {
         self.connection.run(query).await
     }
 
-    /// Whether there is a meter or line for which the condition holds, or was one.
+    /// Returns whether there is a meter or line for which the condition holds, or was one.
     pub async fn is_known(&self, condition: &MeterCondition) -> Result<bool, DatabaseError> {
         self.connection.run(async |session| selection::is_known(session, condition).await).await
     }
 
-    /// Where the ledger begins, and up to when slots are accounted for, Unix ms; zeros where it has not begun.
+    /// Returns where the ledger begins, and up to when slots are accounted for, Unix ms; zeros where it has not begun.
     pub async fn horizon(&self) -> Result<(u64, u64), DatabaseError> {
         let sql = format!("SELECT {}, {} FROM ledger_horizon WHERE id = 1", as_ms("begins"), as_ms("horizon"));
         let query = async |session: &mut Session| {

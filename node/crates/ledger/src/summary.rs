@@ -27,9 +27,9 @@ use mysql::PlantZone;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LedgerSummary {
     pub groups: Vec<SlotCounts>,
-    /// When the newest slots were counted, if that was in advance; Unix ms.
+    /// The moment at which the newest slots were counted, if that was in advance, in Unix ms.
     pub counted_at: Option<u64>,
-    /// More meters were due than the limit of groups, so they were not counted.
+    /// Whether more meters were due than the limit of groups, so that they were not counted.
     pub has_too_many_meters: bool,
 }
 
@@ -41,15 +41,15 @@ struct Count<'a> {
     moments: CountMoments,
     /// The time that is still to be counted, in order; Unix ms.
     spans: Vec<(u64, u64)>,
-    /// They run last.
+    /// The statements for the gaps in the packs. They run with the last step, which counts meter by meter.
     statements: Vec<CountStatement>,
     counts: OutcomeCounts,
     counted_at: Option<u64>,
 }
 
 impl LedgerQuery {
-    /// Due slots by outcome, for each combination of names in the groups `by`: at most `limit`. Hours and days are
-    /// those of `zone`. Where there are more groups, the counts may be incomplete.
+    /// Counts due slots by outcome, for each combination of names in the groups `by`: at most `limit`. Hours and days are those of `zone`.
+    /// Where there are more groups, the counts may be incomplete.
     pub async fn summary(
         &self,
         filter: &SlotFilter,

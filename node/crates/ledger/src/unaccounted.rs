@@ -9,14 +9,14 @@ const ENDED_SLOTS: &str = "FROM schedule_slot WHERE ends > ? AND ends <= ?";
 
 #[derive(Debug)]
 pub struct UnaccountedSlots {
-    /// The values of [`ENDED_SLOTS`].
+    /// The start and end of the span, as the values of [`ENDED_SLOTS`].
     span: Vec<Value>,
-    /// Those with a page left.
+    /// The pages of each schedule that has some left.
     schedules: Vec<DutyPages>,
 }
 
 impl UnaccountedSlots {
-    /// Among the slots that ended after `from` and by `to`, Unix ms.
+    /// Prepares the search among the slots that ended after `from` and by `to`, in Unix ms.
     pub async fn find(
         session: &mut Session,
         (from, to): (u64, u64),

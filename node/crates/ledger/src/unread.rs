@@ -13,7 +13,7 @@ use super::unread_slots::UnreadSlots;
 use mysql::meter_sets::among;
 use mysql::{Columns, Order};
 
-/// Each range of meters is so many times as wide as the one before.
+/// The factor by which each range of meters is wider than the one before.
 const WIDENING: u64 = 4;
 const USUAL_ORDER: &str = "t.meter_id, t.reason";
 /// What a row's ids refer to: the table, its alias, and the id.
@@ -34,11 +34,11 @@ pub const UNREAD_COLUMNS: &Columns = &[
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct UnreadRow {
     pub meter_id: u64,
-    /// Its name; empty where the meter was removed.
+    /// The meter's name; empty if the meter was removed.
     pub meter: String,
     pub line: String,
     pub reason: String,
-    /// How many slots there are.
+    /// The number of unread slots.
     pub slots: u64,
     pub first: u64,
     pub last: u64,
@@ -48,16 +48,16 @@ pub struct UnreadRow {
 
 #[derive(Debug, Clone)]
 pub enum UnreadPage {
-    /// In the order of meters and reasons, after these.
+    /// A page in the order of meters and reasons, after this meter and reason; `None` for the first page.
     After(Option<(u64, String)>),
-    /// After so many rows.
+    /// A page in the given order, after so many rows.
     Sorted(Order, u32),
 }
 
 #[derive(Debug, Clone)]
 pub struct UnreadQuery {
     pub filter: SlotFilter,
-    /// Also the slots that are over, and whose record a spool may still have.
+    /// Whether to include the slots that are over, and whose record a spool may still have.
     pub with_waiting: bool,
     pub page: UnreadPage,
     pub limit: u32,
@@ -128,7 +128,8 @@ fn lookups(rows: &str, sql: &str) -> String {
     used.map(|(table, alias, id)| format!(" LEFT JOIN {table} {alias} ON {alias}.{id} = {rows}.{id}")).collect()
 }
 
-/// `counts` has the columns of [`UnreadSlots::counts`].
+/// Runs the query `counts`, and returns its rows in `order`, with the names of meter and line and the last slot read. `counts` has the
+/// columns of [`UnreadSlots::counts`].
 async fn with_names(
     session: &mut Session,
     counts: &str,

@@ -14,13 +14,13 @@ const IS_DUE: &str = "d.due_from <= s.slot AND (d.due_until IS NULL OR s.slot < 
 
 #[derive(Debug, Default)]
 pub struct UnreadSlots {
-    /// Each selects `meter_id`, `line_id`, `reason`, `slots`, `first` and `last`.
+    /// The queries whose rows are added up. Each selects `meter_id`, `line_id`, `reason`, `slots`, `first` and `last`.
     pub parts: Vec<String>,
     pub values: Vec<Value>,
 }
 
 impl UnreadSlots {
-    /// `meters` is a condition for an id.
+    /// Adds the parts that select the missed slots of `days`. `meters` is a condition for an id.
     pub fn add_missed(&mut self, session: &Session, days: &CountedDays, meters: &str) -> Result<(), DatabaseError> {
         self.parts.extend(days.counted.iter().map(|range| counted(range, &days.outdated, meters)));
         for day in &days.outdated {
@@ -41,7 +41,8 @@ impl UnreadSlots {
         Ok(())
     }
 
-    /// With the columns of the parts, of which there must be one. `tail` has joins and a condition for their rows `v`.
+    /// Returns the query that adds up the parts by meter and reason, with the same columns. There must be at least one part. `tail` has
+    /// joins and a condition for their rows `v`.
     pub fn counts(&self, tail: &str) -> String {
         format!(
             "SELECT v.meter_id, MAX(v.line_id) AS line_id, v.reason, CAST(SUM(v.slots) AS UNSIGNED) AS slots, \
@@ -63,7 +64,7 @@ fn counted(range: &DayRange, outdated: &[DayRange], meters: &str) -> String {
     )
 }
 
-/// Values: from, to.
+/// Returns the query for the missed slots of `meters` that have no reading. Values: from, to.
 fn missed(meters: &str) -> String {
     format!(
         "SELECT STRAIGHT_JOIN {DUTY_COLUMNS}, x.reason, 1 AS slots, x.slot AS first, x.slot AS last \
@@ -75,7 +76,8 @@ fn missed(meters: &str) -> String {
     )
 }
 
-/// Values: from, to. The limit keeps the slots a small table of their own.
+/// Returns the query for the slots of `meters` that ended between the horizon and now, and are neither read nor missed. Values: from, to.
+/// The limit keeps the slots a small table of their own.
 fn waiting(meters: &str) -> String {
     format!(
         "SELECT STRAIGHT_JOIN {DUTY_COLUMNS}, 'waiting' AS reason, 1 AS slots, s.slot AS first, s.slot AS last \

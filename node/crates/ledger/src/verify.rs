@@ -27,7 +27,7 @@ async fn outdated_quarters(session: &mut Session, block: u64) -> Result<BTreeSet
     Ok(all.iter().filter(|it| it.block == block).map(|it| it.quarter).collect())
 }
 
-/// Of `slot_tally`, by meter.
+/// Compares `slot_tally` with the slots, by meter and day.
 pub async fn compare_days(session: &mut Session, scope: Scope<'_>) -> Result<Comparison, DatabaseError> {
     let mut comparison = Comparison::default();
     let counted = progress(session, COUNTED_DAYS_KEY).await?.filter(|counted| counted.zone == scope.zone.name());
@@ -52,7 +52,7 @@ pub async fn outdate_days(session: &mut Session, wrong: &BTreeSet<Entry>) -> Res
     request(session, RollupSpan::SlotsOfDay, wrong.clone(), cluster_now()).await
 }
 
-/// Of `slot_total`, by quarter.
+/// Compares `slot_total` with the slots, by quarter.
 pub async fn compare_quarters(session: &mut Session, scope: Scope<'_>) -> Result<Comparison, DatabaseError> {
     let mut comparison = Comparison::default();
     let stored = quarters(session).await?.unwrap_or_default();
@@ -85,14 +85,14 @@ pub async fn outdate_quarters(session: &mut Session, block: u64, wrong: &BTreeSe
     Ok(())
 }
 
-/// Without the moments that tell duties apart, which depend on the zone in which it was packed.
+/// Merges `packs` into one, without the moments that tell duties apart. Those depend on the zone in which a pack was made.
 fn merged<'a>(packs: impl IntoIterator<Item = &'a Pack>, time: &Range<u64>) -> Pack {
     let mut builder = PackBuilder::new(time.end);
     packs.into_iter().for_each(|pack| builder.add_pack(pack, time));
     builder.finish(time)
 }
 
-/// Of `slot_pack`, by hour. A day that is not the sum of its hours counts as its first hour.
+/// Compares `slot_pack` with the slots, by hour. A day that is not the sum of its hours counts as its first hour.
 pub async fn compare_packs(session: &mut Session, scope: Scope<'_>) -> Result<Comparison, DatabaseError> {
     let mut comparison = Comparison::default();
     let begins = ledger_begins(session).await?;

@@ -25,16 +25,16 @@ use crate::duty_pages::ROWS_PER_QUERY;
 use crate::unaccounted::UnaccountedSlots;
 use mysql::MISSED_BUT_READ;
 
-/// How far a sweep may go. Moments are Unix ms.
+/// The limits of a sweep, and the facts that explain its missed slots. Moments are Unix ms.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct SweepLimits {
-    /// Slots that were over by then may be closed.
+    /// The furthest that the horizon may move: slots that were over by then may be closed.
     pub limit: u64,
-    /// When each node was last heard whose spool nobody waits for any longer.
+    /// The moment at which each lost node was last heard. Nobody waits for its spool any longer.
     pub lost: Vec<u64>,
-    /// How long after the end of a slot its record may arrive, ms.
+    /// The time after the end of a slot in which its record may still arrive, in ms.
     pub grace: u64,
-    /// Slots that began before this moment had their outcome in a database that has lost it since.
+    /// The end of what a rollback has lost: slots that began before it had their outcome in a database that has lost it since.
     pub rolled_back: u64,
     /// The lines whose meters push.
     pub sources: BTreeSet<u64>,
@@ -43,14 +43,14 @@ pub struct SweepLimits {
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct SweepResult {
-    /// Where the horizon is now, Unix ms.
+    /// The horizon after the sweep, in Unix ms.
     pub horizon: u64,
-    /// Slots that are missed from now on: meter, and when the slot began, Unix ms.
+    /// The slots that the sweep has marked as missed: the meter, and the slot's beginning in Unix ms.
     pub missed: Vec<(u64, u64)>,
 }
 
 const HOUR_MS: u64 = 3_600_000;
-/// Their node is 0: no node missed them.
+/// The table `missed`. The rows of a sweep have node 0: no node missed them.
 const MISSED: Table = Table { name: "missed", on_duplicate: OnDuplicate::Keep };
 
 /// A sweep that is under way. Moments are Unix ms.
@@ -115,7 +115,7 @@ impl Ledger {
         Ok(Sweep { horizon, next_horizon, left })
     }
 
-    /// The last of the next few moments at which slots end; `limit` where none does before it.
+    /// Returns the last of the next few moments at which slots end, or `limit` if none ends before it.
     async fn next_horizon(&mut self, horizon: u64, limit: u64) -> Result<u64, LedgerError> {
         let sql = format!(
             "SELECT MAX(t.ends_ms) FROM (SELECT {} AS ends_ms FROM schedule_slot s \
@@ -141,7 +141,7 @@ impl Ledger {
         Ok(MISSED_BUT_READ.delete(&mut self.session, keys).await?)
     }
 
-    /// How many due slots that ended after `from` and by `to`, Unix ms, have neither a reading nor a missed row.
+    /// Counts the due slots that ended after `from` and by `to`, in Unix ms, and have neither a reading nor a missed row.
     pub async fn count_unaccounted(&mut self, from: u64, to: u64) -> Result<u64, LedgerError> {
         let mut left = UnaccountedSlots::find(&mut self.session, (from, to), ROWS_PER_QUERY).await?;
         let mut count = 0;
@@ -152,8 +152,8 @@ impl Ledger {
         Ok(count)
     }
 
-    /// Deletes some of the slots and duties that were over before `before`, Unix ms, and of the days whose readings
-    /// were dropped. Returns where the ledger begins.
+    /// Deletes some of the slots and duties that were over before `before`, Unix ms, and of the days whose readings were dropped. Returns
+    /// where the ledger began before this call.
     pub async fn prune(&mut self, known: u64, before: u64) -> Result<u64, LedgerError> {
         // Whole hours, so that the counts of those that are left stay valid.
         let before = (before - before % HOUR_MS).max(self.first_day().await?);
@@ -185,7 +185,7 @@ impl Ledger {
         Ok(begins)
     }
 
-    /// The first day for which both `reading` and `missed` have a partition, Unix ms; 0 where that cannot be told.
+    /// Returns the first day for which both `reading` and `missed` have a partition, Unix ms; 0 where that cannot be told.
     async fn first_day(&mut self) -> Result<u64, LedgerError> {
         let sql = "SELECT CAST(MAX(first_day) AS CHAR) FROM (SELECT MIN(partition_name) AS first_day \
                    FROM information_schema.partitions WHERE table_schema = DATABASE() \
@@ -202,7 +202,7 @@ fn slot_columns() -> String {
     format!("d.meter_id, s.slot, d.line_id, {}", ["s.slot", "s.ends", "d.due_until"].map(as_ms).join(", "))
 }
 
-/// The row of `missed` for a row of [`slot_columns`].
+/// Builds the row of `missed` from a row of [`slot_columns`].
 fn missed_row(row: &Row, limits: &SweepLimits, now: &Value) -> Option<NamedRow> {
     let begin = cell(row, "slot_ms")?;
     let line = cell(row, "line_id")?;
@@ -219,7 +219,8 @@ fn missed_row(row: &Row, limits: &SweepLimits, now: &Value) -> Option<NamedRow> 
     })
 }
 
-/// Nobody asks a meter that pushes, so its line's owner has no part in its slots.
+/// Returns why a slot of a meter that pushes was missed, with a detail. Nobody polls such a meter, so its line's owner has no part in its
+/// slots.
 fn unheard(meter: u64, source: u64, begin: u64, limits: &SweepLimits) -> (MissReason, &'static str) {
     let reason = limits.gateways.get(&source).map_or(MissReason::NotHeard, |gateways| gateways.reason(meter, begin));
     let detail = match reason {
@@ -230,7 +231,7 @@ fn unheard(meter: u64, source: u64, begin: u64, limits: &SweepLimits) -> (MissRe
     (reason, detail)
 }
 
-/// Why nobody accounted for a slot from `begin` to `end`, as far as that can be told, with a detail.
+/// Returns why nobody accounted for a slot from `begin` to `end`, as far as that can be told, with a detail.
 fn reason(begin: u64, end: u64, due_until: Option<u64>, limits: &SweepLimits) -> (MissReason, &'static str) {
     if begin < limits.rolled_back {
         return (

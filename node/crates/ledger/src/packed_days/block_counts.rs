@@ -22,7 +22,7 @@ impl<'a> BlockCounts<'a> {
         Self { by, selection, counts: BTreeMap::new() }
     }
 
-    /// Packs must come in the order of their `time`.
+    /// Adds the counts of the selected meters in `pack` to their groups. Packs must come in the order of their `time`.
     pub fn add(&mut self, pack: &Pack, time: &Range<u64>) {
         let is_by_node = is_by(self.by, &["node"]);
         let is_by_reason = is_by(self.by, &["reason"]);

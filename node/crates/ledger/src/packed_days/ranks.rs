@@ -2,17 +2,18 @@
 
 use std::ops::Range;
 
-/// A rank is how many selected meters come before. A segment has the selected meters of one group that follow each other.
+/// An index of the selected meters of a block, by rank and segment. A rank is how many selected meters come before. A segment has the
+/// selected meters of one group that follow each other.
 #[derive(Debug)]
 pub struct Ranks {
-    /// Of each meter, and of the block's end: its rank, and the segment of the last selected meter before it.
+    /// The position of each meter, and of the block's end: its rank, and the segment of the last selected meter before it.
     positions: Vec<(u16, u16)>,
-    /// The group of each, and the rank of its end.
+    /// The group of each segment, and the rank of its end.
     segments: Vec<(u32, u16)>,
 }
 
 impl Ranks {
-    /// `groups` has that of each selected meter of a block.
+    /// Builds the index from `groups`, which has the group of each meter of a block, or `None` if the meter is not selected.
     pub fn of(groups: &[Option<u32>]) -> Self {
         let mut positions = vec![(0, 0)];
         let mut segments = Vec::new();

@@ -7,29 +7,29 @@ use super::selection_rows::SelectionRows;
 use mysql::count_marks::BLOCK;
 use mysql::meter_sets::MeterBits;
 
-/// A change of duty can move a meter to another group, so this follows the time.
+/// The selected meters of a block, and their groups. A change of duty can move a meter to another group, so the selection advances in time.
 #[derive(Debug)]
 pub struct Selection {
-    /// Of each group: those of its names that depend on the meter.
+    /// The names of each group that depend on the meter.
     pub names: Vec<Vec<String>>,
     block: u64,
     groups: Vec<Option<u32>>,
     ranks: Ranks,
-    /// The next one is the last.
+    /// The changes that are not applied yet, the next one last.
     changes: Vec<Change>,
 }
 
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Change {
     at: u64,
-    /// The end of a duty comes before the beginning of the next.
+    /// Whether a duty begins or ends. The end of a duty sorts before the beginning of the next.
     is_beginning: bool,
     group: Option<u32>,
     meters: MeterBits,
 }
 
 impl Change {
-    /// Returns whether it makes a difference to the `groups` of this block.
+    /// Applies the change to the `groups` of this block, and returns whether it made a difference.
     fn apply(&self, block: u64, groups: &mut [Option<u32>]) -> bool {
         let mut is_changed = false;
         for meter in self.meters.ids().filter_map(|id| id.checked_sub(block * BLOCK)) {
@@ -42,7 +42,7 @@ impl Change {
 }
 
 impl Selection {
-    /// `None`: a row is not as expected.
+    /// Builds the selection from the rows of a block. Returns `None` if a row is not as expected.
     pub fn of(rows: &SelectionRows) -> Option<Self> {
         let mut names = Vec::new();
         let mut numbers = HashMap::new();
@@ -69,7 +69,7 @@ impl Selection {
         Some(Self { names, block: rows.block, ranks: Ranks::of(&groups), groups, changes })
     }
 
-    /// It never goes back in time.
+    /// Applies the changes up to `moment`, and returns the ranks at that time. It never goes back in time.
     pub fn ranks_at(&mut self, moment: u64) -> &Ranks {
         let mut is_changed = false;
         while let Some(change) = self.changes.pop_if(|change| change.at <= moment) {

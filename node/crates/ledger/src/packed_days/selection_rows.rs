@@ -15,11 +15,12 @@ use mysql::meter_sets::{MeterBits, WORD, around};
 pub struct SelectionRows {
     pub block: u64,
     by: Vec<Group>,
-    /// Meters, and their names in the groups of meters.
+    /// The rows of `meter`: a set of meters, and their names in the groups that depend on the meter.
     meters: Vec<(MeterBits, Row)>,
     /// Whether meters without such a row are selected too.
     has_all_meters: bool,
-    /// Meters, the beginning, the end, and the names in the groups of duties. `None`: they make no difference.
+    /// The rows of `duty`: a set of meters, the beginning, the end, and the names in the groups that depend on the duty. `None` if duties
+    /// make no difference.
     duties: Option<Vec<(MeterBits, Row)>>,
     pub has_all_duties: bool,
 }
@@ -27,7 +28,7 @@ pub struct SelectionRows {
 /// Meters in a group, for a time. Moments are Unix ms.
 #[derive(Debug)]
 pub struct Members<'a> {
-    /// Some may belong to an adjacent block.
+    /// The meters, of which some may belong to an adjacent block.
     pub meters: MeterBits,
     pub names: Vec<Cow<'a, [u8]>>,
     pub from: u64,
@@ -43,7 +44,8 @@ fn is_of_duties(group: &Group) -> bool {
 }
 
 impl SelectionRows {
-    /// `ids` is a condition for those of the `block` that may be selected. `None`: none is.
+    /// Reads the rows of `block` that `filter` and `by` need; `None` if no meter is selected. `ids` is a condition for the meters of the
+    /// block that may be selected.
     pub async fn read(
         session: &mut Session,
         block: u64,
@@ -70,7 +72,7 @@ impl SelectionRows {
         Ok(Some(all).filter(|all| all.duties.as_ref().is_none_or(|duties| !duties.is_empty())))
     }
 
-    /// `None`: a row is not as expected.
+    /// Joins the meters with their duties, and returns the members of each group. Returns `None` if a row is not as expected.
     pub fn members(&self) -> Option<Vec<Members<'_>>> {
         let selected = self.selected();
         let Some(duties) = &self.duties else {
@@ -85,7 +87,7 @@ impl SelectionRows {
         Some(all)
     }
 
-    /// By their word, with their row if they have one.
+    /// Returns the selected meters by their bitmap word, with their row if they have one.
     fn selected(&self) -> BTreeMap<u64, Vec<(MeterBits, Option<&Row>)>> {
         let mut all = BTreeMap::<_, Vec<_>>::new();
         for (meters, row) in &self.meters {
@@ -147,8 +149,8 @@ async fn read_meters(
     with_meters(session, "meter", rows)
 }
 
-/// Leaves out those that had ended before the time in question. The others share a row unless they differ in what matters: a beginning
-/// only within that time, and an end only if the next duty may be on a line that is not selected.
+/// Reads the duties of the meters `ids`, without those that had ended before the queried span. Duties share a row unless they differ in
+/// what matters: a beginning only within that span, and an end only if the next duty may be on a line that is not selected.
 async fn read_duties(
     session: &mut Session,
     ids: &str,

@@ -14,18 +14,18 @@ use crate::packs::Pack;
 use crate::query::{Group, is_by};
 use mysql::PlantZone;
 
-/// Each takes up to a few MB.
+/// The most parts that wait for the worker. Each takes up to a few MB.
 const WAITING_PARTS: usize = 4;
 
 #[derive(Debug)]
 pub enum Part {
-    /// Begins the next block.
+    /// The selection of the next block, which begins with this part.
     Block(SelectionRows),
-    /// Of that block, encoded, and in the order of their times.
+    /// Packs of the current block, encoded, and in the order of their times.
     Packs(Vec<(Range<u64>, Vec<u8>)>),
 }
 
-/// Its thread ends when it is dropped.
+/// A handle to the thread that adds up packs. The thread ends when the handle is dropped.
 #[derive(Debug)]
 pub struct Worker {
     parts: mpsc::Sender<Part>,
@@ -38,7 +38,7 @@ impl Worker {
         Self { parts, counts: spawn_blocking(move || add_up(waiting, counts, &by, &zone)) }
     }
 
-    /// Whether it has given up: there are too many groups, or a part was not as expected.
+    /// Returns whether the worker has given up: there are too many groups, or a part was not as expected.
     pub fn has_stopped(&self) -> bool {
         self.parts.is_closed()
     }
@@ -48,7 +48,7 @@ impl Worker {
         let _ = self.parts.send(part).await;
     }
 
-    /// `None`: a part was not as expected.
+    /// Waits for the worker, and returns its counts; `None` if a part was not as expected.
     pub async fn finish(self) -> Option<OutcomeCounts> {
         drop(self.parts);
         self.counts.await.ok()?

@@ -5,10 +5,10 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-/// Stored.
+/// The counts of a block for an hour or a day, as they are stored.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Pack {
-    /// In the order of [`Entry::due_at`].
+    /// The entries, in the order of [`Entry::due_at`].
     #[prost(message, repeated, tag = "1")]
     pub entries: Vec<Entry>,
 }
@@ -26,7 +26,8 @@ pub struct Entry {
     pub end_class: u32,
     #[prost(int64, repeated, tag = "5")]
     counts: Vec<i64>,
-    /// In turn, how many meters are left out and how many belong to it. Larger numbers take several turns: bytes need no decoding.
+    /// The meters as run lengths: in turn, how many are left out and how many belong to the entry. Larger numbers take several turns: bytes
+    /// need no decoding.
     #[prost(bytes = "vec", tag = "6")]
     runs: Vec<u8>,
 }
@@ -41,12 +42,12 @@ pub struct Outcome {
 }
 
 impl Entry {
-    /// In a pack of this `time`.
+    /// Returns a moment within the entry's duty, given the `time` of its pack.
     pub const fn due_at(&self, time: &Range<u64>) -> u64 {
         time.end.saturating_sub(self.due_ms_before_end)
     }
 
-    /// Of each meter.
+    /// Returns the counts that each of the entry's meters has.
     pub fn counts(&self) -> [i64; 5] {
         std::array::from_fn(|index| self.counts.get(index).copied().unwrap_or(0))
     }
@@ -62,9 +63,9 @@ impl Entry {
 
 #[derive(Debug)]
 pub struct PackBuilder {
-    /// Duties that began before this day are not told apart by their beginning, which would break the runs.
+    /// The beginning of the day. Duties that began earlier are not told apart by their beginning, which would break the runs.
     day_begins: u64,
-    /// How the counts of a meter differ from those of the one before.
+    /// The differences between the counts of a meter and those of the one before, by outcome and meter.
     steps: BTreeMap<Outcome, BTreeMap<usize, [i64; 5]>>,
 }
 
