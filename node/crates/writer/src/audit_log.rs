@@ -13,9 +13,9 @@ use tokio_util::sync::CancellationToken;
 use crate::history::{History, HistoryError, HistoryRows};
 
 const LOOK_EVERY: Duration = Duration::from_millis(500);
-/// Acts copied at once.
+/// The most acts that are copied at once.
 const COPIED_AT_ONCE: usize = 5_000;
-/// Acts that are kept without a database.
+/// The number of acts that stay in the replicated state without a database.
 const KEPT: u64 = 10_000;
 
 pub(super) async fn run(cluster: Cluster, history: History, stop: CancellationToken) {

@@ -21,7 +21,7 @@ use protocol::api::peer::spool_record::Content;
 use protocol::api::peer::{SpoolRecord, SpooledReading};
 use protocol::meter::{Device, Quality, Quantity, Shape, true_at};
 
-/// Gives `record` the marks that it has beside the `last` reading of its meter, and no others of these.
+/// Sets the change marks of `record` by comparing it with the `last` reading of its meter. Its earlier change marks are replaced.
 pub fn mark_changes(last: Option<&LastReading>, record: &mut SpoolRecord, limits: &ChangeLimits) {
     let marks = changes(last, record, limits);
     if let Some(Content::Reading(reading)) = &mut record.content {
@@ -29,7 +29,7 @@ pub fn mark_changes(last: Option<&LastReading>, record: &mut SpoolRecord, limits
     }
 }
 
-/// The marks of `record` beside the `last` reading of its meter.
+/// Returns the change marks of `record`, compared with the `last` reading of its meter.
 pub fn changes(last: Option<&LastReading>, record: &SpoolRecord, limits: &ChangeLimits) -> Quality {
     let (Some(last), Some(Content::Reading(reading))) = (last, &record.content) else { return Quality::default() };
     // The same record again keeps its marks.
@@ -59,7 +59,8 @@ pub fn changes(last: Option<&LastReading>, record: &SpoolRecord, limits: &Change
     marks
 }
 
-/// `elapsed` ms lie between the two; negative: `reading` is the earlier one.
+/// Returns the marks for counters that went back or jumped between `last` and `reading`. `elapsed` is the time between the two in ms, and
+/// negative if `reading` is the earlier one.
 fn counter_changes(last: &LastReading, reading: &SpooledReading, elapsed: i128, limits: &ChangeLimits) -> Quality {
     let counters = [
         (last.energy, Quantity::Energy, Quantity::Power),
@@ -82,7 +83,7 @@ fn value(reading: &SpooledReading, wanted: Quantity) -> Option<i64> {
     reading.values.iter().find(|value| value.quantity == wanted.number()).map(|value| value.value)
 }
 
-/// When the counters showed these values, Unix ms.
+/// Returns when the counters showed a reading's values, in Unix ms.
 fn moment(quality: u32, slot: u64, read_at: u64) -> i128 {
     true_at(Quality(quality), slot, read_at).into()
 }

@@ -24,7 +24,7 @@ use crate::history::{History, HistoryError, HistoryRows};
 
 /// How often the leader looks for ended commands.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
-/// Commands removed in one entry, at most.
+/// The most commands that one log entry removes.
 const REMOVED_AT_ONCE: usize = 1_000;
 
 pub(super) async fn run(cluster: Cluster, history: History, keep_ended: Duration, stop: CancellationToken) {
@@ -52,7 +52,7 @@ async fn move_ended(cluster: &Cluster, history: &History, keep_ended: Duration) 
     }
 }
 
-/// The oldest first.
+/// Returns the commands that ended at least `keep` ms ago, the oldest first, up to `REMOVED_AT_ONCE`.
 fn ended_long_enough(state: &State, now: UnixMillis, keep: u64) -> Vec<Command> {
     let is_old = |command: &&Command| matches!(command.phase, Phase::Ended { at, .. } if at.plus(keep) <= now);
     state.commands.commands.values().filter(is_old).take(REMOVED_AT_ONCE).cloned().collect()

@@ -31,12 +31,12 @@ use crate::audit_log::move_acts;
 use crate::history::{History, HistoryError, HistoryRows};
 use crate::pipeline::{Generation, Generations};
 
-/// From look to look at what only this process has to know.
+/// The interval at which a flush polls the state of this process.
 const LOOK_EVERY: Duration = Duration::from_millis(10);
-/// Before a node is asked again, or a failed flush begins again.
+/// The pause before a node is asked again, or a failed flush begins again.
 const RETRY_PAUSE: Duration = Duration::from_millis(200);
 
-/// Answers the other nodes and this one. Clones share the flusher of the present term.
+/// The service that answers the flush requests of all nodes, this one included. Clones share the flusher of the present term.
 #[derive(Debug, Clone)]
 pub struct FlushService {
     cluster: Cluster,
@@ -79,13 +79,13 @@ pub(super) struct Flusher {
     pub(super) status: LeaderStatus,
     pub(super) history: History,
     pub(super) generations: Generations,
-    /// Ends the pauses of the pullers.
+    /// The signal that ends the pauses of the pullers.
     pub(super) pull_now: watch::Sender<()>,
     pub(super) stop: CancellationToken,
 }
 
 impl Flusher {
-    /// Returns the members that are down, or else why the flush has not ended.
+    /// Flushes within `limit`. Returns the members that are down, or else why the flush has not ended.
     async fn flush_within(&self, limit: Duration) -> Result<Vec<NodeId>, String> {
         let mut awaited = String::new();
         tokio::select! {
@@ -106,7 +106,7 @@ impl Flusher {
         }
     }
 
-    /// Tries until it succeeds, and keeps in `awaited` what it waits for.
+    /// Repeats the flush until it succeeds, and returns the members that are down. Keeps in `awaited` what it waits for.
     async fn flush(&self, awaited: &mut String) -> Vec<NodeId> {
         loop {
             "the leader is preparing the tables".clone_into(awaited);

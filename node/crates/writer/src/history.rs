@@ -9,14 +9,14 @@ use raft_store::planted::Bug;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::timeout;
 
-/// Jobs that wait for the leader's connection, at most.
+/// The most jobs that wait for the leader's connection.
 const QUEUE: usize = 16;
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub(super) enum HistoryError {
     #[error("no database is configured in mysql.endpoints")]
     NoDatabase,
-    /// The database did not take them now.
+    /// The database did not take the rows this time.
     #[error("{0}")]
     Unavailable(String),
     #[error("lines and meters are still being copied to the database")]
@@ -35,7 +35,7 @@ impl From<&DatabaseError> for HistoryError {
     }
 }
 
-/// What is copied.
+/// The rows that a job copies to the database.
 #[derive(Debug)]
 pub(super) enum HistoryRows {
     /// Ended commands, for the table `command`.
@@ -54,12 +54,12 @@ pub(super) struct HistoryJob {
 }
 
 impl HistoryJob {
-    /// Whether nobody waits for it any more. Its rows will be sent again.
+    /// Returns whether nobody waits for the job any more. Its rows will be sent again.
     pub(super) fn is_abandoned(&self) -> bool {
         self.done.is_closed()
     }
 
-    /// `None` for [`HistoryRows::Checkpoint`].
+    /// Returns the rows to commit; `None` for [`HistoryRows::Checkpoint`].
     pub(super) fn rows(&self) -> Option<CheckpointRows<'_>> {
         match &self.rows {
             HistoryRows::Commands(commands) => Some(CheckpointRows::Commands(commands)),
@@ -74,7 +74,7 @@ impl HistoryJob {
     }
 }
 
-/// Hands rows to the leader's connection; clones share the queue.
+/// The queue that hands rows to the leader's connection; clones share it.
 #[derive(Debug, Clone)]
 pub(super) struct History {
     queue: mpsc::Sender<HistoryJob>,
@@ -88,7 +88,7 @@ impl History {
         (Self { queue, has_database: !config.endpoints.is_empty(), limit: config.statement_timeout }, jobs)
     }
 
-    /// Returns after the commit, and within `mysql.statement_timeout`. Storing a row again changes nothing.
+    /// Stores `rows`, and returns after the commit, or fails within `mysql.statement_timeout`. Storing a row again changes nothing.
     pub(super) async fn store(&self, rows: HistoryRows) -> Result<(), HistoryError> {
         if !self.has_database {
             return Err(HistoryError::NoDatabase);

@@ -46,7 +46,7 @@ use tokio::sync::Notify;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
-/// For one term of leadership.
+/// The leader's database tasks for one term of leadership.
 #[derive(Debug)]
 pub struct Writer {
     pub cluster: Cluster,
@@ -56,7 +56,7 @@ pub struct Writer {
 }
 
 impl Writer {
-    /// Starts the tasks, and lets `flushes` drive them. `archived` is notified whenever the archive has been looked after.
+    /// Starts the tasks, and lets `flushes` drive them. `archived` is notified whenever a day has moved to the archive.
     pub fn start(
         &self,
         tasks: &mut JoinSet<()>,

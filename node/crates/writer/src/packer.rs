@@ -6,7 +6,7 @@ use base::clock::Moment;
 use ledger::Packing;
 use mysql::{DatabaseError, PlantZone, Session};
 
-/// From the end of a pass to the next: so many times as long as the pass, within these limits.
+/// The pause between two passes, as a multiple of the time that the last one took. It stays between `PAUSE_MIN` and `PAUSE_MAX`.
 const PAUSE_FACTOR: u32 = 9;
 const PAUSE_MIN: Duration = Duration::from_secs(60);
 const PAUSE_MAX: Duration = Duration::from_secs(600);
@@ -14,14 +14,14 @@ const PAUSE_MAX: Duration = Duration::from_secs(600);
 #[derive(Debug, Default)]
 pub(super) struct Packer {
     recent: Option<Packing>,
-    /// When the last step of that pass ended, and the time that its steps have taken.
+    /// The moment at which the last step of the `recent` pass ended. `took` is the time that its steps have taken.
     stepped_at: Option<Moment>,
     took: Duration,
     past: Option<Packing>,
 }
 
 impl Packer {
-    /// Returns whether a pass is under way. One that fails is given up, and has its pause.
+    /// Does one step of packing, and returns whether a pass is under way. A pass that fails is given up, and has its pause.
     pub(super) async fn step(
         &mut self,
         session: &mut Session,

@@ -1,4 +1,4 @@
-//! A new leader does not know how the slots of the last two days went. It reads them from the database, once, the newest first.
+//! Reads from the database how the slots of the last two days went, once, the newest first. A new leader does not know that.
 //!
 //! ```text
 //!   two days ago  . . . . . . . <-- hour by hour, some meters at once --  elected: from now on the writer tells
@@ -18,11 +18,11 @@ use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 
 const HOUR_MS: u64 = 3_600_000;
-/// Meters whose slots of one hour are read at once.
+/// The number of meters whose slots of one hour are read at once.
 const METERS: u64 = 50_000;
-/// The database rests for so many times as long as it needed for the last question.
+/// The pause after each query, as a multiple of the time that it took. It lets the database rest.
 const REST: u32 = 4;
-/// Before the database is asked again after an error, and before it is looked at again while it is away.
+/// The pause before the database is asked again after an error, or looked at again while it is away.
 const RETRY: Duration = Duration::from_secs(2);
 
 pub(super) async fn run(cluster: Cluster, leader_status: LeaderStatus, ledger: LedgerQuery, stop: CancellationToken) {
@@ -30,7 +30,7 @@ pub(super) async fn run(cluster: Cluster, leader_status: LeaderStatus, ledger: L
     stop.cancelled().await;
 }
 
-/// `None`: no database is configured.
+/// Returns a client for queries about the ledger; `None` if no database is configured.
 pub(super) fn query(config: &Config) -> Option<LedgerQuery> {
     (!config.mysql.endpoints.is_empty()).then(|| LedgerQuery::new(&config.mysql, &config.ledger))
 }

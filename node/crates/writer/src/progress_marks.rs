@@ -18,7 +18,7 @@ use tokio_util::sync::CancellationToken;
 use super::reconcile;
 
 const CHECK_EVERY: Duration = Duration::from_millis(100);
-/// For the last write of a leadership.
+/// The time limit for the last write of a leadership.
 const LAST_WRITE_LIMIT: Duration = Duration::from_millis(200);
 
 pub(super) async fn run(cluster: Cluster, leader_status: LeaderStatus, config: Arc<Config>, stop: CancellationToken) {

@@ -18,17 +18,17 @@ use status::leader_status::LeaderStatus;
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
-/// Faults that the status names.
+/// The most faults that the status names.
 const NAMED: usize = 10;
 
 /// What one look leaves for the next.
 struct Checks {
-    /// The files whose turn was before this moment have been read, Unix ms.
+    /// The moment up to which the files have had their turn to be read, in Unix ms.
     done_until: u64,
     faults: KnownFaults,
 }
 
-/// Tells `archived` of each day that has moved.
+/// Checks the archive and moves closed days to it, every `archive.every` until `stop`. Tells `archived` of each day that has moved.
 pub(super) async fn run(
     cluster: Cluster,
     status: LeaderStatus,
@@ -83,7 +83,7 @@ async fn look(
     Ok(())
 }
 
-/// Lists the files again that the database does not know.
+/// Adds the archive's files that the database does not know to its list again.
 pub async fn take_back(session: &mut Session, state: &State) -> Result<(), DatabaseError> {
     mysql::mark_archive(session, state.inventory.is_archive_marked).await?;
     let known = &mut KnownFaults::default();
@@ -124,7 +124,7 @@ async fn compare(
     marked
 }
 
-/// Whether the file's turn is within `span`. It has one moment in each `period`, the same under every leader.
+/// Returns whether the turn of the file at `path` is within `span`. A file has one moment in each `period`, the same under every leader.
 fn has_turn_in(span: &Range<u64>, path: &str, period: Duration) -> bool {
     let period = period.as_millis();
     let offset = (u128::from(crc32c::crc32c(path.as_bytes())) * period) >> 32;

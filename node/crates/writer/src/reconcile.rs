@@ -25,9 +25,9 @@ use raft_store::state::{Entry, State, UnixMillis};
 use status::leader_status::LeaderStatus;
 use tokio::time::timeout;
 
-/// For the feature level to rise after the first start of a new release.
+/// The time to wait for the feature level to rise after the first start of a new release.
 const LEVEL_WAIT: Duration = Duration::from_secs(3);
-/// Rows that are named in the audit log as not adopted; the node's log names all.
+/// The most rows that the audit log names as not adopted; the node's log names all.
 const SKIPPED_NAMED: usize = 20;
 
 #[derive(Debug, thiserror::Error)]
@@ -38,12 +38,13 @@ enum ReconcileError {
     Cluster(#[from] ProposeError),
 }
 
-/// Whether the state has yet to record that it was compared.
+/// Returns whether the state has yet to record that it was compared.
 fn is_due(state: &State) -> bool {
     state.level >= FeatureLevel::RECOVERY && (state.recovery.unverified.is_some() || !state.recovery.was_verified)
 }
 
-/// Returns once the state is not behind the database. If the cluster was recovered without this node, the node stops instead.
+/// Compares the state with the database, and returns once it is not behind. If the cluster was recovered without this node, the node stops
+/// instead.
 pub(super) async fn with_database(
     cluster: &Cluster,
     status: &LeaderStatus,
@@ -57,7 +58,7 @@ pub(super) async fn with_database(
     })
 }
 
-/// A cluster without a database has nothing to compare with.
+/// Marks the state of a cluster without a database as verified: there is nothing to compare with. A restored state first advances its ids.
 pub(super) async fn without_database(cluster: &Cluster) -> Result<(), ProposeError> {
     cluster.consensus().mark_cold_start().await?;
     let applied = cluster.read().await?;
@@ -99,7 +100,8 @@ async fn reconcile(cluster: &Cluster, status: &LeaderStatus, session: &mut Sessi
     Ok(())
 }
 
-/// A meter that was imported or rescheduled under a clock that was ahead would not be due before that date.
+/// Takes duties that change in the future back to the present, in the database and in the state. A meter that was imported or rescheduled
+/// under a clock that was ahead would otherwise not be due before that date.
 async fn rewind_duties(cluster: &Cluster, session: &mut Session, applied: &Applied) -> Result<(), ReconcileError> {
     let state = &applied.state;
     if state.level < FeatureLevel::RECOVERY || !state.plant.duties.changes_after(cluster_now().plus(CLOCK_TOLERANCE_MS))
@@ -130,7 +132,8 @@ fn next_generation(state: &State, stored: u64) -> u64 {
     if is_restored(state) { state.recovery.generation.max(stored) + 1 } else { state.recovery.generation }
 }
 
-/// Skips the ids that the database has, and those that were given while it was away or that went back with it.
+/// Returns the ids above which the cluster continues. They skip those that the database has, and those that were given while it was away or
+/// that went back with it.
 fn next_ids(state: &State, stored: LastIds) -> LastIds {
     if Bug::RestoreReusesIds.is_planted() {
         return state.last_ids();
@@ -171,7 +174,7 @@ async fn catch_up(
     Ok(report(cluster, status, &applied.state, &state, &skipped).await?)
 }
 
-/// Returns the rows that were not adopted.
+/// Adopts the database's newer lines into the state. Returns the names of those that were not adopted.
 async fn adopt_lines(cluster: &Cluster, session: &mut Session) -> Result<Vec<String>, ReconcileError> {
     let (mut after, mut skipped) = (cluster.state().state.registry.next_line, Vec::new());
     while let rows @ [.., last] = recovery::lines_after(session, after).await?.as_slice() {
@@ -184,7 +187,7 @@ async fn adopt_lines(cluster: &Cluster, session: &mut Session) -> Result<Vec<Str
     Ok(skipped)
 }
 
-/// Returns the rows that were not adopted.
+/// Adopts the database's newer meters into the state. Returns the names of those that were not adopted.
 async fn adopt_meters(cluster: &Cluster, session: &mut Session) -> Result<Vec<String>, ReconcileError> {
     let mut state = cluster.state().state;
     let (mut after, mut skipped) = (state.registry.next_meter, Vec::new());
@@ -198,7 +201,8 @@ async fn adopt_meters(cluster: &Cluster, session: &mut Session) -> Result<Vec<St
     }
 }
 
-/// The database may have endpoints and addresses of a higher feature level than the restored state has.
+/// Proposes `rows` once the feature level allows them. The database may have endpoints and addresses of a higher feature level than the
+/// restored state has.
 async fn adopt(cluster: &Cluster, session: &mut Session, rows: Entry) -> Result<(), ReconcileError> {
     if Bug::RestoreReusesIds.is_planted() {
         return Ok(());
@@ -212,7 +216,8 @@ fn readable<Id, Spec: Clone>(rows: &[StoredRow<Spec>], id: fn(u64) -> Id) -> Vec
     rows.iter().filter_map(|row| Some((id(row.id), row.spec.clone()?))).collect()
 }
 
-/// The ledger keeps what was really due. A meter that has its older schedule back is due by that one from now on.
+/// Restarts the duties that changed later in the database than in the state. The ledger keeps what was really due. A meter that has its
+/// older schedule back is due by that one from now on.
 async fn restart_duties(cluster: &Cluster, session: &mut Session, applied: &Applied) -> Result<(), ReconcileError> {
     let (current, mut after) = (&applied.state.plant.duties.current, MeterId(0));
     loop {
@@ -227,7 +232,8 @@ async fn restart_duties(cluster: &Cluster, session: &mut Session, applied: &Appl
     }
 }
 
-/// Acts that waited when the state was saved have been stored since. Those after them have numbers that may be taken.
+/// Returns the number of the first act of `state` that the database lacks. Acts that waited when the state was saved have been stored
+/// since. Those after them have numbers that may be taken.
 async fn first_unstored_act(state: &State, session: &mut Session) -> Result<u64, DatabaseError> {
     let (acts, next) = (&state.record.acts, state.record.next + 1);
     let stored = recovery::act_times(session, acts.keys().next().copied().unwrap_or(next), acts.len()).await?;

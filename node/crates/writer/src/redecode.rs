@@ -28,13 +28,13 @@ use crate::change_marks::mark_changes;
 #[derive(Debug, Clone)]
 pub struct Redecode {
     pub catalogue: Catalogue,
-    /// Has the keys and formats of wireless telegrams.
+    /// The keys and formats of wireless telegrams.
     pub radio: Radio,
     pub limits: ChangeLimits,
     pub span: SlotSpan,
-    /// Goes before the meter's own.
+    /// The profile to use in place of the meter's own.
     pub profile: Option<String>,
-    /// Without it nothing is written.
+    /// Whether the corrections are written. Otherwise this is a dry run.
     pub apply: bool,
 }
 
@@ -110,7 +110,7 @@ impl Redecode {
         formats
     }
 
-    /// Those of the meter, and of whoever else the telegram names.
+    /// Returns the keys of the meter, and of whoever else the telegram names.
     fn keys(&self, meter: &Meter, raw: &[u8]) -> Vec<Key> {
         let content = pushed::content(meter.address.dialect(), raw);
         let mut keys = content.map_or_else(Vec::new, |content| self.radio.keys_for(meter.line, &content));
@@ -120,7 +120,8 @@ impl Redecode {
         keys.into_iter().map(|stored| stored.key).collect()
     }
 
-    /// Flags `after` beside the `last` reading, which it becomes. `None` if the row has all that already.
+    /// Sets the change marks of `after` by the `last` reading, which it then becomes. Returns the correction, or `None` if the row has all
+    /// that already. A backfilled reading is neither marked nor made the last.
     fn compare(
         &self,
         before: StoredRecord,
@@ -143,7 +144,7 @@ impl Redecode {
 }
 
 impl Outcome {
-    /// `decoded`: the profile that read the row, or why none did.
+    /// Counts one row as skipped, unchanged, changed or recovered. `decoded` is the profile that read the row, or why none did.
     fn count(&mut self, correction: Option<&Correction>, decoded: Result<String, String>) {
         match decoded {
             Ok(profile) => self.profile = profile,
@@ -176,7 +177,7 @@ enum Difference {
     Recovered,
 }
 
-/// `None` where only the shape differs, which users do not see.
+/// Returns what `correction` changes; `None` if only the shape differs, which users do not see.
 fn difference(correction: &Correction) -> Option<Difference> {
     match (&correction.before.record.content, &correction.after.content) {
         (Some(Content::Reading(old)), Some(Content::Reading(new))) => {
@@ -190,7 +191,7 @@ fn difference(correction: &Correction) -> Option<Difference> {
     }
 }
 
-/// Empty if it is no longer kept.
+/// Returns the raw telegram of `record`, which is empty if it is no longer kept.
 fn telegram(record: &SpoolRecord) -> &[u8] {
     match &record.content {
         Some(Content::Reading(reading)) => &reading.raw,
@@ -199,7 +200,7 @@ fn telegram(record: &SpoolRecord) -> &[u8] {
     }
 }
 
-/// The reading in the telegram of `record`, and the profile that read it; or why there is none.
+/// Decodes the telegram of `record`. Returns the reading and the profile that read it, or why there is none.
 fn decode(
     record: &SpoolRecord,
     meter: &Meter,
@@ -247,13 +248,13 @@ fn decode(
     Ok((new, values.decoded.reading.profile))
 }
 
-/// The values of a reading, but for pressures and the outdoor temperature, which no flag is about.
+/// Returns the values of a reading, but for pressures and the outdoor temperature, which no flag is about.
 fn compared_values(reading: &SpooledReading) -> impl Iterator<Item = &SpooledValue> {
     let is_accessory = |number| Quantity::of_number(number).is_some_and(Quantity::is_accessory);
     reading.values.iter().filter(move |value| !is_accessory(value.quantity))
 }
 
-/// What the meter had kept of the moment at which its clock showed `meter_time`.
+/// Returns the reading from the history in `answer` for the moment at which the meter's clock showed `meter_time`.
 fn backfilled(answer: &Reading, meter_time: &str) -> Result<Reading, String> {
     let kept = answer.history.iter().find(|kept| kept.at.to_string() == meter_time);
     let kept =

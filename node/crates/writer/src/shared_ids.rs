@@ -62,7 +62,7 @@ pub(super) async fn record_other_names(cluster: &Cluster, session: &mut Session)
     Ok(())
 }
 
-/// What brings older readings into the database when it changes.
+/// The parts of the state whose change can bring older readings into the database.
 #[derive(Debug, PartialEq, Eq)]
 struct Sources {
     next_node: u64,
@@ -76,7 +76,7 @@ impl Sources {
     }
 }
 
-/// Looks when the leadership begins, after a node has joined or the database went back, and every `mysql.compare_every`.
+/// Looks for shared ids when the leadership begins, after a node has joined or the database went back, and every `mysql.compare_every`.
 pub(super) async fn run(cluster: Cluster, status: LeaderStatus, config: Arc<Config>, stop: CancellationToken) {
     status.set_shared_ids(Vec::new());
     let mut ticks = Ticks::every(LOOK_EVERY);
@@ -98,7 +98,8 @@ pub(super) async fn run(cluster: Cluster, status: LeaderStatus, config: Arc<Conf
     }
 }
 
-/// Returns whether it has looked. It does not before the database has what the nodes that run have accepted.
+/// Looks for shared ids, and puts them in the status. Returns whether it has looked: it does not before the database has what the running
+/// nodes have accepted.
 async fn look(cluster: &Cluster, status: &LeaderStatus, config: &Config) -> Result<bool, DatabaseError> {
     // A new leader may not have applied its whole log yet.
     let Ok(Applied { state, .. }) = cluster.read().await else { return Ok(false) };
@@ -119,7 +120,7 @@ async fn look(cluster: &Cluster, status: &LeaderStatus, config: &Config) -> Resu
     Ok(true)
 }
 
-/// Whether `device` is not the meter itself, whose gateway may have delivered a backlog.
+/// Returns whether `device` is not the meter itself, whose gateway may have delivered a backlog.
 fn is_other(state: &State, device: &EarlierDevice) -> bool {
     let has_other_serial_number = match state.registry.meter(MeterId(device.meter)).map(|meter| meter.address) {
         Some(Address::MbusSecondary { id, .. }) => !device.identity.starts_with(&format!("{id:08X}")),

@@ -20,13 +20,13 @@ use tokio_util::sync::CancellationToken;
 
 use crate::packer::Packer;
 
-/// A look goes by the time at which it began, so no request settles while it lasts.
+/// The time after which a look begins no further step. A look goes by the time at which it began, so no request settles while it lasts.
 const LOOK_MAX: Duration = Duration::from_secs(60);
 /// How often the leader looks whether days and months have to be summed up.
 const MAINTENANCE_EVERY: Duration = Duration::from_secs(10);
 /// How often the leader looks whether partitions are needed.
 const PARTITIONS_EVERY: Duration = Duration::from_secs(3600);
-/// Ticks that are left out after a change of partitions that failed: whoever uses the table has to wait behind such a change.
+/// The number of ticks that are left out after a change of partitions failed: whoever uses the table has to wait behind such a change.
 const TICKS_BETWEEN_TRIES: u32 = 6;
 
 #[derive(Debug)]
@@ -36,7 +36,7 @@ pub(super) struct TableMaintenance {
     config: Arc<Config>,
     partitioned_at: Option<Moment>,
     packer: Packer,
-    /// Before partitions are changed again.
+    /// The ticks that are left before partitions are changed again.
     ticks_left: u32,
     is_failing: bool,
     /// Deletions that wait for a person.
@@ -157,7 +157,7 @@ impl TableMaintenance {
         Ok(())
     }
 
-    /// One event for failures in a row.
+    /// Raises an event if maintenance has failed, once for failures in a row.
     fn report(&mut self, result: &Result<(), DatabaseError>) {
         if let Err(error) = result
             && !self.is_failing

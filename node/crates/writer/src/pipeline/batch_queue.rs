@@ -30,13 +30,13 @@ const QUEUED_PULLS: usize = 60;
 pub(super) struct Batch {
     pub(super) records: Vec<SpoolRecord>,
     pub(super) unreadable: Vec<UnreadableRecord>,
-    /// Told when all of it is in the database: then the spool may delete it.
+    /// The sender that is told when the whole batch is in the database: then the spool may delete it.
     pub(super) committed: oneshot::Sender<()>,
-    /// Held as long as the records are in memory.
+    /// The batch's share of its node's memory limit, held as long as the records are in memory.
     pub(super) memory: OwnedSemaphorePermit,
 }
 
-/// The puller's end, with the limits of one node.
+/// The puller's end of the queue, with the limits of one node.
 #[derive(Debug)]
 pub(super) struct BatchSender {
     ahead: BoundedQueue,
@@ -46,7 +46,7 @@ pub(super) struct BatchSender {
 #[derive(Debug)]
 struct BoundedQueue {
     batches: mpsc::Sender<Batch>,
-    /// As many permits as batches of this node may be in memory, waiting or being written.
+    /// The node's memory limit: a permit for each of its batches that may be in memory, waiting or being written.
     memory: Arc<Semaphore>,
 }
 
@@ -57,7 +57,7 @@ pub(super) struct BatchPermit {
     memory: OwnedSemaphorePermit,
 }
 
-/// The write loop's end.
+/// The write loop's end of the queue.
 #[derive(Debug)]
 pub(super) struct BatchReceiver {
     ahead: WaitingBatches,
@@ -67,11 +67,11 @@ pub(super) struct BatchReceiver {
 #[derive(Debug)]
 struct WaitingBatches {
     batches: mpsc::Receiver<Batch>,
-    /// Was received, and did not fit into the last write.
+    /// A batch that was received, and did not fit into the last write.
     left_over: Option<Batch>,
 }
 
-/// Makes the senders of all nodes.
+/// The factory that makes each node's sender.
 #[derive(Debug, Clone)]
 pub(super) struct BatchSenders {
     ahead: mpsc::Sender<Batch>,
@@ -114,7 +114,7 @@ impl BatchSender {
         }
     }
 
-    /// `None` where there is no room now.
+    /// Reserves room for one batch of `kind`. Returns `None` if there is no room now.
     pub(super) fn try_reserve(&self, kind: PullKind) -> Result<Option<BatchPermit>, WriteLoopGone> {
         let BoundedQueue { batches, memory } = self.queue(kind);
         let queue = match batches.clone().try_reserve_owned() {
@@ -135,7 +135,7 @@ impl BatchSender {
 }
 
 impl BatchPermit {
-    /// The receiver is told when the batch is in the database.
+    /// Queues the records as one batch. Returns a receiver that is told when the batch is in the database.
     pub(super) fn send(self, records: Vec<SpoolRecord>, unreadable: Vec<UnreadableRecord>) -> oneshot::Receiver<()> {
         let (committed, commit) = oneshot::channel();
         self.queue.send(Batch { records, unreadable, committed, memory: self.memory });
@@ -144,8 +144,8 @@ impl BatchPermit {
 }
 
 impl BatchReceiver {
-    /// The next batches to be written together, of one kind, those ahead first: as many as wait and have no more than
-    /// `max_records`, but at least one. `None` where every puller is gone.
+    /// Waits for the next batches to be written together, of one kind, those ahead first. Returns as many as wait and have no more than
+    /// `max_records`, but at least one; `None` if every puller is gone.
     pub(super) async fn next(&mut self, max_records: usize) -> Option<Vec<Batch>> {
         let (first, others) = tokio::select! {
             biased;
@@ -175,7 +175,7 @@ impl WaitingBatches {
         }
     }
 
-    /// The next one, if it is there already and has at most so many `records`.
+    /// Takes the next batch, if it is there already and has at most so many `records`.
     fn next_within(&mut self, records: usize) -> Option<Batch> {
         let next = self.left_over.take().or_else(|| self.batches.try_recv().ok())?;
         if next.records.len() <= records {
@@ -201,7 +201,7 @@ pub(super) struct WriteSize {
 }
 
 impl WriteSize {
-    /// Begins with a transaction for each connection, which is also the least.
+    /// Creates the initial size, which is also the least: one transaction for each connection.
     pub(super) fn new(config: &config::Mysql) -> Self {
         let max = config.gather_rows;
         let min = config.batch_rows.saturating_mul(config.connections).min(max);
@@ -212,7 +212,7 @@ impl WriteSize {
         self.records
     }
 
-    /// The last write had so many `records` and took so much `time`.
+    /// Adapts the size to the last write, which had so many `records` and took so much `time`.
     pub(super) fn adjust(&mut self, records: usize, time: Duration) {
         // Few records that were written quickly say little about how long many take.
         if records.saturating_mul(2) < self.records && time <= self.time {
@@ -261,7 +261,7 @@ mod tests {
         WriteSize::new(&config::Mysql { gather_time: Duration::from_secs(2), ..config })
     }
 
-    /// After writes of so many records that took so many milliseconds.
+    /// Returns the write size after `writes`, each a number of records and the milliseconds that they took.
     fn records_after(writes: &[(usize, u64)]) -> usize {
         let mut size = write_size();
         writes.iter().for_each(|(records, millis)| size.adjust(*records, Duration::from_millis(*millis)));

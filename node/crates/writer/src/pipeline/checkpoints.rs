@@ -32,18 +32,19 @@ use tokio::time::Instant;
 use super::database_log::DatabaseLog;
 use super::replay::{Generation, Generations};
 
-/// A generation begins at the next multiple of this, above every number that a former primary may have reached unseen.
+/// The step between the checkpoint numbers of generations. A generation begins at the next multiple, above every number that a former
+/// primary may have reached unseen.
 const GENERATION_STEP: u64 = 1_000_000_000;
-/// While readings are written, one checkpoint in this time goes to the log. An idle cluster logs none.
+/// The interval at which a checkpoint goes to the log while readings are written. An idle cluster logs none.
 const LOG_EVERY: Duration = Duration::from_secs(10);
-/// Ids of nodes that a rollback lists for the time since its checkpoint. A restore skips billions, and one node that has left is enough
-/// to show that records may be lost.
+/// The most ids of nodes that a rollback lists as joined since its checkpoint. A restore skips billions, and one node that has left is
+/// enough to show that records may be lost.
 const JOINED_NODES_MAX: usize = 100;
 
 pub(super) struct Checkpoints {
     log: DatabaseLog,
     generation: watch::Sender<Option<Arc<Generation>>>,
-    /// The last one that this leader committed, with the witness for the next.
+    /// The last checkpoint that this leader committed, with the witness for the next.
     last: StoredCheckpoint,
     has_unlogged_rows: bool,
     logged_at: Instant,
@@ -52,7 +53,7 @@ pub(super) struct Checkpoints {
 
 /// A database that may be written to.
 pub(super) struct CheckedDatabase {
-    /// The checkpoint that it has; `None`: it is accepted in any state.
+    /// The number of the checkpoint that the database has; `None` if it is accepted in any state.
     found: Option<u64>,
     first: StoredCheckpoint,
 }
@@ -151,7 +152,7 @@ impl Checkpoints {
         Ok(())
     }
 
-    /// The youngest reading becomes the witness: it is the least likely to be in a dump.
+    /// Notes that `records` were written, and makes the youngest reading the witness. That one is the least likely to be in a dump.
     pub(super) fn written<'r>(&mut self, records: impl Iterator<Item = &'r SpoolRecord>) {
         self.has_unlogged_rows = true;
         let future = cluster_now().0 + CLOCK_TOLERANCE_MS;
@@ -219,7 +220,7 @@ pub(super) async fn commit(
     }
 }
 
-/// `checkpoint` with a spool for each member, and for nobody else.
+/// Returns `checkpoint` with a spool for each member, and for nobody else.
 fn of_members(mut checkpoint: StoredCheckpoint, membership: &Membership) -> StoredCheckpoint {
     let position = |node: &NodeId| (node.0, checkpoint.spools.get(&node.0).copied().unwrap_or_default());
     checkpoint.spools = membership.members.keys().map(position).collect();

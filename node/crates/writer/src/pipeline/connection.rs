@@ -32,7 +32,7 @@ use super::retries::tolerate_refused_rows;
 use super::write_loop::WriteLoop;
 use crate::history::{HistoryError, HistoryJob};
 
-/// How often the database's checkpoint and clock are looked at, also while nothing is written.
+/// The interval at which the database's checkpoint and clock are checked, also while nothing is written.
 const CHECK_EVERY: Duration = Duration::from_secs(5);
 
 pub(super) struct Connection {
@@ -43,7 +43,7 @@ pub(super) struct Connection {
     readings: WriteLoop,
     archive: mpsc::Receiver<HistoryJob>,
     registry: RegistrySync,
-    /// Both are `None` without a replicated log.
+    /// The preparation of each new connection. It and `checkpoints` are `None` without a replicated log.
     preparation: Option<Preparation>,
     checkpoints: Option<Checkpoints>,
     pause: Duration,
@@ -89,7 +89,7 @@ impl Connection {
         }
     }
 
-    /// Ends without an error only where every puller is gone.
+    /// Connects, prepares the database, and writes until an error occurs. Ends without an error only if every puller is gone.
     async fn write_on_one_connection(&mut self) -> Result<(), DatabaseError> {
         let mut writer = RecordWriter::connect(&self.config).await?;
         let mut level = self.open(&mut writer).await?;
@@ -122,7 +122,7 @@ impl Connection {
         }
     }
 
-    /// Returns the feature level that the database was prepared for.
+    /// Prepares the database, and forgets what was known of its tables. Returns the feature level that it was prepared for.
     async fn open(&mut self, writer: &mut RecordWriter) -> Result<FeatureLevel, DatabaseError> {
         self.registry.forget();
         self.readings.forget_database();

@@ -19,17 +19,17 @@ impl DatabaseLog {
         Self { cluster, term }
     }
 
-    /// With every change that an earlier leader made.
+    /// Returns the replicated state with every change that an earlier leader made.
     pub(super) async fn read(&self) -> Result<Arc<State>, ProposeError> {
         Ok(self.cluster.read().await?.state)
     }
 
-    /// As far as this node has applied the log.
+    /// Returns the replicated state as far as this node has applied the log.
     pub(super) fn state(&self) -> Arc<State> {
         self.cluster.state().state
     }
 
-    /// Refused once another term has begun.
+    /// Proposes `change` to the log. It is refused once another term has begun.
     pub(super) async fn propose(&self, change: DatabaseChange) -> Result<(), ProposeError> {
         self.cluster.propose(Entry::ChangeDatabase { at: cluster_now(), term: Some(self.term), change }).await.map(drop)
     }

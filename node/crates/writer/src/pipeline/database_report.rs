@@ -26,7 +26,7 @@ impl DatabaseReport {
         Self { leader_status, waiting, status, away_since: None }
     }
 
-    /// The console shows since when the database has not answered.
+    /// Notes that a write has begun, so that the console can show since when the database has not answered.
     pub(super) fn write_begins(&mut self) {
         if self.status.writing_since == 0 {
             self.set(DatabaseStatus { writing_since: cluster_now().0, ..self.status.clone() });
@@ -39,7 +39,7 @@ impl DatabaseReport {
         }
     }
 
-    /// One event, however often connecting fails after that.
+    /// Reports that the database is away. It raises one event, however often connecting fails after that.
     pub(super) fn away(&mut self, error: &DatabaseError) {
         let is_held = matches!(error, DatabaseError::Incomplete(_));
         let state = match error {
@@ -78,7 +78,7 @@ impl DatabaseReport {
         self.set(DatabaseStatus { state, endpoint, writer, error, other_cluster, is_held, ..self.status.clone() });
     }
 
-    /// So many `rows` are in the tables, and so many records in the table `rejected`.
+    /// Reports a commit of so many `rows`, and of so many records that went to the table `rejected`.
     pub(super) fn committed(&mut self, rows: u64, rejected: u64) {
         if rejected > 0 {
             let text = format!("{rejected} records were set aside: see table rejected");
@@ -92,7 +92,7 @@ impl DatabaseReport {
         });
     }
 
-    /// Whether the database has taken rows from this leader.
+    /// Returns whether the database has taken rows from this leader.
     pub(super) const fn has_committed(&self) -> bool {
         self.status.last_commit_at != 0
     }

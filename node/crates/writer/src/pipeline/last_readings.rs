@@ -17,11 +17,11 @@ use crate::change_marks::mark_changes;
 
 #[derive(Debug, Default)]
 pub(super) struct LastReadings {
-    /// By meter; `None` for a meter without readings.
+    /// The last reading of each known meter; `None` for a meter without readings.
     known: ByMeter<Option<LastReading>>,
-    /// Slot and kind by meter, of what `reading_latest` does not have yet.
+    /// The slot and kind of each meter's last reading that `reading_latest` does not have yet.
     changed: BTreeMap<u64, (u64, u8)>,
-    /// Is told the marks of each.
+    /// The receiver that is told the marks of each new last reading.
     marks: Option<MeterMarks>,
 }
 
@@ -30,7 +30,7 @@ impl LastReadings {
         Self { marks: Some(marks), ..Self::default() }
     }
 
-    /// Those of `meters` that the tables have to be asked about, each once.
+    /// Returns those of `meters` that the tables have to be asked about, each once.
     pub(super) fn unknown(&self, meters: impl Iterator<Item = u64>) -> Vec<u64> {
         let mut unknown: Vec<_> = meters.collect();
         unknown.dedup();
@@ -40,7 +40,7 @@ impl LastReadings {
         unknown
     }
 
-    /// `found` is what the tables have of the meters `asked`.
+    /// Remembers the last readings that were `found` in the tables, and that the other meters `asked` have none.
     pub(super) fn learn(&mut self, asked: Vec<u64>, found: Vec<(u64, LastReading)>) {
         asked.into_iter().for_each(|meter| self.known.insert(MeterId(meter), None));
         found.into_iter().for_each(|(meter, last)| self.known.insert(MeterId(meter), Some(last)));
@@ -65,7 +65,7 @@ impl LastReadings {
         }
     }
 
-    /// The device that `meter` is read from, once its `records` are stored.
+    /// Returns the device that `meter` is read from, once its `records` are stored.
     fn own_device(&self, meter: &Meter, records: &[&mut SpoolRecord], registry: &Registry) -> Option<KnownDevice> {
         let stored = self.of(meter.id.0);
         let mut known = stored.and_then(LastReading::known_device);
@@ -119,7 +119,7 @@ impl LastReadings {
         });
     }
 
-    /// Whether `record` is newer than anything in the tables, so that it cannot meet another row there.
+    /// Returns whether `record` is newer than anything in the tables, so that it cannot meet another row there.
     pub(super) fn is_newer(&self, record: &SpoolRecord) -> bool {
         self.known
             .get(&MeterId(record.meter))
@@ -148,7 +148,8 @@ impl LastReadings {
         }
     }
 
-    /// The meter of `record`, which is not its newest, has that reading too.
+    /// Lets the last reading of a meter take account of `record`, an earlier reading that was written too. This matters only while the
+    /// meter's device is not established.
     fn written_earlier(&mut self, record: &SpoolRecord) {
         let is_open = |last: &&LastReading| last.known_device().is_some_and(|known| !known.is_established);
         let last = self.of(record.meter).filter(is_open).cloned();
@@ -158,7 +159,7 @@ impl LastReadings {
         }
     }
 
-    /// `records` were written. Each meter's come with its newest first.
+    /// Updates the last readings with `records`, which were written. Each meter's records come with its newest first.
     pub(super) fn written_last_first<'r>(&mut self, records: impl Iterator<Item = &'r SpoolRecord>) {
         let mut last_meter = None;
         for record in records.filter(|record| matches!(record.content, Some(Content::Reading(_)))) {
@@ -171,7 +172,7 @@ impl LastReadings {
         }
     }
 
-    /// What `reading_latest` does not have yet: meter, slot and kind.
+    /// Returns the meter, slot and kind of each last reading that `reading_latest` does not have yet.
     pub(super) fn changed(&self) -> Vec<(u64, u64, u8)> {
         self.changed.iter().map(|(meter, (slot, kind))| (*meter, *slot, *kind)).collect()
     }
@@ -180,13 +181,14 @@ impl LastReadings {
         self.changed.clear();
     }
 
-    /// Has the tables asked again. What `reading_latest` does not have yet stays.
+    /// Forgets the last readings, so that the tables are asked again. What `reading_latest` does not have yet stays.
     pub(super) fn forget(&mut self) {
         self.known = ByMeter::default();
     }
 }
 
-/// The node that took a telegram may not have heard the ones before it.
+/// Turns `record` into a missed slot if its message counter shows a replay, compared with `before`. The node that took a telegram may not
+/// have heard the ones before it.
 fn refuse_replay(before: &LastReading, record: &mut SpoolRecord) {
     let Some(known) = before.counter else { return };
     let is_replay = |this: LastReading| {

@@ -63,7 +63,7 @@ pub(super) struct Pipeline {
     config: Arc<Config>,
     checkpoints: Checkpoints,
     pub(super) generations: Generations,
-    /// Ends the pauses of the pullers.
+    /// The signal that ends the pauses of the pullers.
     pub(super) pull_now: watch::Sender<()>,
 }
 
@@ -73,7 +73,7 @@ impl Pipeline {
         Self { cluster, leader_status, config, checkpoints, generations, pull_now: watch::Sender::new(()) }
     }
 
-    /// Writes until `stop`, also what comes for the `archive`. `marks` is told those of each newest reading.
+    /// Writes readings, and the jobs that come through `archive`, until `stop`. `marks` is told the marks of each meter's newest reading.
     pub(super) async fn run(
         self,
         metrics: Metrics,

@@ -22,9 +22,9 @@ pub(super) struct Preparation {
 }
 
 pub(super) struct Prepared {
-    /// Whose migrations were applied.
+    /// The feature level whose migrations were applied.
     pub(super) level: FeatureLevel,
-    /// If so, rows written since the last checkpoint may be lost, and are pulled again.
+    /// Whether a new generation has begun. If so, rows written since the last checkpoint may be lost, and are pulled again.
     pub(super) is_new_generation: bool,
 }
 
@@ -47,7 +47,7 @@ impl Preparation {
     }
 }
 
-/// Only the migrations.
+/// Prepares a database without a cluster, which only applies the migrations.
 pub(super) async fn without_cluster(session: &mut Session, level: FeatureLevel) -> Result<Prepared, DatabaseError> {
     mysql::migrate_for(session, level).await?;
     Ok(Prepared { level, is_new_generation: false })

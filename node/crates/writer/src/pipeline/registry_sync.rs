@@ -18,12 +18,12 @@ use roaring::RoaringTreemap;
 use super::database_report::DatabaseReport;
 use super::retries::tolerate_refused_rows;
 
-/// Lines and meters in one portion, which takes about a tenth of a second.
+/// The most lines and meters in one portion, which takes about a tenth of a second.
 const PORTION: usize = 1_000;
 
 #[derive(Debug, Default)]
 pub(super) struct RegistrySync {
-    /// `None` until the tables were asked what they have.
+    /// The rows that are left to copy; `None` until the tables were asked what they have.
     backlog: Option<Backlog>,
 }
 
@@ -32,7 +32,7 @@ pub(super) struct RegistrySync {
 struct Backlog {
     wanted: WantedRegistry,
     changed: Ids,
-    /// Rows of an earlier connection, which are most likely right.
+    /// The ids of rows from an earlier connection, which are most likely right.
     unverified: Ids,
 }
 
@@ -66,7 +66,7 @@ impl WantedRegistry {
         self.plant.schedule_of(&self.registry, meter).0 == other.plant.schedule_of(&other.registry, meter).0
     }
 
-    /// The rows of `ids`, and those of them that are gone.
+    /// Returns the rows of `ids`, and those of the ids that are gone.
     fn rows(&self, ids: &Ids) -> RegistryChanges {
         let mut changes = RegistryChanges::default();
         for id in &ids.lines {
@@ -90,7 +90,7 @@ impl Ids {
         self.lines.is_empty() && self.meters.is_empty()
     }
 
-    /// Lines come before their meters.
+    /// Returns the first ids, up to `PORTION`. Lines come before their meters.
     fn portion(&self) -> Self {
         let lines: RoaringTreemap = self.lines.iter().take(PORTION).collect();
         Self { meters: self.meters.iter().take(PORTION - lines.len() as usize).collect(), lines }
@@ -132,7 +132,7 @@ impl Backlog {
         self.changed.is_empty() && self.unverified.is_empty()
     }
 
-    /// `None` if everything is copied.
+    /// Takes the next portion out of the backlog, changed rows first. Returns `None` if everything is copied.
     fn take_portion(&mut self) -> Option<RegistryChanges> {
         let ids = [&self.changed, &self.unverified].into_iter().find(|ids| !ids.is_empty())?.portion();
         self.changed.remove(&ids);
@@ -173,18 +173,18 @@ impl RegistrySync {
         self.backlog.as_ref().is_some_and(|backlog| !backlog.is_empty())
     }
 
-    /// Whether the tables are known to lack a change.
+    /// Returns whether the tables are known to lack a change.
     pub(super) fn has_changes(&self) -> bool {
         self.backlog.as_ref().is_some_and(|backlog| !backlog.changed.is_empty())
     }
 
-    /// Has everything copied again. It has to be called after `copy` failed, whose portion is lost then.
+    /// Forgets the backlog, so that everything is copied again. It has to be called after `copy` failed, whose portion is lost then.
     pub(super) fn forget(&mut self) {
         self.backlog = None;
     }
 }
 
-/// Keys that are new, changed or gone.
+/// Returns the keys that are new, changed or gone.
 fn changed<K: Ord + Copy, V: PartialEq>(before: &OrdMap<K, V>, after: &OrdMap<K, V>) -> impl Iterator<Item = K> {
     before.diff(after).map(|change| match change {
         DiffItem::Add(key, _) | DiffItem::Update { new: (key, _), .. } | DiffItem::Remove(key, _) => *key,
@@ -239,7 +239,8 @@ mod tests {
         Entry::ImportMeters { at: AT, meters: rows.iter().map(row).collect() }
     }
 
-    /// Two lines of station S1, each with one meter; only the first inherits its schedule. All of it is copied.
+    /// Returns a state and a backlog that has copied all of it. The state has two lines of station S1 and a meter on each; only the first
+    /// meter inherits its schedule.
     fn copied() -> (State, Backlog) {
         let mut state = State::default();
         commit(&mut state, &lines("S1", &["l1", "l2"]));

@@ -22,7 +22,7 @@ use tonic::Status;
 
 use super::database_log::DatabaseLog;
 
-/// `None` until the first checkpoint, and below feature level 3.
+/// A receiver of the present generation. It has `None` until the first checkpoint, and below feature level 3.
 pub(crate) type Generations = watch::Receiver<Option<Arc<Generation>>>;
 
 /// What the pullers share with one connection of the write loop.
@@ -31,11 +31,11 @@ pub(crate) struct Generation {
     /// The number of its first checkpoint.
     pub(super) number: u64,
     pub(super) log: DatabaseLog,
-    /// By node.
+    /// The position up to which the database has each node's spool, by node.
     pub(super) positions: Mutex<BTreeMap<u64, SpoolPosition>>,
-    /// As in [`AcknowledgeRequest`].
+    /// The time that the cluster's and the database's clocks agree on, as in [`AcknowledgeRequest`]: Unix ms, or 0 if they do not.
     pub(super) agreed_time: AtomicU64,
-    /// As it was when the generation began.
+    /// The last rollback, as it was when the generation began.
     pub(super) rollback: Option<Rollback>,
 }
 
@@ -45,7 +45,7 @@ impl Generation {
     }
 }
 
-/// One spool in one generation.
+/// The replay of one spool in one generation.
 #[derive(Debug)]
 pub(super) struct SpoolReplay {
     node: NodeId,
@@ -56,7 +56,7 @@ pub(super) struct SpoolReplay {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Progress {
     NotRewound,
-    /// Until this position is acknowledged.
+    /// The spool is rewound, and is replayed until this position is acknowledged.
     Replaying(SpoolPosition),
     Done,
 }
@@ -70,12 +70,12 @@ impl SpoolReplay {
         self.generation.positions().get(&self.node.0).copied().unwrap_or_default()
     }
 
-    /// The rollback that this spool has not finished replaying.
+    /// Returns the rollback that this spool has not finished replaying.
     fn rollback(&self) -> Option<&Rollback> {
         self.generation.rollback.as_ref().filter(|rollback| rollback.not_replayed.contains(&self.node))
     }
 
-    /// `None` once the spool is rewound.
+    /// Returns the request that rewinds the spool; `None` once it is rewound.
     pub(super) fn rewind_request(&self) -> Option<RewindRequest> {
         (self.progress == Progress::NotRewound).then(|| {
             let SpoolPosition { spool, upto } = self.position();
@@ -106,7 +106,7 @@ impl SpoolReplay {
         Ok(())
     }
 
-    /// The database has the records of `spool` up to `upto`. Returns what to tell the spool.
+    /// Notes that the database has the records of `spool` up to `upto`. Returns the acknowledgement for the spool.
     pub(super) fn stored(&self, spool: u64, upto: u64) -> AcknowledgeRequest {
         self.generation.positions().insert(self.node.0, SpoolPosition { spool, upto });
         let agreed_time = self.generation.agreed_time.load(Ordering::Relaxed);

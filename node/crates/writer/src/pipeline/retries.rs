@@ -7,7 +7,7 @@ use base::metrics::Metrics;
 use mysql::DatabaseError;
 use tokio::time::sleep;
 
-/// Counts how often the same is asked again on one connection, with longer and longer pauses.
+/// The retries that are left for one operation on one connection, with longer and longer pauses.
 pub(super) struct Retries<'p> {
     metrics: &'p Metrics,
     left: u32,
@@ -20,7 +20,7 @@ impl<'p> Retries<'p> {
         Self { metrics, left: config.retries, pause: config.retry_min, pause_max: config.retry_max }
     }
 
-    /// Returns `error` where asking again cannot help.
+    /// Pauses before the next retry. Returns `error` instead if retrying cannot help, or no retry is left.
     pub(super) async fn pause_after(&mut self, error: DatabaseError) -> Result<(), DatabaseError> {
         if !matches!(error, DatabaseError::Retry(_)) || self.left == 0 {
             return Err(error);
@@ -33,7 +33,8 @@ impl<'p> Retries<'p> {
     }
 }
 
-/// A refused row is no reason to reconnect: every connection would refuse it.
+/// Turns the error of a refused row into `Ok(Some(error))`, and passes other errors on. A refused row is no reason to reconnect: every
+/// connection would refuse it.
 pub(super) fn tolerate_refused_rows(done: Result<(), DatabaseError>) -> Result<Option<DatabaseError>, DatabaseError> {
     match done {
         Ok(()) => Ok(None),

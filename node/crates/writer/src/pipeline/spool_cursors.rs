@@ -24,7 +24,7 @@ use tokio::sync::oneshot;
 use tokio::sync::oneshot::error::TryRecvError;
 use tokio::time::Instant;
 
-/// Of a backlog, so many pulls may still wait to be written when it counts as drained.
+/// The most pulls of a backlog that may still wait to be written when it counts as drained.
 const LAST_PULLS: usize = 2;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -37,13 +37,13 @@ pub(super) enum PullKind {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct CursorLimits {
-    /// Of one pull.
+    /// The most records in one pull.
     pub(super) records: u32,
-    /// Pulls of each cursor that the spool has not deleted.
+    /// The most pulls of each cursor that the spool has not deleted.
     pub(super) undeleted_pulls: usize,
-    /// More records behind the cursor are a backlog.
+    /// The number of records behind the cursor above which they are a backlog.
     pub(super) backlog_records: u64,
-    /// Between two pulls of fresh records beside a backlog.
+    /// The interval between two pulls of fresh records beside a backlog.
     pub(super) fresh_every: Duration,
 }
 
@@ -62,15 +62,15 @@ pub(super) struct Pull {
     pub(super) spool: u64,
     pub(super) after: u64,
     pub(super) records: u32,
-    /// Asks for a sorted chunk, which the node may refuse.
+    /// The sorted chunk that is asked for, if any. The node may refuse it.
     pub(super) chunk: Option<ChunkPosition>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct ChunkPosition {
-    /// The last sequence of the chunk, at most.
+    /// The highest sequence number that the chunk may have.
     pub(super) upto: u64,
-    /// The last record that came of it.
+    /// The key of the last record that came of the chunk.
     pub(super) given: Option<SortedKey>,
 }
 
@@ -83,18 +83,18 @@ pub(super) struct PullAnswer {
     pub(super) upto: u64,
     /// The last sequence in the spool; 0 where it does not say.
     pub(super) last: u64,
-    /// Told when the records are in the database.
+    /// The receiver that is told when the records are in the database.
     pub(super) commit: Option<oneshot::Receiver<()>>,
-    /// The chunk they are of, and whether it has more.
+    /// The chunk that the records belong to, and whether it has more.
     pub(super) chunk: Option<(ChunkPosition, bool)>,
 }
 
 /// A pull that the spool has not deleted yet.
 #[derive(Debug)]
 struct UndeletedPull {
-    /// What the spool may delete when this pull, and all before it, are committed.
+    /// The sequence up to which the spool may delete when this pull, and all before it, are committed.
     upto: u64,
-    /// `None` once it is committed.
+    /// The receiver that is told of the pull's commit; `None` once it is committed.
     commit: Option<oneshot::Receiver<()>>,
 }
 
@@ -105,7 +105,7 @@ struct FreshCursor {
     after: u64,
     pulls: VecDeque<UndeletedPull>,
     pulled_at: Instant,
-    /// The last pull was full: more waits.
+    /// Whether the last pull was full, so that more records may wait.
     was_full: bool,
     is_turn_of_backlog: bool,
 }
@@ -115,7 +115,7 @@ pub(super) struct SpoolCursors {
     limits: CursorLimits,
     spool: u64,
     after: u64,
-    /// Of the chunk behind `after`, where one was started.
+    /// The position in the chunk behind `after`, if one was started.
     chunk: Option<ChunkPosition>,
     deleted: u64,
     pulls: VecDeque<UndeletedPull>,
@@ -130,14 +130,15 @@ impl SpoolCursors {
         Self { limits, spool: 0, after: 0, chunk: None, deleted: 0, pulls: VecDeque::new(), fresh: None }
     }
 
-    /// `None` while too many pulls are not deleted.
+    /// Returns the next pull, with backlog and fresh records in turns; `None` while nothing may be pulled, as when too many pulls are not
+    /// deleted.
     pub(super) fn next_pull(&self, now: Instant) -> Option<Pull> {
         let (fresh, backlog) = (self.fresh_pull(now), self.backlog_pull());
         let is_turn_of_backlog = self.fresh.as_ref().is_some_and(|fresh| fresh.is_turn_of_backlog);
         if is_turn_of_backlog { backlog.or(fresh) } else { fresh.or(backlog) }
     }
 
-    /// The next pull of fresh records, where there is a backlog and it is time.
+    /// Returns the next pull of fresh records, if there is a backlog and the pull is due.
     pub(super) fn fresh_pull(&self, now: Instant) -> Option<Pull> {
         let (fresh, at) = (self.fresh.as_ref()?, self.fresh_pull_at()?);
         let pull = Pull { kind: PullKind::Ahead, after: fresh.after, ..self.plain_pull() };
@@ -157,19 +158,20 @@ impl SpoolCursors {
         (self.pulls.len() < self.limits.undeleted_pulls).then_some(pull)
     }
 
-    /// The next records by sequence.
+    /// Returns a pull of the next records by sequence.
     pub(super) const fn plain_pull(&self) -> Pull {
         let Self { limits, spool, after, .. } = self;
         Pull { kind: PullKind::InOrder, spool: *spool, after: *after, records: limits.records, chunk: None }
     }
 
-    /// When fresh records are to be pulled beside a backlog; `None` where there is none.
+    /// Returns when fresh records are to be pulled beside a backlog; `None` without a backlog, or while too many fresh pulls are not
+    /// deleted.
     pub(super) fn fresh_pull_at(&self) -> Option<Instant> {
         let fresh = self.fresh.as_ref().filter(|fresh| fresh.pulls.len() < self.limits.undeleted_pulls)?;
         Some(fresh.pulled_at + self.limits.fresh_every)
     }
 
-    /// `pull` was answered at `now`.
+    /// Advances the cursors by the `answer` to `pull`, which came at `now`. They start over if it is from another spool, or an older copy.
     pub(super) fn answered(&mut self, pull: Pull, mut answer: PullAnswer, now: Instant) {
         let known = pull.chunk.map_or(pull.after, |chunk| chunk.upto);
         let is_older_copy = answer.last > 0 && answer.last.max(answer.upto) < known;
@@ -216,7 +218,7 @@ impl SpoolCursors {
         }
     }
 
-    /// Where the backlog is drained, one cursor goes on. A backlog that was pulled and still waits to be written is not drained:
+    /// Merges the two cursors into one if the backlog is drained. A backlog that was pulled and still waits to be written is not drained:
     /// fresh records would wait behind it.
     fn join(&mut self) {
         let is_written = self.pulls.len() <= LAST_PULLS;
@@ -227,14 +229,14 @@ impl SpoolCursors {
         }
     }
 
-    /// `pull` was not answered. The fresh records have their turn all the same.
+    /// Notes that `pull` was not answered. The fresh records have their turn all the same.
     pub(super) const fn failed(&mut self, pull: Pull) {
         if let (PullKind::InOrder, Some(fresh)) = (pull.kind, &mut self.fresh) {
             fresh.is_turn_of_backlog = false;
         }
     }
 
-    /// The spool and the sequence up to which it may delete, where that is more than it has deleted.
+    /// Returns the spool and the sequence up to which it may delete, if that is more than it has deleted.
     pub(super) fn deletable(&mut self) -> Result<Option<(u64, u64)>, WriteLoopGone> {
         if let Some(fresh) = &mut self.fresh {
             fresh.merge_committed();
@@ -254,7 +256,7 @@ impl SpoolCursors {
         Ok(upto.map(|upto| (self.spool, upto)))
     }
 
-    /// `spool` has deleted everything up to `upto`.
+    /// Notes that `spool` has deleted everything up to `upto`.
     pub(super) fn deleted(&mut self, spool: u64, upto: u64) {
         if spool != self.spool {
             return;
@@ -266,7 +268,7 @@ impl SpoolCursors {
         self.join();
     }
 
-    /// Whether everything that was pulled is deleted.
+    /// Returns whether everything that was pulled is deleted, and there is no backlog.
     pub(super) fn is_idle(&self) -> bool {
         self.pulls.is_empty() && self.fresh.is_none()
     }
@@ -315,7 +317,7 @@ impl FreshCursor {
         }
     }
 
-    /// Committed pulls wait here for the backlog to be deleted. They count as one, so that more may be pulled.
+    /// Merges the oldest committed pulls into one, so that more may be pulled. They wait here for the backlog to be deleted.
     fn merge_committed(&mut self) {
         let is_committed = |pull: Option<&mut UndeletedPull>| pull.is_some_and(|pull| pull.is_committed() == Ok(true));
         while self.pulls.len() > 1 && is_committed(self.pulls.get_mut(0)) && is_committed(self.pulls.get_mut(1)) {

@@ -37,7 +37,8 @@ use super::spool_cursors::{ChunkPosition, CursorLimits, Pull, PullAnswer, PullKi
 
 /// How long a call to a node's spool may take, beyond the time it was asked to wait.
 const PULL_TIMEOUT: Duration = Duration::from_secs(10);
-/// A rewind reads the records that it passes. One that takes longer goes on with the next call.
+/// The time limit of a call that rewinds a spool. A rewind reads the records that it passes; one that takes longer goes on with the next
+/// call.
 const REWIND_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// How many records wait in each spool, as the pullers last heard; clones share it.
@@ -118,7 +119,7 @@ impl SpoolPullers {
         while self.tasks.join_next().await.is_some() {}
     }
 
-    /// Whether every member has a puller now.
+    /// Starts and stops pullers to match `members`. Returns whether every member has a puller now.
     fn follow(&mut self, members: &OrdMap<NodeId, Member>, connect: &impl Fn(NodeId) -> Result<Peer, String>) -> bool {
         let waiting = &self.waiting;
         self.running.retain(|node, (address, running)| {
@@ -258,7 +259,7 @@ impl SpoolPuller {
         self.wait(Some(next.kind)).await
     }
 
-    /// Pulls and hands over; how many records came.
+    /// Pulls records, and hands them to the write loop. Returns how many came.
     async fn pull(&mut self, pull: Pull, permit: BatchPermit) -> Result<usize, PullError> {
         let wait = if self.cursors.is_idle() { self.config.mysql.pull_wait } else { Duration::ZERO };
         let reply = self.call(pull, wait).await.inspect_err(|_| self.cursors.failed(pull))?;
@@ -291,8 +292,8 @@ impl SpoolPuller {
         }
     }
 
-    /// Records that cannot be decoded go to the table `rejected`: they would hold up everything behind them. Where a record is
-    /// not what its node sent, all of them have to be sent again.
+    /// Decodes the records of `reply`, and returns them apart from the unreadable ones. Those go to the table `rejected`: they would hold
+    /// up everything behind them. Fails if a record is not what its node sent, so that all of them are sent again.
     fn decode(&self, reply: &PullReply) -> Result<(Vec<SpoolRecord>, Vec<UnreadableRecord>), Status> {
         let PullReply { spool, records, damaged, .. } = reply;
         let (mut decoded, mut unreadable) = (Vec::with_capacity(records.len()), Vec::new());
@@ -381,7 +382,8 @@ impl SpoolPuller {
     }
 }
 
-/// One pause for every ten nodes, up to four: the leader's work then stays the same from ten nodes to forty.
+/// Returns the pause after a pull: `pause` for every ten nodes, at least once and up to four times. The leader's work then stays the same
+/// from ten nodes to forty.
 fn pause_after_pull(pause: Duration, nodes: usize) -> Duration {
     pause * nodes.clamp(10, 40) as u32 / 10
 }

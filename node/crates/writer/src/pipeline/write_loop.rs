@@ -111,13 +111,14 @@ impl WriteLoop {
         self.pending.is_some()
     }
 
-    /// The database may be another one than before, or have gone back.
+    /// Forgets the last readings, and that `reading_latest` was repaired. The database may be another one than before, or have gone back.
     pub(super) fn forget_database(&mut self) {
         self.last_readings.forget();
         self.is_latest_repaired = false;
     }
 
-    /// No checkpoint covers the batches whose pullers were not told, so they may be lost. A new generation pulls them again.
+    /// Drops the written batches whose pullers were not told yet. No checkpoint covers them, so they may be lost. A new generation pulls
+    /// them again.
     pub(super) fn forget_unconfirmed(&mut self) {
         self.written = WrittenBatches::default();
         self.last_readings.clear_changed();

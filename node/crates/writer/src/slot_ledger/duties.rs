@@ -16,7 +16,7 @@ use raft_store::state::plant::duty::ZonedSchedule;
 use raft_store::state::plant::schedule::{Freeze, Priority, Schedule};
 use roaring::RoaringTreemap;
 
-/// What the database has: the open duties of `state`, but for `exceptions`. So it takes no memory for each meter.
+/// The open duties that the database has, kept as those of `state` but for `exceptions`. So they take no memory for each meter.
 #[derive(Debug)]
 pub(super) struct StoredDuties {
     /// The entry of the log up to which duties were stored.
@@ -35,15 +35,15 @@ pub(super) struct StoredDuties {
 pub(super) struct DutyChanges {
     state: State,
     now: u64,
-    /// The number of the next ended duty.
+    /// The number of the next ended duty to store.
     ended: u64,
-    /// Whose open duties are still to be compared.
+    /// The meters whose open duties are still to be compared.
     meters: RoaringTreemap,
     /// Meters whose open duty in the database was among the ended ones.
     closed: RoaringTreemap,
 }
 
-/// A policy can change the duties of all meters: their rows are made a portion at a time.
+/// One portion of the rows to store. A policy can change the duties of all meters, so their rows are made a portion at a time.
 #[derive(Debug)]
 pub(super) struct DutyPortion {
     pub(super) schedules: Vec<ScheduleRow>,
@@ -51,7 +51,7 @@ pub(super) struct DutyPortion {
 }
 
 impl StoredDuties {
-    /// A database without open duties, until [`Self::learn`] says otherwise.
+    /// Assumes a database without open duties, until [`Self::learn`] says otherwise.
     pub(super) fn new(applied: u64, state: &State) -> Self {
         let due = state.plant.duties.current.iter().filter(|(_, duty)| duty.due);
         let lacking = due.map(|(meter, _)| meter.0).collect();
@@ -83,7 +83,7 @@ impl StoredDuties {
         self.applied
     }
 
-    /// `None` where nothing changed since the last call of `stored`.
+    /// Returns the changes that the database lacks of `state`; `None` if nothing changed since the last call of `stored`.
     pub(super) fn changes(&self, state: &State, now: u64) -> Option<DutyChanges> {
         if self.ended.is_some() && has_same_duties(&self.state, state) {
             return None;
@@ -137,20 +137,20 @@ impl StoredDuties {
         replanned.chain(self.exceptions.keys().copied()).chain(&self.lacking).collect()
     }
 
-    /// The duty of `meter` that is open in the database.
+    /// Returns the duty of `meter` that is open in the database.
     fn open(&self, meter: u64, ids: &mut ScheduleIds) -> Option<DutyRow> {
         let of_state = || open_duty(&self.state, meter, ids).filter(|_| !self.lacking.contains(meter));
         self.exceptions.get(&meter).cloned().or_else(of_state)
     }
 
-    /// The database has `changes`, up to entry `applied` where it was given one.
+    /// Notes that the database has `changes`, up to entry `applied` if it was given one.
     pub(super) fn stored(&mut self, changes: DutyChanges, applied: Option<u64>) {
         (self.ended, self.state) = (Some(changes.state.plant.duties.next_ended), changes.state);
         (self.exceptions, self.lacking) = Default::default();
         self.applied = applied.unwrap_or(self.applied);
     }
 
-    /// The number up to which the ended duties of `state` are stored, and were over before `before`, Unix ms.
+    /// Returns the number up to which the ended duties of `state` are stored, and were over before `before`, Unix ms.
     pub(super) fn last_ended(&self, state: &State, before: u64) -> Option<u64> {
         let ended = state.plant.duties.ended.iter();
         let old = ended.take_while(|(number, duty)| Some(**number) < self.ended && duty.until.0 < before);
@@ -158,7 +158,7 @@ impl StoredDuties {
     }
 }
 
-/// Compares without looking at any meter. Equal duties may count as changed.
+/// Returns whether two states certainly have the same duties, without looking at any meter. Equal duties may count as changed.
 fn has_same_duties(stored: &State, state: &State) -> bool {
     let ((a, b), (p, q)) = ((&stored.registry, &state.registry), (&stored.plant, &state.plant));
     a.meters.ptr_eq(&b.meters)
@@ -183,13 +183,13 @@ fn open_duty(state: &State, meter: u64, ids: &mut ScheduleIds) -> Option<DutyRow
     })
 }
 
-/// The meter's profile, or its dialect where it has no fixed profile.
+/// Returns the meter's profile, or its dialect where it has no fixed profile.
 fn model(state: &State, meter: MeterId) -> Option<String> {
     let meter = state.registry.meters.get(&meter)?;
     Some(meter.profile.clone().unwrap_or_else(|| meter.address.dialect().name().to_owned()))
 }
 
-/// The plans of all schedules in the state, by the schedule's id.
+/// Returns the plans of all schedules in the state, by the schedule's id.
 pub(super) fn plans(state: &State) -> BTreeMap<u64, Arc<ZonedSchedule>> {
     let mut ids = ScheduleIds::default();
     let mut plans = BTreeMap::new();
@@ -224,7 +224,7 @@ pub(super) const fn slot_row(slot: Slot) -> SlotRow {
 /// Ids of schedules, each worked out once, and their rows.
 #[derive(Default)]
 struct ScheduleIds {
-    /// Those that go by the plant's calendar of today.
+    /// The ids of the schedules that follow the plant's present calendar.
     known: HashMap<Schedule, u64>,
     rows: Vec<ScheduleRow>,
 }
@@ -239,7 +239,7 @@ impl ScheduleIds {
         id
     }
 
-    /// An ended duty may go by an earlier calendar.
+    /// Returns the id of the schedule of `plan`, with the plan's own calendar: an ended duty may follow an earlier one.
     fn of_plan(&mut self, plan: &ZonedSchedule) -> u64 {
         self.add(&plan.schedule, plan.calendar.as_ref())
     }
@@ -254,7 +254,7 @@ impl ScheduleIds {
     }
 }
 
-/// `Asia/Shanghai; 11-15 to 03-15; 2026: 2026-11-01 to 2027-04-05`
+/// Formats `calendar` as text, such as `Asia/Shanghai; 11-15 to 03-15; 2026: 2026-11-01 to 2027-04-05`.
 fn text_of(calendar: &Calendar) -> String {
     let mut text = calendar.zone.clone();
     // Writing into a String cannot fail.
@@ -267,7 +267,8 @@ fn text_of(calendar: &Calendar) -> String {
     text
 }
 
-/// FNV-1a, cut to 63 bits so that every database client can hold it. It must not change: the tables keep these ids.
+/// Returns the FNV-1a hash of `text`, cut to 63 bits so that every database client can hold it. It must not change: the tables keep these
+/// ids.
 fn fingerprint(text: &str) -> u64 {
     let hash = text
         .bytes()

@@ -38,7 +38,7 @@ use status::leader_status::LeaderStatus;
 use status::leader_status::recent_slots::{EndedSlot, Outcome};
 use tokio_util::sync::CancellationToken;
 
-/// Rows of `duty` that are in memory at once.
+/// The approximate number of rows of `duty` that are in memory at once.
 const DUTIES_AT_ONCE: usize = 10_000;
 /// The most sweeps, or parts of a large one, at one look.
 const SWEEPS_PER_LOOK: u32 = 100;
@@ -78,12 +78,12 @@ struct OpenLedger {
     ledger: ledger::Ledger,
     state: LedgerState,
     duties: StoredDuties,
-    /// When slots have to be generated again.
+    /// The moment at which slots have to be generated again.
     generate_at: u64,
-    /// Of all schedules, slots are generated up to here.
+    /// The moment up to which the slots of all schedules are generated.
     generated_to: u64,
     checked_at: Option<Moment>,
-    /// The last rollback of the database before it was opened.
+    /// The number of the database's last rollback before the ledger was opened.
     rollback: Option<u64>,
 }
 
@@ -113,7 +113,8 @@ impl LedgerUpdater {
         }
     }
 
-    /// The text for the status; none for errors that pass by themselves.
+    /// Logs `error`, and closes the ledger unless the error is one to retry, such as a lock. Returns the text for the status, which is
+    /// empty for errors that pass by themselves.
     fn failed(&mut self, error: &UpdateError) -> String {
         tracing::debug!(%error, "the slot ledger is not updated: it is tried again");
         let is_lock = matches!(error, UpdateError::Ledger(LedgerError::Database(DatabaseError::Retry(_))));
@@ -170,7 +171,7 @@ impl LedgerUpdater {
         self.prune_and_check(open, &applied.state, now).await
     }
 
-    /// Ended duties leave the replicated state when the database has them and all their slots. Like the readings of those slots,
+    /// Removes ended duties from the replicated state once the database has them and all their slots. Like the readings of those slots,
     /// they first stay for the replay window: a database that goes back would take the schedule before them to have gone on.
     async fn settle_duties(&self, open: &OpenLedger, state: &State, now: u64) {
         let before = now.saturating_sub(millis(self.config.spool.replay_window));
@@ -289,7 +290,7 @@ async fn generate_slots(
     Ok(())
 }
 
-/// The next slots of `plan` before `needed`, `max` at most, and the moment up to which these are all.
+/// Returns the next slots of `plan` before `needed`, `max` at most, and the moment up to which these are all.
 fn next_slots(
     plan: &ZonedSchedule,
     generated: &GeneratedSlots,
@@ -307,7 +308,7 @@ fn next_slots(
     Ok((slots, to))
 }
 
-/// Up to when slots may be closed, so that no spool has a record of them any more. Moments are Unix ms.
+/// The moment up to which slots may be closed, because no spool has a record of them any more. Moments are Unix ms.
 ///
 /// ```text
 ///   node with records in its spool     when the oldest of them was spooled
@@ -320,7 +321,7 @@ struct CloseLimit {
     until: u64,
     /// The node whose spool sets the limit.
     limited_by: Option<NodeId>,
-    /// When the lost nodes were heard the last time.
+    /// The moment at which each lost node was last heard.
     lost: Vec<u64>,
 }
 

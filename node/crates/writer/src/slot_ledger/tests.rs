@@ -21,7 +21,7 @@ fn node(silent_s: u64, oldest: Option<u64>) -> NodeSilence {
     NodeSilence { span: Duration::from_secs(silent_s), report }
 }
 
-/// The limit, the node that sets it, and when lost nodes were heard the last time.
+/// Returns the limit, the node that sets it, and when lost nodes were heard the last time.
 fn close_limit(nodes: Vec<NodeSilence>, now: u64) -> (u64, Option<u64>, Vec<u64>) {
     let nodes = (1..).map(NodeId).zip(nodes).collect();
     let limit = CloseLimit::new(&nodes, now, LIMIT);
@@ -82,7 +82,7 @@ fn register(state: &mut State, at: u64, meters: Vec<MeterSpec>) {
     commit(state, &Entry::ImportMeters { at: UnixMillis(at), meters });
 }
 
-/// Two meters, read every quarter and every day, in Helsinki.
+/// Returns a plant in Helsinki with two meters, one read every quarter of an hour and one every day.
 fn plant(at: u64) -> State {
     let mut state = State::default();
     let first = NewNode { name: "a".to_owned(), address: "a:1".to_owned(), labels: Labels::new() };
@@ -96,7 +96,7 @@ fn plant(at: u64) -> State {
     state
 }
 
-/// With all rows, which are the same in portions of any size.
+/// Returns the changes with all their rows, and asserts that portions of one row give the same.
 fn changes_of(stored: &StoredDuties, state: &State, now: u64) -> (duties::DutyChanges, duties::DutyPortion) {
     let mut changes = stored.changes(state, now).unwrap();
     let mut single: Vec<_> =

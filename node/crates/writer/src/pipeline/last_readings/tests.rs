@@ -36,7 +36,7 @@ fn changed(mut record: SpoolRecord, change: impl FnOnce(&mut SpooledReading)) ->
     record
 }
 
-/// Energy in kWh at `minute`.
+/// Returns a reading of `kwh` of energy at `minute` after `NIGHT`.
 fn at(minute: u64, kwh: i64) -> SpoolRecord {
     record(NIGHT + minute * MINUTE, NIGHT + minute * MINUTE + 500, &[(1, kwh * KWH)])
 }
@@ -45,7 +45,7 @@ fn marks(first: &SpoolRecord, second: &SpoolRecord) -> Vec<String> {
     changes(Some(&LastReading::of(first).unwrap()), second, &limits()).words()
 }
 
-/// The marks of records that are stored one after another.
+/// Returns the marks of records that are stored one after another.
 fn marks_of_each(records: &[SpoolRecord]) -> Vec<Quality> {
     let mut last_readings = LastReadings::default();
     let marks = records.iter().cloned().map(|mut record| {

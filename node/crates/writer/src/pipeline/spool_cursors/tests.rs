@@ -16,9 +16,9 @@ struct Rig {
     now: Instant,
     last: u64,
     deleted: u64,
-    /// What another leader has written and had deleted.
+    /// The sequence up to which another leader has written the records and had them deleted.
     written_elsewhere: u64,
-    /// Records in a sorted chunk; `None`: the spool gives a backlog by sequence.
+    /// The number of records in a sorted chunk; `None` if the spool gives a backlog by sequence.
     chunk_records: Option<u64>,
     is_still_sorting: bool,
     pulled: Vec<RigPull>,
@@ -26,11 +26,11 @@ struct Rig {
 
 struct RigPull {
     records: BTreeSet<u64>,
-    /// `None` once it was told.
+    /// The sender that reports the commit; `None` once it has.
     committed: Option<oneshot::Sender<()>>,
 }
 
-/// A chunk has the sequences in this order.
+/// Returns the key by which a chunk orders its sequences.
 fn sort_key(sequence: u64) -> (u64, u64, u64) {
     (sequence % 3, sequence / 3, sequence)
 }
@@ -74,7 +74,7 @@ impl Rig {
         (records, (ChunkPosition { upto, given }, has_more))
     }
 
-    /// The next pull and its records; `None` while nothing may be pulled.
+    /// Makes the next pull, and returns its kind and records; `None` while nothing may be pulled.
     fn pull(&mut self) -> Option<(PullKind, Vec<u64>)> {
         let pull = self.cursors.next_pull(self.now)?;
         let sorted = pull.chunk.zip(self.chunk_records);
@@ -112,7 +112,7 @@ impl Rig {
         }
     }
 
-    /// All records that were pulled, here or by another leader.
+    /// Returns all records that were pulled, here or by another leader.
     fn pulled_anywhere(&self) -> BTreeSet<u64> {
         let pulled = self.pulled.iter().flat_map(|pull| pull.records.iter().copied());
         pulled.chain(1..=self.written_elsewhere).collect()

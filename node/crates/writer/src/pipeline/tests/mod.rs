@@ -44,7 +44,7 @@ use crate::history::History;
 /// 2026-11-23 09:00:00 UTC.
 const NINE: u64 = 1_795_424_400_000;
 
-/// A reading that can be told from every other by its value.
+/// Returns a reading that can be told from every other by its value.
 pub(super) fn reading(meter: u64, slot: u64) -> SpoolRecord {
     let value = SpooledValue { quantity: 1, value: i64::try_from(meter * 1000 + slot).unwrap() };
     let content = SpooledReading { values: vec![value], ..SpooledReading::default() };
@@ -220,7 +220,7 @@ async fn until(what: &str, holds: impl AsyncFn() -> bool) {
     assert!(tokio::time::timeout(LIMIT, waiting).await.is_ok(), "not within {LIMIT:?}: {what}");
 }
 
-/// The table `reading` has to have exactly `records`, once each.
+/// Asserts that the table `reading` has exactly `records`, once each.
 async fn assert_stored(place: &TestDatabase, records: &[SpoolRecord]) {
     let mut expected: Vec<_> = records.iter().map(|record| (record.meter, (record.slot - NINE) / 900_000)).collect();
     expected.sort_unstable();

@@ -92,7 +92,7 @@ fn args(args: &[&str]) -> Vec<String> {
     args.iter().map(|arg| (*arg).to_owned()).collect()
 }
 
-/// A server, and a read-only one that replicates it.
+/// Starts a server, and a read-only one that replicates it.
 async fn primary_and_replica() -> Option<(TestDatabase, TestDatabase)> {
     let primary = TestDatabase::alone_with(args(&["--log-bin=log-bin", "--server-id=1"])).await?;
     let replica = TestDatabase::alone_with(args(&["--log-bin=log-bin", "--server-id=2", "--read-only=1"])).await?;
@@ -104,7 +104,7 @@ fn port(place: &TestDatabase) -> String {
     format!(":{}/", place.port())
 }
 
-/// The primary's database on another server.
+/// Returns the energy values in the primary's `database` on another server.
 async fn readings_on(place: &TestDatabase, database: &str) -> Vec<String> {
     place.sql(&format!("SELECT energy_joule FROM {database}.reading ORDER BY meter_id, slot")).await
 }
@@ -148,12 +148,12 @@ async fn a_promoted_replica_takes_over_with_every_record_once() {
     writer.stop().await;
 }
 
-/// Longer than the writer may be without a commit when the server it writes to is taken away.
+/// The limit for the time without a commit when the server that the writer uses is taken away.
 const GAP_LIMIT: Duration = Duration::from_secs(15);
 const FEED_EVERY: Duration = Duration::from_millis(100);
 const METERS: u64 = 20;
 
-/// Appends readings all the time.
+/// A task that appends readings all the time.
 struct Feed {
     stop: CancellationToken,
     feeding: JoinHandle<Vec<SpoolRecord>>,
@@ -185,7 +185,7 @@ impl Feed {
     }
 }
 
-/// Waits until several batches were committed on `server`; the longest time between two commits meanwhile.
+/// Waits until several batches were committed on `server`. Returns the longest time between two commits meanwhile.
 async fn written_to(writer: &TestWriter, server: &TestDatabase) -> Duration {
     let (last, longest, commits) = (Cell::new(writer.status.database().last_commit_at), Cell::new(0), Cell::new(0));
     until("it is written to", async || {
@@ -201,14 +201,14 @@ async fn written_to(writer: &TestWriter, server: &TestDatabase) -> Duration {
     Duration::from_millis(longest.get())
 }
 
-/// The error where `server` is the only endpoint.
+/// Returns the error of connecting with `server` as the only endpoint.
 async fn refusal_of(server: &TestDatabase) -> String {
     let error = RecordWriter::connect(&server.config()).await.unwrap_err();
     assert!(matches!(error, DatabaseError::NextEndpoint(_)), "{error:?}");
     error.to_string()
 }
 
-/// A Galera node applies a little later what another one committed.
+/// Waits until `server` has exactly `records`. A Galera node applies a little later what another one committed.
 async fn until_stored(server: &TestDatabase, records: &[SpoolRecord]) {
     server.until("SELECT COUNT(*) FROM reading", &records.len().to_string()).await;
     assert_stored(server, records).await;

@@ -283,13 +283,13 @@ async fn ended_commands_are_stored_once_when_the_answer_comes() {
     assert!(error.contains("does not lead any more"), "{error}");
 }
 
-/// Every pull has one record, and two of them may be in memory.
+/// Returns settings in which every pull has one record, and two pulls may be in memory.
 fn one_record_a_pull() -> Mysql {
     let retry_max = Duration::from_millis(20);
     Mysql { batch_rows: 1, waiting_pulls: 2, pull_wait: Duration::from_millis(50), retry_max, ..Mysql::default() }
 }
 
-/// A puller alone: the test takes the batches.
+/// Creates a puller without a write loop: the test takes the batches.
 fn puller(node: &TestNode, mysql: Mysql) -> (SpoolPuller, BatchReceiver, WaitingRecords) {
     let ((senders, batches), waiting) = (batch_queue(&mysql), WaitingRecords::default());
     let config = Arc::new(Config { mysql, ..(*config(Mysql::default())).clone() });
