@@ -36,7 +36,9 @@ impl Bucket {
             return refusal(StatusCode::NOT_FOUND, "NoSuchBucket");
         };
         let key = key.trim_start_matches('/').replace("%3D", "=");
-        let described = [("etag", "\"0\""), ("last-modified", "Tue, 05 Jan 2027 06:00:00 GMT")];
+        let tag = format!("\"{}\"", self.objects.get(&key).map_or(0, |object| object.version));
+        let is_unchanged = headers.get("if-none-match").is_some_and(|known| *known == tag);
+        let described = [("etag", tag.as_str()), ("last-modified", "Tue, 05 Jan 2027 06:00:00 GMT")];
         match (method.as_str(), self.objects.get_mut(&key)) {
             ("GET", _) if key.is_empty() => self.list(),
             ("PUT", _) if !headers.contains_key("x-amz-checksum-sha256") => {
@@ -48,6 +50,7 @@ impl Bucket {
             }
             (_, None) => refusal(StatusCode::NOT_FOUND, "NoSuchKey"),
             ("GET", Some(object)) if object.is_cold => refusal(StatusCode::FORBIDDEN, "InvalidObjectState"),
+            ("GET", _) if is_unchanged => StatusCode::NOT_MODIFIED.into_response(),
             ("GET", Some(object)) => {
                 object.downloads += 1;
                 (described, object.bytes.clone()).into_response()
@@ -104,6 +107,10 @@ async fn days_move_past_a_file_in_cold_storage_and_a_damaged_one_is_not_download
         eventually(&fault, async || office.problem("archive-damaged").await.contains(&fault).then_some(())).await;
     }
 
+    let export = || {
+        office.admin.is_refused("reading export readings.csv --from 2025-11-02 --to 2025-11-03 --force", "is damaged")
+    };
+    export();
     // A look that had listed the file before it changed reads it once more.
     let listings = || bucket.lock().expect("no panic").listings;
     let at_fault = listings();
@@ -111,12 +118,14 @@ async fn days_move_past_a_file_in_cold_storage_and_a_damaged_one_is_not_download
     change(&damaged, |object| object.downloads = 0);
     office.store(&[("good", daily(20..=20, |day| 3_000 + day))]);
     office.until("SELECT SUM(readings) = 3 AND MIN(is_verified) FROM archive_file").await;
+    export();
     change(&damaged, |object| assert_eq!(object.downloads, 0));
     let said = office.on_its_machine("archive verify").expect_err("two faults");
     assert!(said.contains("1 sound, 0 listed again, 1 missing or damaged, 1 unreadable"), "{said}");
     change(&damaged, flip_a_bit);
     let said = office.on_its_machine("archive verify --accept-loss --yes").expect_err("it is not given up");
     assert!(said.contains("make these files readable"), "{said}");
+    office.admin.run("reading export readings.csv --from 2025-11-02 --to 2025-11-03 --force");
     change(&cold, |object| object.is_cold = false);
     office.until_gone("archive-damaged").await;
 

@@ -29,11 +29,8 @@ impl FileCache {
         let kept = self.files.iter().position(|(kept, _)| kept == path).and_then(|at| self.files.remove(at));
         let bytes = match kept {
             Some((_, bytes)) => bytes,
-            None => store.get(path).await?,
+            None => store.get_sound(path, crc32c).await?,
         };
-        if crc32c::crc32c(&bytes) != crc32c {
-            return Err(store.failed(format!("{path} is damaged, and has to be restored from a copy")));
-        }
         self.files.drain(..self.files.len().saturating_sub(FILES_KEPT - 1));
         self.files.push_back((path.to_owned(), bytes.clone()));
         Ok((store, bytes))

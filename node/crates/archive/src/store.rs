@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::fs::Permissions;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::PathBuf;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use base::config::{self, ArchivePlace};
@@ -17,7 +17,7 @@ use object_store::client::{HttpClient, HttpConnector};
 use object_store::local::LocalFileSystem;
 use object_store::path::Path;
 use object_store::prefix::PrefixStore;
-use object_store::{ClientOptions, ObjectMeta, ObjectStore, ObjectStoreExt as _, RetryConfig};
+use object_store::{ClientOptions, GetOptions, ObjectMeta, ObjectStore, ObjectStoreExt as _, RetryConfig};
 
 /// The file with the id of the cluster.
 const MARK: &str = "hearth-cluster";
@@ -26,6 +26,9 @@ const RETRY_FOR: Duration = Duration::from_secs(10);
 const RETRIES: usize = 3;
 /// The backup of a million meters has about 100 MB.
 const REQUEST_LIMIT: Duration = Duration::from_secs(120);
+
+/// The entity tag of each file that this process has found damaged in a bucket, by its URL.
+static DAMAGED_TAGS: Mutex<BTreeMap<String, String>> = Mutex::new(BTreeMap::new());
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum StoreError {
@@ -116,6 +119,27 @@ impl Store {
     pub async fn get(&self, path: &str) -> Result<Bytes, StoreError> {
         let read = async { self.files.get(&Path::from(path)).await?.bytes().await };
         read.await.map_err(|error| self.failed(error))
+    }
+
+    /// Reads a file that has to have this checksum. A bucket's damaged file is downloaded again only after it has changed, since the
+    /// heat analysis and outlets retry without end.
+    pub async fn get_sound(&self, path: &str, crc32c: u32) -> Result<Bytes, StoreError> {
+        let key = format!("{}/{path}", self.url);
+        let damaged_tags = || DAMAGED_TAGS.lock().unwrap_or_else(PoisonError::into_inner);
+        let damaged = || self.failed(format!("{path} is damaged, and has to be restored from a copy"));
+        let options = GetOptions { if_none_match: damaged_tags().get(&key).cloned(), ..GetOptions::default() };
+        let file = match self.files.get_opts(&Path::from(path), options).await {
+            Err(object_store::Error::NotModified { .. }) => return Err(damaged()),
+            file => file.map_err(|error| self.failed(error))?,
+        };
+        let tag = file.meta.e_tag.clone().filter(|_| self.is_bucket());
+        let bytes = file.bytes().await.map_err(|error| self.failed(error))?;
+        if crc32c::crc32c(&bytes) == crc32c {
+            damaged_tags().remove(&key);
+            return Ok(bytes);
+        }
+        damaged_tags().extend(tag.map(|tag| (key, tag)));
+        Err(damaged())
     }
 
     /// A file that is not there is no error.
