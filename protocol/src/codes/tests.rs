@@ -49,7 +49,7 @@ fn a_status_carries_code_and_parameters_through_its_headers() {
     assert_eq!(through(message.clone()), message);
     assert_eq!(through(Message::uncoded("meter m does not exist")).code, "");
     let long = through(coded!(error::NotFound { kind: "meter", name: "表".repeat(1_000) }));
-    assert_eq!(long.parameter("name"), Some("表".repeat(341).as_str()));
+    assert_eq!(long.parameter("name"), Some(format!("{0}…{0}", "表".repeat(40)).as_str()));
 }
 
 #[test]

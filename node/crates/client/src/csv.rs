@@ -24,7 +24,7 @@ pub const FIRST_COLUMNS: &[&str] = &[
 ];
 /// Fields that a message has gained since its columns were released, each with an older field that tells that message from others.
 /// Their columns come last, in this order. Only append.
-pub const ADDED_FIELDS: [(&str, &str); 103] = [
+pub const ADDED_FIELDS: [(&str, &str); 104] = [
     ("baud", "stop_bits"),
     ("read_at", "booked_at"),
     ("begin_at", "expected_by"),
@@ -128,6 +128,7 @@ pub const ADDED_FIELDS: [(&str, &str); 103] = [
     ("unit", "weather_celsius"),
     ("home_assistant", "has_secret"),
     ("home_assistant", "header_names"),
+    ("periods", "zone_from"),
 ];
 /// Objects that are written as one cell, name=value;name=value.
 const LABELS: [&str; 6] = ["labels", "requires", "parameters", "place", "why_parameters", "result_parameters"];
