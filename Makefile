@@ -419,7 +419,7 @@ bench-estimation: needs-compiler ## errors of estimates on real substations: mak
 
 .PHONY: bench-bills
 bench-bills: needs-compiler ## damaged and clean histories through the high/low check: make bench-bills DATA=FOLDER SEED=1 (docs/develop/benchmarks.md)
-	DATA="$$(realpath "$(DATA)")" SEED="$(SEED)" $(CARGO) test --quiet --release --locked -p hearth-corroboration -- --ignored --nocapture
+	DATA="$$(realpath "$(DATA)")" SEED="$(SEED)" $(CARGO) test --quiet --release --locked -p hearth-high-low -- --ignored --nocapture
 
 .PHONY: bench-findings
 bench-findings: needs-compiler ## false findings and planted faults in real series: make bench-findings DATA=FOLDER (docs/develop/benchmarks.md)

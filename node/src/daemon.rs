@@ -47,7 +47,6 @@ use cluster::{Cluster, FencingReason, Leadership};
 use control::backup;
 use control::leader::Leader;
 use intake::Intake;
-use mysql::SettingsError;
 use polling::Polling;
 use polling::condition::Conditions;
 use polling::dialin::{ConnectedUnits, DialInPort, PresenceReporter};
@@ -57,6 +56,7 @@ use polling::trace::Traces;
 use protocol::meter::NodeId;
 use protocol::profile::Catalogue;
 use raft_store::state::membership::NewNode;
+use reading_store::SettingsError;
 use security::openid::OpenId;
 use security::tls::TlsError;
 use security::tls::credentials::Credentials;
@@ -227,7 +227,7 @@ async fn refuse_lost_entries(shared: &Shared) -> Result<(), DaemonError> {
 impl Node {
     async fn start(mut config: Config, urgent: Handle) -> Result<Self, DaemonError> {
         let address = config.node.listen;
-        mysql::check(&config.mysql)?;
+        reading_store::check(&config.mysql)?;
         let profiles = profiles::load_at_start(config.node.profiles.as_deref())?;
         let openid = OpenId::new(&config.access.openid).map_err(DaemonError::OpenId)?;
         let identity = Identity::load(&config.node.data_dir)?;

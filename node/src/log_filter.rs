@@ -10,7 +10,7 @@ pub const QUIET: &str = "warn,openraft=error,openraft::raft=off";
 const CRATES: [&str; 11] =
     ["base", "security", "lists", "cluster", "mysql", "sql", "polling", "control", "writer", "status", "alarms"];
 /// Targets of earlier releases, and what they are called now.
-const MOVED: [(&str, &str); 20] = [
+const MOVED: [(&str, &str); 23] = [
     ("cluster::cloud", "cloud"),
     ("cluster::spool", "spool"),
     ("consumption::analysis", "analysis"),
@@ -27,6 +27,9 @@ const MOVED: [(&str, &str); 20] = [
     ("control::leader_status", "status::leader_status"),
     ("control::notify", "alarms::notify"),
     ("control::status", "status"),
+    ("corroboration", "high_low"),
+    ("mariadb", "builtin_database"),
+    ("mysql", "reading_store"),
     ("mysql::connection", "sql::connection"),
     ("mysql::dump", "sql::dump"),
     ("mysql::ledger", "ledger"),
@@ -79,13 +82,15 @@ mod tests {
 
     #[test]
     fn a_released_target_still_names_what_has_moved() {
-        let filter =
-            "warn,hearth_control=info,hearth_cluster::spool::store=debug,hearth::leader::writer=trace,hearth_api=error";
+        let filter = "warn,hearth_control=info,hearth_cluster::spool::store=debug,hearth::leader::writer=trace,hearth_api=error,hearth_mysql=debug,hearth_mariadb=info,hearth::rollup=trace";
         let filter = EnvFilter::new(with_crates(filter));
         tracing::subscriber::with_default(tracing_subscriber::fmt().with_env_filter(filter).finish(), || {
             assert!(enabled!(target: "hearth_fleet::steps", Level::INFO));
             assert!(enabled!(target: "hearth_spool::store", Level::DEBUG));
             assert!(enabled!(target: "hearth_writer::pipeline::replay", Level::TRACE));
+            assert!(enabled!(target: "hearth_reading_store::archive", Level::DEBUG));
+            assert!(enabled!(target: "hearth_reading_store::rollup", Level::TRACE));
+            assert!(enabled!(target: "hearth_builtin_database::server", Level::INFO));
             assert!(!enabled!(target: "hearth_spool::window", Level::INFO));
             assert!(!enabled!(target: "hearth_api::meters", Level::WARN));
         });

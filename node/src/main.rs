@@ -16,5 +16,5 @@ mod watch;
 static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 
 fn main() -> std::process::ExitCode {
-    mariadb::exec_if_child().unwrap_or_else(dispatch::run)
+    builtin_database::exec_if_child().unwrap_or_else(dispatch::run)
 }

@@ -47,7 +47,7 @@ async fn a_flush_stores_what_every_node_has_accepted_and_names_a_node_that_is_do
 
 #[tokio::test]
 async fn a_backup_a_dump_and_a_draft_work_as_soon_as_a_new_plant_answers() {
-    let Some(()) = skip::require("mariadb", mariadb::check_installed().is_ok()) else { return };
+    let Some(()) = skip::require("mariadb", builtin_database::check_installed().is_ok()) else { return };
     let dir = tempfile::tempdir().expect("a scratch directory");
     let mut node = Node::new(dir.path(), "n1", "[mysql]\nbuiltin = true\n[backup]\nkeep = 0\n");
     node.init();

@@ -5,7 +5,7 @@
 
 use anyhow::{Result, ensure};
 use base::config;
-use mysql::{DatabaseError, Session, SessionPurpose};
+use reading_store::{DatabaseError, Session, SessionPurpose};
 
 const NO_SUCH_TABLE: u16 = 1146;
 const IS_OLD: &str = "SELECT name FROM hearth_migration WHERE version = 1 AND name = 'readings'";
@@ -41,7 +41,7 @@ pub struct Database {
 
 impl Database {
     pub async fn open(settings: &config::Mysql) -> Result<Self> {
-        let mut session = mysql::connect(settings, SessionPurpose::Write).await?;
+        let mut session = reading_store::connect(settings, SessionPurpose::Write).await?;
         let tables = tables(&mut session).await?;
         ensure!(
             tables != Tables::Format1 || text(&mut session, IS_COMPLETE).await?.is_some(),

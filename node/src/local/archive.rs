@@ -6,9 +6,9 @@ use std::path::PathBuf;
 use client::confirm::confirm;
 use client::failure::Failure;
 use client::output::Out;
-use mysql::archive::Fault;
-use mysql::{ArchiveComparison, FileFault, KnownFaults, SessionPurpose};
 use protocol::codes::counted;
+use reading_store::archive::Fault;
+use reading_store::{ArchiveComparison, FileFault, KnownFaults, SessionPurpose};
 use serde_json::json;
 
 use super::database_failure::refused;
@@ -39,23 +39,23 @@ pub async fn run(Command::Verify(args): Command, out: Out) -> Result<(), Failure
         return Err(Failure::Refused(format!("{} has no archive.url: there is no archive", args.config.display())));
     }
     let _database = builtin::ensure_running(&config)?;
-    let session = &mut mysql::connect(&config.mysql, SessionPurpose::Maintain).await.map_err(refused)?;
-    mysql::require_checkpoint(session, 1).await.map_err(refused)?;
-    let marked = mysql::mark_archive(session, true).await;
+    let session = &mut reading_store::connect(&config.mysql, SessionPurpose::Maintain).await.map_err(refused)?;
+    reading_store::require_checkpoint(session, 1).await.map_err(refused)?;
+    let marked = reading_store::mark_archive(session, true).await;
     let known = &mut KnownFaults::default();
     let ArchiveComparison { listed, mut faults, unlisted } =
-        mysql::compare_archive(session, known, |_| true).await.map_err(refused)?;
+        reading_store::compare_archive(session, known, |_| true).await.map_err(refused)?;
     faults.iter().for_each(|fault| eprintln!("{fault}"));
     let sound = listed - faults.len();
     if args.accept_loss {
         let lost = Vec::from_iter(faults.extract_if(.., |fault| !is_unreadable(fault)));
         confirm(&extent(&lost), "be given up, and exports and bills go on without their readings", args.yes)?;
         let paths: Vec<_> = lost.iter().map(|fault| fault.path.as_str()).collect();
-        mysql::give_up_files(session, &paths).await.map_err(refused)?;
+        reading_store::give_up_files(session, &paths).await.map_err(refused)?;
     } else {
         marked.map_err(refused)?;
     }
-    let damaged = mysql::take_back_files(session, known, &unlisted).await.map_err(refused)?;
+    let damaged = reading_store::take_back_files(session, known, &unlisted).await.map_err(refused)?;
     damaged.iter().for_each(|fault| eprintln!("{fault}, and is in no list: restore or delete it"));
     let taken_back = unlisted.len() - damaged.len();
     faults.extend(damaged);

@@ -16,10 +16,10 @@ use client::secret;
 use client::session::Session;
 use control::backup::file::{self, Backup, BackupError};
 use control::backup::restore;
-use mysql::dump::Contents;
 use protocol::api::admin::backups_client::BackupsClient;
 use protocol::api::admin::{BackupPart, CreateBackupRequest};
 use protocol::coded;
+use reading_store::dump::Contents;
 use security::tls::authority::{self, Subject};
 use security::tls::certificate::NodeName;
 use security::tls::credentials::Credentials;
@@ -170,8 +170,9 @@ pub async fn create(Create { target }: Create, session: &Session, out: Out) -> R
         return Err(Failure::Refused(format!("{} exists, and is not overwritten: choose another name", target.name())));
     }
     let passphrase = target.passphrase_file.as_deref().map(|path| passphrase(Some(path))).transpose()?;
-    let parts =
-        BackupsClient::new(session.console()).create(CreateBackupRequest { is_encrypted: passphrase.is_some() }).await;
+    let parts = BackupsClient::new(session.api_channel())
+        .create(CreateBackupRequest { is_encrypted: passphrase.is_some() })
+        .await;
     let parts = parts.map_err(|status| match status.code() {
         tonic::Code::Unimplemented => {
             Failure::Refused("this node's release has no backups: name an upgraded node with --at".to_owned())

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use anyhow::bail;
 use base::config::{Config, builtin};
 use base::identity::Identity;
-use mariadb::{Error, Server, Settings};
+use builtin_database::{Error, Server, Settings};
 
 use super::ownership::give;
 

@@ -31,7 +31,7 @@ pub(super) async fn load(config: &Config, mut dump: DumpPart<impl Read>) -> anyh
     make_private(draft_dir)?;
     eprintln!("loading the database");
     let server = builtin::start(&draft)?;
-    let contents = mysql::dump::load(&mut dump, &draft.mysql, &rows_progress()).await?;
+    let contents = reading_store::dump::load(&mut dump, &draft.mysql, &rows_progress()).await?;
     dump.finish()?;
     drop(server);
     warn_of_own_objects(&contents);

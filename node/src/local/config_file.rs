@@ -121,7 +121,7 @@ pub(super) fn load(file: &Path) -> anyhow::Result<Config> {
 
 fn check(file: &Path, out: Out) -> Result<(), Failure> {
     let config = Config::load(file).map_err(anyhow::Error::from)?;
-    mysql::check(&config.mysql).map_err(anyhow::Error::from)?;
+    reading_store::check(&config.mysql).map_err(anyhow::Error::from)?;
     profiles::load(config.node.profiles.as_deref()).map_err(anyhow::Error::from)?;
     OpenId::new(&config.access.openid).map_err(anyhow::Error::from)?;
     let changed = changed_settings(&config);

@@ -57,7 +57,8 @@ pub async fn run(args: &Args) -> Result<()> {
         // No leader of that cluster will apply the migrations and record the owner.
         if let (Tables::Converted, Some(id)) = (database.tables, database.cluster) {
             let settings = Mysql { cluster: ClusterName { id, name: "hearth".to_owned() }, ..config.mysql };
-            mysql::migrate(&mut mysql::connect(&settings, mysql::SessionPurpose::Write).await?).await?;
+            reading_store::migrate(&mut reading_store::connect(&settings, reading_store::SessionPurpose::Write).await?)
+                .await?;
         }
         return Ok(());
     }

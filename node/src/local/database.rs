@@ -7,7 +7,7 @@ use base::config::{ClusterName, Config};
 use base::identity::Identity;
 use client::confirm::confirm;
 use client::failure::Failure;
-use mysql::{Owner, SessionPurpose, TakeOverResult};
+use reading_store::{Owner, SessionPurpose, TakeOverResult};
 
 use super::database_failure::refused;
 use super::{builtin, database_dump, database_move};
@@ -82,9 +82,9 @@ async fn take_over(TakeOver { config, yes }: TakeOver) -> Result<(), Failure> {
     let this = Owner { cluster, name };
     let _database = builtin::ensure_running(&config)?;
     // Connects without saying which cluster this is: a database that belongs to another one would refuse that.
-    let mut session = mysql::connect(&config.mysql, SessionPurpose::Write).await.map_err(refused)?;
+    let mut session = reading_store::connect(&config.mysql, SessionPurpose::Write).await.map_err(refused)?;
     let endpoint = session.endpoint().to_owned();
-    match mysql::owner(&mut session).await.map_err(refused)? {
+    match reading_store::owner(&mut session).await.map_err(refused)? {
         Some(owner) if owner.cluster == this.cluster => {
             println!("database {endpoint} belongs to {this} already");
             return Ok(());
@@ -97,7 +97,8 @@ async fn take_over(TakeOver { config, yes }: TakeOver) -> Result<(), Failure> {
             confirm(&format!("database {endpoint} belongs to {owner}: its tables"), &effect, yes)?;
         }
     }
-    let TakeOverResult { suffix, tables } = mysql::take_over(&mut session, &this, &suffix()).await.map_err(refused)?;
+    let TakeOverResult { suffix, tables } =
+        reading_store::take_over(&mut session, &this, &suffix()).await.map_err(refused)?;
     println!("database {endpoint} belongs to {this}; {tables} old tables now have names that end with {suffix}");
     Ok(())
 }

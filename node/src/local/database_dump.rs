@@ -11,8 +11,8 @@ use base::identity::Identity;
 use client::confirm::confirm;
 use client::failure::Failure;
 use client::output::Out;
-use mysql::dump::{self, Contents, Dump, DumpError};
 use protocol::codes::counted;
+use reading_store::dump::{self, Contents, Dump, DumpError};
 use serde_json::json;
 use tokio::time::{Instant, sleep};
 
@@ -115,7 +115,7 @@ async fn flush(config: &Config) -> Result<(), Failure> {
 /// As when the leader has changed the partitions of a table meanwhile.
 fn is_transient(error: &anyhow::Error) -> bool {
     let cause = error.downcast_ref::<std::io::Error>().and_then(std::io::Error::get_ref);
-    matches!(cause.and_then(|cause| cause.downcast_ref()), Some(mysql::DatabaseError::Retry(_)))
+    matches!(cause.and_then(|cause| cause.downcast_ref()), Some(reading_store::DatabaseError::Retry(_)))
 }
 
 /// The file takes the place of an earlier one only when it is on the disk, and has been read back.

@@ -1,7 +1,7 @@
 //! The exit code of a command whose database fails.
 
 use client::failure::Failure;
-use mysql::DatabaseError;
+use reading_store::DatabaseError;
 
 #[expect(clippy::needless_pass_by_value, reason = "the shape that map_err takes")]
 pub(super) fn refused(error: DatabaseError) -> Failure {

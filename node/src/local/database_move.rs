@@ -15,9 +15,9 @@ use base::config::{Config, DatabaseMove, MoveLock, Mysql, database_url, password
 use client::failure::Failure;
 use client::output::Out;
 use client::{progress, secret};
-use mysql::dump::{Contents, Mirror};
-use mysql::{DatabaseError, SessionPurpose};
 use protocol::codes::counted;
+use reading_store::dump::{Contents, Mirror};
+use reading_store::{DatabaseError, SessionPurpose};
 use serde_json::json;
 use tokio::time::{Instant, sleep};
 
@@ -74,7 +74,7 @@ pub async fn run(args: &Args, out: Out) -> Result<(), Failure> {
     let endpoint = args.endpoint(&config.mysql)?;
     let source = Mysql { database_move: DatabaseMove::default(), ..config.mysql.clone() };
     let target = Mysql { endpoints: vec![endpoint.clone()], builtin: false, ..source.clone() };
-    mysql::check(&target).map_err(|error| Failure::Refused(about_the_url(&error)))?;
+    reading_store::check(&target).map_err(|error| Failure::Refused(about_the_url(&error)))?;
     check_replaceable(&config.file, &endpoint)?;
     let own_server = builtin::ensure_running(&config)?;
     let folder = config.builtin_dir().display().to_string();
@@ -120,9 +120,9 @@ async fn moved_before(args: &Args, config: &Config, out: Out) -> Result<(), Fail
             config.file.display()
         )));
     }
-    let connected = mysql::connect(&config.mysql, SessionPurpose::Write).await;
+    let connected = reading_store::connect(&config.mysql, SessionPurpose::Write).await;
     let mut session = connected.map_err(|error| failure(&error, ""))?;
-    mysql::dump::remove_copy_marker(&mut session).await.map_err(|error| failure(&error, ""))?;
+    reading_store::dump::remove_copy_marker(&mut session).await.map_err(|error| failure(&error, ""))?;
     let server = session.endpoint();
     out.show(|| json!({ "database": server }), || format!("hearth uses {server} already"))?;
     say_next(config);
@@ -145,7 +145,7 @@ fn check_replaceable(file: &Path, endpoint: &str) -> anyhow::Result<()> {
 }
 
 async fn with_bar(
-    pass: impl AsyncFnOnce(mysql::dump::Progress<'_>) -> Result<Contents, DatabaseError>,
+    pass: impl AsyncFnOnce(reading_store::dump::Progress<'_>) -> Result<Contents, DatabaseError>,
 ) -> Result<Contents, Failure> {
     pass(&rows_progress()).await.map_err(|error| failure(&error, &format!("\n{REPEAT}")))
 }
@@ -170,7 +170,7 @@ pub(super) fn warn_of_own_objects(contents: &Contents) {
 
 async fn has_stopped(builtin: &Mysql) -> bool {
     let deadline = Instant::now() + FOLLOW_LIMIT;
-    while mysql::connect(builtin, SessionPurpose::Read).await.is_ok() {
+    while reading_store::connect(builtin, SessionPurpose::Read).await.is_ok() {
         if Instant::now() > deadline {
             return false;
         }

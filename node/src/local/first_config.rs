@@ -8,7 +8,7 @@ use std::path::Path;
 use anyhow::{Context as _, anyhow, bail};
 use base::config::{Config, ConfigError, template, without_passwords};
 use base::identity::Identity;
-use mysql::SessionPurpose;
+use reading_store::SessionPurpose;
 use tempfile::NamedTempFile;
 
 use super::config_file::{data_dir_beside, machine_name};
@@ -74,16 +74,16 @@ pub(super) fn replace(file: &Path, text: &str) -> anyhow::Result<Config> {
 }
 
 pub(super) async fn try_database(config: &Config) -> anyhow::Result<()> {
-    let is_created = mysql::create_database(&config.mysql).await?;
-    let mut session = mysql::connect(&config.mysql, SessionPurpose::Write).await?;
+    let is_created = reading_store::create_database(&config.mysql).await?;
+    let mut session = reading_store::connect(&config.mysql, SessionPurpose::Write).await?;
     let endpoint = session.endpoint().to_owned();
-    if let Some(owner) = mysql::owner(&mut session).await? {
+    if let Some(owner) = reading_store::owner(&mut session).await? {
         bail!(
             "database {endpoint} belongs to {owner}: name another database, add this machine to that cluster with `hearth join`, or \
              see `hearth recover --help` if the cluster is lost"
         );
     }
-    let version = mysql::examine(&mut session).await?.version;
+    let version = reading_store::examine(&mut session).await?.version;
     eprintln!("database {endpoint} {} ({version})", if is_created { "is created" } else { "can be used" });
     Ok(())
 }

@@ -6,10 +6,10 @@ use base::clock::wall_now;
 use base::config::Config;
 use client::format::utc_time;
 use control::backup::later_history::{self, LaterActs};
-use mysql::{DatabaseError, SessionPurpose};
 use protocol::codes::counted;
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::{State, UnixMillis};
+use reading_store::{DatabaseError, SessionPurpose};
 
 use super::builtin;
 
@@ -63,8 +63,8 @@ async fn ask_database(config: &Config, state: &mut State) -> anyhow::Result<Late
         return Ok(LaterActs::default());
     }
     let _server = builtin::ensure_running(config)?;
-    let mut session = mysql::connect(&config.mysql, SessionPurpose::Write).await?;
-    if mysql::owner(&mut session).await?.is_none_or(|owner| owner.cluster != state.membership.cluster_id) {
+    let mut session = reading_store::connect(&config.mysql, SessionPurpose::Write).await?;
+    if reading_store::owner(&mut session).await?.is_none_or(|owner| owner.cluster != state.membership.cluster_id) {
         return Ok(LaterActs::default());
     }
     let asked: Result<_, DatabaseError> = async {

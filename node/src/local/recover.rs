@@ -11,11 +11,11 @@ use client::failure::Failure;
 use client::output::Out;
 use control::backup::file::Backup;
 use control::backup::restore;
-use mysql::recovery::{self, Inventory, MARKS_EVERY};
-use mysql::{Owner, SessionPurpose};
 use protocol::coded;
 use protocol::codes::counted;
 use raft_store::state::{Entry, LogPosition, State, UnixMillis, apply};
+use reading_store::recovery::{self, Inventory, MARKS_EVERY};
+use reading_store::{Owner, SessionPurpose};
 use serde_json::json;
 
 use super::ownership::{hand_over, make_private};
@@ -99,9 +99,9 @@ async fn from_database(args: &Args, config: &Config, reason: &str, out: Out) -> 
 }
 
 async fn examine(config: &Config) -> anyhow::Result<(Owner, Inventory)> {
-    let mut session = mysql::connect(&config.mysql, SessionPurpose::Write).await?;
+    let mut session = reading_store::connect(&config.mysql, SessionPurpose::Write).await?;
     let endpoint = session.endpoint().to_owned();
-    let Some(owner) = mysql::owner(&mut session).await? else {
+    let Some(owner) = reading_store::owner(&mut session).await? else {
         bail!("database {endpoint} belongs to no cluster: correct mysql.endpoints, or begin anew with `hearth init`");
     };
     // A leader that lives writes its marks again within this time.

@@ -8,11 +8,11 @@ use client::format::utc_time;
 use client::output::Out;
 use control::backup::file::Backup;
 use control::backup::restore;
-use mysql::dump::Contents;
 use protocol::codes::{Message, counted};
 use protocol::meter::NodeId;
 use raft_store::state::UnixMillis;
 use raft_store::state::record::Act;
+use reading_store::dump::Contents;
 use serde_json::json;
 
 pub const FORMER_MEMBERS: &str = "keep former members off until they join again. Those of release 0.1.1 do not stop by themselves: \

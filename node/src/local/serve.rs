@@ -108,7 +108,7 @@ pub(super) fn run_node(
     result
 }
 
-async fn stop_when_moved(database_move: DatabaseMove, database: Weak<Mutex<Option<mariadb::Server>>>) {
+async fn stop_when_moved(database_move: DatabaseMove, database: Weak<Mutex<Option<builtin_database::Server>>>) {
     database_move.completed().await;
     tracing::info!("the database was moved to a server: the built-in one stops");
     let server = database.upgrade().and_then(|database| database.lock().ok()?.take());

@@ -108,7 +108,7 @@ async fn days_move_past_a_file_in_cold_storage_and_a_damaged_one_is_not_download
     }
 
     let export = || {
-        office.admin.is_refused("reading export readings.csv --from 2025-11-02 --to 2025-11-03 --force", "is damaged")
+        office.admin.is_refused("reading export readings.csv --from 2025-11-02 --to 2025-11-03 --force", "is damaged");
     };
     export();
     // A look that had listed the file before it changed reads it once more.

@@ -1,7 +1,7 @@
 //! Issued runs on a Galera cluster, whose servers step their automatic numbers by its size.
 
-use mysql::testing::Galera;
 use protocol::api::admin::database_status::State as DatabaseState;
+use reading_store::testing::Galera;
 
 use super::office::{Clerk, pick};
 use crate::harness::{cluster, complaint, eventually, run};

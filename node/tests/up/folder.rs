@@ -24,7 +24,7 @@ pub struct Folder {
 impl Folder {
     /// `None`: MariaDB is not installed, and the test is skipped.
     pub fn empty() -> Option<Self> {
-        skip::require("mariadb", mariadb::check_installed().is_ok())?;
+        skip::require("mariadb", builtin_database::check_installed().is_ok())?;
         let scratch = tempfile::tempdir().expect("a scratch directory");
         let path = scratch.path().join("plant");
         std::fs::create_dir(&path).expect("a folder");

@@ -4,12 +4,12 @@
 use std::collections::BTreeMap;
 
 use heat_store::{FindingFilter, HeatStore};
-use mysql::{DatabaseError, Page, PlantZone};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Coded;
 use raft_store::state::alarms::{Alarm, AlarmChange, Alarms, Severity, Trouble};
 use raft_store::state::{State, UnixMillis};
+use reading_store::{DatabaseError, Page, PlantZone};
 
 use super::wording;
 

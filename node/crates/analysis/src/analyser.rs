@@ -13,11 +13,11 @@ use heat_store::{AnalysedDays, HeatStore};
 use imbl::OrdMap;
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use mysql::{DatabaseError, PlantZone, SessionPurpose};
 use protocol::api::admin::database_status::State as DatabaseState;
 use protocol::coded;
 use raft_store::state::alarms::Alarm;
 use raft_store::state::{Entry, UnixMillis};
+use reading_store::{DatabaseError, PlantZone, SessionPurpose};
 use status::leader_status::LeaderStatus;
 use tokio::runtime::Handle;
 use tokio_util::sync::CancellationToken;
@@ -79,10 +79,10 @@ impl HeatAnalyser {
         // Kept only where everything went well: a connection that failed may be in the middle of anything.
         let mut store = match open.take() {
             Some(store) => store,
-            None => {
-                billing_store::BillingStore::from(mysql::connect(&self.config.mysql, SessionPurpose::Maintain).await?)
-                    .into()
-            }
+            None => billing_store::BillingStore::from(
+                reading_store::connect(&self.config.mysql, SessionPurpose::Maintain).await?,
+            )
+            .into(),
         };
         self.analyse(&mut store).await?;
         self.update_alarms(&mut store).await?;

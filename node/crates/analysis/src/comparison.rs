@@ -10,8 +10,8 @@ mod plan;
 mod values;
 
 use billing::Unit;
-use mysql::PlantZone;
 use protocol::api::admin as api;
+use reading_store::PlantZone;
 
 pub use calendar::Timeline;
 pub use plan::Plan;

@@ -7,12 +7,12 @@ use heat::{RoomSums, Sums};
 use heat_store::{FindingFilter, HeatStore};
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use mysql::{DatabaseError, MeterCondition, PlantZone};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::PLACES;
+use reading_store::{DatabaseError, MeterCondition, PlantZone};
 
 use super::selection::{Selection, narrowed};
 use super::tree::add_to;

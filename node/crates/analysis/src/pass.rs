@@ -15,9 +15,9 @@ use cluster::Cluster;
 use heat_store::{AnalysedDays, HeatStore, Requests};
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use mysql::heat_requests::{Request, Step};
-use mysql::{DatabaseError, PlantZone};
 use raft_store::state::{State, UnixMillis};
+use reading_store::heat_requests::{Request, Step};
+use reading_store::{DatabaseError, PlantZone};
 
 use consumption::bills::{PAGE_METERS, PeerSamples};
 

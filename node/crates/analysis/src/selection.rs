@@ -13,9 +13,9 @@ use std::ops::Range;
 use billing::{BUILDING, Days, Place};
 use heat::Sums;
 use heat_store::{HeatStore, Members, Places};
-use mysql::{DatabaseError, MeterCondition};
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::PLACES;
+use reading_store::{DatabaseError, MeterCondition};
 
 use super::tree::{HOME, Sources, UNIT, add_to};
 

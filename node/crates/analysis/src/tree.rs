@@ -6,7 +6,7 @@ use billing::{BUILDING, Days, Decimal, Household, Households, Place};
 use heat::Sums;
 use heat_store::{HeatStore, Member};
 use jiff::civil::Date;
-use mysql::DatabaseError;
+use reading_store::DatabaseError;
 
 /// The [`Place::depth`] of a unit.
 pub const UNIT: usize = BUILDING + 1;

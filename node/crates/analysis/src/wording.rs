@@ -6,10 +6,10 @@ use billing::{BUILDING, Decimal, Place, Tariffs, Unit};
 use heat::{Finding, Indication, Measure};
 use heat_store::{HeatStore, StoredFinding};
 use jiff::ToSpan as _;
-use mysql::{DatabaseError, MeterPlace};
 use protocol::api::admin as api;
 use protocol::codes::{Message, finding, indication};
 use raft_store::state::registry::PLACES;
+use reading_store::{DatabaseError, MeterPlace};
 
 /// Of the amounts in a sentence.
 const SIGNIFICANT_DIGITS: u32 = 3;

@@ -1,10 +1,10 @@
 //! Who changed what, for administrators: from the database, and what is not there yet from the replicated state.
 
-use mysql::{ActQuery, ActRow, Columns, Order};
 use protocol::api::admin as api;
 use protocol::api::admin::audit_server::Audit;
 use protocol::coded;
 use protocol::codes::{Message, act};
+use reading_store::{ActQuery, ActRow, Columns, Order};
 use tonic::Status;
 
 use super::page::rows;

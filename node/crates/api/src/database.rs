@@ -1,7 +1,6 @@
 //! Decisions about the database that hearth leaves to a person (docs/operate/recovery.md).
 
 use base::clock::cluster_now;
-use mysql::Retention;
 use protocol::api::admin as api;
 use protocol::api::admin::database_server::Database;
 use protocol::coded;
@@ -9,6 +8,7 @@ use protocol::codes::Message;
 use raft_store::state::database::DatabaseChange;
 use raft_store::state::inventory::InventoryChange;
 use raft_store::state::{Entry, UnixMillis};
+use reading_store::Retention;
 use status::names::utc_text;
 use tonic::Status;
 

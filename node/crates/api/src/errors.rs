@@ -1,10 +1,10 @@
 //! What went wrong, as the gRPC status of a call: the code is for programs, the text says what to do.
 
 use cluster::ProposeError;
-use mysql::DatabaseError;
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::state::{Refused, Reply};
+use reading_store::DatabaseError;
 use tonic::{Code, Status};
 
 /// A change or a read that the cluster did not carry out, or may not have.

@@ -11,11 +11,11 @@ use std::sync::Arc;
 
 use base::config;
 use feed::rows::MeterNames;
-use mysql::{Export, ExportQuery};
 use prost::Message as _;
 use protocol::api::admin as api;
 use protocol::coded;
 use raft_store::state::State;
+use reading_store::{Export, ExportQuery};
 use tokio::sync::OwnedSemaphorePermit;
 use tonic::Status;
 

@@ -5,10 +5,10 @@
 use base::clock::cluster_now;
 use base::timetable::Zone;
 use ledger::{GROUPS, Group, LedgerSummary, SlotFilter, UNREAD_COLUMNS, UnreadPage, UnreadQuery, UnreadRow};
-use mysql::{MeterCondition, PlantZone};
 use protocol::api::admin as api;
 use protocol::api::admin::ledger_server::Ledger;
 use protocol::coded;
+use reading_store::{MeterCondition, PlantZone};
 use tonic::Status;
 
 use super::errors::{database_error, span_error};

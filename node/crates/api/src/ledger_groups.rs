@@ -4,8 +4,8 @@ use std::cmp::Reverse;
 
 use ledger::{Group, SlotCounts};
 use lists::read_rate;
-use mysql::{Columns, Order};
 use protocol::api::admin::LedgerGroup;
+use reading_store::{Columns, Order};
 use tonic::Status;
 
 use crate::sorting;

@@ -73,7 +73,7 @@ enum Column {
     Load,
 }
 
-const COLUMNS: &mysql::Columns<Column> = &[
+const COLUMNS: &reading_store::Columns<Column> = &[
     ("name", Column::Name),
     ("condition", Column::Condition),
     ("node", Column::Node),
@@ -91,14 +91,14 @@ enum SortKey<'a> {
     Number(usize),
 }
 
-fn order_of(request: &api::ListLinesRequest) -> Result<mysql::Order<Column>, Status> {
+fn order_of(request: &api::ListLinesRequest) -> Result<reading_store::Order<Column>, Status> {
     let by = match request.order() {
         _ if !request.sort.is_empty() => return sorting::order(&request.sort, COLUMNS),
         Order::Worst | Order::Unspecified => Column::Condition,
         Order::Place => Column::Place,
         Order::Node => Column::Node,
     };
-    Ok(mysql::Order { by, is_descending: false })
+    Ok(reading_store::Order { by, is_descending: false })
 }
 
 impl<'a> LineList<'a> {
@@ -126,13 +126,13 @@ impl<'a> LineList<'a> {
     fn sorted_page(
         &self,
         mut lines: Vec<&'a Line>,
-        order: mysql::Order<Column>,
+        order: reading_store::Order<Column>,
         page: (u32, usize),
     ) -> api::ListLinesReply {
         lines.sort_unstable_by_key(|line| NaturalOrder(&line.spec.name));
         let keyed = Vec::from_iter(lines.iter().map(|line| (self.key(line, order.by), *line)));
         let by: sorting::Compare<(), (SortKey<'a>, &Line)> = |(), one, other| one.0.cmp(&other.0);
-        let order = mysql::Order { by, is_descending: order.is_descending };
+        let order = reading_store::Order { by, is_descending: order.is_descending };
         let (page, next_page_token) = sorting::page(&(), &keyed, order, page);
         let page = page.into_iter().map(|(_, line)| self.message(line)).collect();
         api::ListLinesReply { lines: page, next_page_token, counts: Some(self.counts(&lines)) }

@@ -10,7 +10,6 @@
 use std::sync::Arc;
 
 use feed::rows::{kind, valve};
-use mysql::{ReadingQuery, ReadingRow};
 use protocol::api::admin as api;
 use protocol::api::admin::readings_client::ReadingsClient;
 use protocol::api::admin::readings_server::Readings;
@@ -19,6 +18,7 @@ use protocol::api::peer::{SpoolRecord, SpooledMiss, SpooledReading, SpooledValue
 use protocol::coded;
 use protocol::meter::{Declaration, MeterId, NodeId, PointValue, Quality, booked_at};
 use raft_store::state::State;
+use reading_store::{ReadingQuery, ReadingRow};
 use security::caller::Caller;
 use status::leader_status::WatchEnd;
 use status::names::meter_name;

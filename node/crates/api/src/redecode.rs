@@ -6,13 +6,13 @@
 use std::sync::Arc;
 
 use base::change_limits::ChangeLimits;
-use mysql::{SlotSpan, TelegramStore};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
 use protocol::meter::MeterId;
 use raft_store::state::State;
 use raft_store::state::registry::Meter;
+use reading_store::{SlotSpan, TelegramStore};
 use tonic::Status;
 
 use writer::redecode::{Outcome, Redecode};

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use billing::{Counter, Days, Groups, ROW_FIELDS, Unit};
 use billing_store::BillingStore;
 use consumption::bills::{Calculator, PAGE_METERS};
-use mysql::PlantZone;
 use protocol::api::admin as api;
 use protocol::api::admin::reports_server::Reports;
 use protocol::coded;
@@ -13,6 +12,7 @@ use protocol::codes::Message;
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::PLACES;
 use raft_store::state::{State, UnixMillis};
+use reading_store::PlantZone;
 use tonic::Status;
 
 use super::billing::Store;
@@ -115,7 +115,7 @@ impl Report {
         Ok(())
     }
 
-    pub(super) async fn rows(&mut self, ids: &[u64]) -> Result<Vec<api::BillRow>, mysql::DatabaseError> {
+    pub(super) async fn rows(&mut self, ids: &[u64]) -> Result<Vec<api::BillRow>, reading_store::DatabaseError> {
         let mut meters = self.calculator.meters(&mut self.store, ids).await?;
         meters.retain(|meter| meter.should_have(self.counter));
         let bills = self.calculator.bills(&mut self.store, &Vec::from_iter(&meters), self.counter, &[]).await?;

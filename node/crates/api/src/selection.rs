@@ -5,13 +5,13 @@
 use std::collections::BTreeSet;
 
 use imports::fields;
-use mysql::MeterCondition;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::state::State;
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::PLACES;
+use reading_store::MeterCondition;
 use tonic::Status;
 
 use super::errors::{database_error, not_found};

@@ -14,12 +14,12 @@ use billing::{Counter, Days};
 use consumption::bills::MeterBill;
 use jiff::ToSpan as _;
 use jiff::civil::{Date, date};
-use mysql::{MeterDay, PlantZone};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::meter::Quantity;
 use raft_store::state::UnixMillis;
 use raft_store::state::plant::Selector;
+use reading_store::{MeterDay, PlantZone};
 use tonic::Status;
 
 use super::Admin;

@@ -2,8 +2,8 @@
 
 use std::cmp::Ordering;
 
-use mysql::{Columns, Order};
 use raft_store::state::registry::{Meter, Registry};
+use reading_store::{Columns, Order};
 use status::silent_meters::ListedMeter;
 use tonic::Status;
 

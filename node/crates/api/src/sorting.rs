@@ -3,9 +3,9 @@
 use std::borrow::Borrow;
 use std::cmp::Ordering;
 
-use mysql::{Columns, Order};
 use protocol::coded;
 use protocol::codes::Message;
+use reading_store::{Columns, Order};
 use tonic::Status;
 
 /// Compares two rows by a column. `C` has what the rows only refer to.

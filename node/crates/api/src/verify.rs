@@ -6,11 +6,11 @@ use billing::Days;
 use billing_store::BillingStore;
 use control::derived::{Derived, DerivedTables};
 use jiff::ToSpan as _;
-use mysql::PlantZone;
-use mysql::derived::{Scope, blocks, first_day};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
+use reading_store::PlantZone;
+use reading_store::derived::{Scope, blocks, first_day};
 use tonic::Status;
 
 use super::Admin;

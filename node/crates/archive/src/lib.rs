@@ -1,4 +1,4 @@
-//! The archive's files and where they are kept. Which files there are is in the database (`mysql::archive`).
+//! The archive's files and where they are kept. Which files there are is in the database (`reading_store::archive`).
 //!
 //! ```text
 //!   reading   one row, with every column of the table

@@ -12,9 +12,9 @@ use super::entry_groups::{EntryGroups, newest};
 use super::households::{path, place};
 use crate::cells::{containing, places_for};
 use crate::store::BillingStore;
-use mysql::MeterCondition;
-use mysql::Page;
-use mysql::{Columns, Order};
+use reading_store::MeterCondition;
+use reading_store::Page;
+use reading_store::{Columns, Order};
 
 const CONTACTS: Table = Table { name: "account_contact", on_duplicate: OnDuplicate::Replace { key_columns: 1 } };
 const LINKS: Table = Table { name: "resident_link", on_duplicate: OnDuplicate::Keep };

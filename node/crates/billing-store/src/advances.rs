@@ -8,9 +8,9 @@ use sql::row;
 use super::households::{path, place};
 use crate::cells::{containing, decimal_cell, key_list, places_for};
 use crate::store::{Author, BillingStore};
-use mysql::MeterCondition;
-use mysql::Page;
-use mysql::{Columns, Order};
+use reading_store::MeterCondition;
+use reading_store::Page;
+use reading_store::{Columns, Order};
 
 const ENTRIES: Table = Table { name: "advance_entry", on_duplicate: OnDuplicate::Keep };
 const COLUMNS: &str = "region, station, community, building, unit, household, account, day, currency, amount";

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use billing::Days;
 use jiff::civil::Date;
-use mysql::PlantZone;
-use mysql::heat_requests::{Request, request};
 use raft_store::state::UnixMillis;
+use reading_store::PlantZone;
+use reading_store::heat_requests::{Request, request};
 use sql::connection::{DatabaseError, day_cell};
 
 use crate::edits::Change;

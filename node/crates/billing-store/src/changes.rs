@@ -9,7 +9,7 @@ use sql::connection::{DatabaseError, cell, only};
 use crate::cells::message_cell;
 use crate::store::{BillingStore, PRICE_LIST_MIGRATION};
 use crate::weather::COUNTING_MEASURED_DAYS;
-use mysql::PlantZone;
+use reading_store::PlantZone;
 
 /// A reading so far from the end of a period is still its value there, ms.
 const BOUNDARY_MS: u64 = 3_600_000;
@@ -177,7 +177,7 @@ impl BillingStore {
         run: u64,
         meters: &[u64],
     ) -> Result<Vec<(PlaceKey, u64)>, DatabaseError> {
-        let meters = mysql::meter_sets::list(meters);
+        let meters = reading_store::meter_sets::list(meters);
         let sql = format!(
             "SELECT DISTINCT building_key, meter_id FROM billing_row WHERE run_id = ? AND meter_id IN ({meters})"
         );

@@ -10,7 +10,7 @@ use super::balances::BALANCES;
 use super::stored::Stored;
 use crate::cells::{decimal_cell, key_list, places_for};
 use crate::store::BillingStore;
-use mysql::meter_sets::list;
+use reading_store::meter_sets::list;
 
 const ROWS: Table = Table { name: "billing_row", on_duplicate: OnDuplicate::Replace { key_columns: 4 } };
 const STATEMENTS: Table = Table { name: "billing_statement", on_duplicate: OnDuplicate::Replace { key_columns: 2 } };

@@ -9,9 +9,9 @@ use sql::row;
 use super::households::place;
 use crate::cells::{containing, decimal_cell, key_list, message_cell, without_last_column};
 use crate::store::{Author, BillingStore, PRICE_LIST_MIGRATION};
-use mysql::MeterCondition;
-use mysql::Page;
-use mysql::{Columns, Order};
+use reading_store::MeterCondition;
+use reading_store::Page;
+use reading_store::{Columns, Order};
 
 const ENTRIES: Table = Table { name: "cost_entry", on_duplicate: OnDuplicate::Keep };
 /// The table has no `kind` and no `details` before their migrations.

@@ -8,16 +8,16 @@ use sql::connection::{DatabaseError, OnDuplicate, Table, as_ms, cell, day_cell, 
 use sql::row;
 
 use crate::store::{Author, BillingStore};
-use mysql::extra::json_cell;
-use mysql::meter_sets::list;
-use mysql::{Order, Page};
+use reading_store::extra::json_cell;
+use reading_store::meter_sets::list;
+use reading_store::{Order, Page};
 
 const IMPORTED: Table = Table { name: "imported_reading", on_duplicate: OnDuplicate::Keep };
 /// Imported readings that are made into values at once.
 const IMPORT_ROWS: usize = 10_000;
 const NEWEST_FIRST: &str = "e.edit_id DESC";
 
-pub const EDIT_COLUMNS: &mysql::Columns =
+pub const EDIT_COLUMNS: &reading_store::Columns =
     &[("what", "CONCAT_WS(' ', e.kind, m.name)"), ("author", "e.author"), ("entered", "e.entered_at")];
 
 /// What an edit does. Times are Unix ms.

@@ -16,8 +16,8 @@ use sql::connection::{DatabaseError, only};
 use super::ranking::Ranking;
 use crate::cells::key_list;
 use crate::store::BillingStore;
-use mysql::Order;
-use mysql::Page;
+use reading_store::Order;
+use reading_store::Page;
 
 /// So many groups are looked up by their keys.
 const FEW_KEYS: usize = 2_000;

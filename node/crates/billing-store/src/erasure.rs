@@ -10,8 +10,8 @@ use sql::connection::{DatabaseError, cell, only, optional_day};
 
 use crate::cells::key_list;
 use crate::store::BillingStore;
-use mysql::extra::json_cell;
-use mysql::meter_sets::list;
+use reading_store::extra::json_cell;
+use reading_store::meter_sets::list;
 
 /// `values` are those of an audit entry that sets a household: `account=A, name=Ada, area=90`.
 fn without_names(values: &str, names: &BTreeSet<String>) -> String {

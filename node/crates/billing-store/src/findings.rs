@@ -2,7 +2,7 @@
 
 use heat::Kind;
 use jiff::civil::Date;
-use mysql::meter_sets::list;
+use reading_store::meter_sets::list;
 use sql::connection::{DatabaseError, cell, day_cell};
 
 use crate::store::BillingStore;

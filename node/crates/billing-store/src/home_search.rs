@@ -1,8 +1,8 @@
 //! Finds homes by the words of their residents' names, accounts and addresses, and of their places.
 
 use billing::Place;
-use mysql::MeterCondition;
 use mysql_async::Value;
+use reading_store::MeterCondition;
 use sql::connection::DatabaseError;
 
 use crate::cells::containing;

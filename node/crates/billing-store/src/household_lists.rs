@@ -13,9 +13,9 @@ use super::households::{IN_EFFECT, path, place};
 use super::ranking::Ranking;
 use crate::cells::{containing, key_list};
 use crate::store::BillingStore;
-use mysql::MeterCondition;
-use mysql::Page;
-use mysql::{Columns, Order};
+use reading_store::MeterCondition;
+use reading_store::Page;
+use reading_store::{Columns, Order};
 
 const KEY: &str = "m.sort_key";
 pub const HOUSEHOLD_COLUMNS: &Columns = &[

@@ -7,8 +7,8 @@ use sql::row;
 
 use crate::cells::{key_list, without_last_column};
 use crate::store::{Author, BillingStore};
-use mysql::MeterCondition;
-use mysql::heat_requests::Request;
+use reading_store::MeterCondition;
+use reading_store::heat_requests::Request;
 
 const ENTRIES: Table = Table { name: "household_entry", on_duplicate: OnDuplicate::Keep };
 /// Entries that are made into values at once.

@@ -5,8 +5,8 @@ use sql::connection::DatabaseError;
 use sql::dump::{DumpError, excerpt, write_excerpt};
 
 use crate::store::BillingStore;
-use mysql::heat_requests::Request;
-use mysql::inventory::{last_change, read_last_change, skip_changes};
+use reading_store::heat_requests::Request;
+use reading_store::inventory::{last_change, read_last_change, skip_changes};
 
 /// With the column `run_id`.
 const RUN_TABLES: [&str; 4] = ["billing_run", "billing_row", "billing_statement", "billing_balance"];

@@ -9,9 +9,9 @@ use sql::connection::{DatabaseError, as_ms, cell, only};
 
 use crate::cells::containing;
 use crate::store::BillingStore;
-use mysql::MeterCondition;
-use mysql::Page;
-use mysql::{Columns, Order};
+use reading_store::MeterCondition;
+use reading_store::Page;
+use reading_store::{Columns, Order};
 
 /// Which messages are meant. What is empty leaves out none.
 #[derive(Debug, Clone)]

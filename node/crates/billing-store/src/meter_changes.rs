@@ -1,8 +1,8 @@
 //! What became of meters without an edit: another device answered, or they were removed.
 
 use jiff::civil::Date;
-use mysql::meter_sets::list;
 use protocol::meter::Quality;
+use reading_store::meter_sets::list;
 use sql::connection::{DatabaseError, as_ms, cell, day_cell};
 
 use crate::store::BillingStore;

@@ -10,11 +10,11 @@ use protocol::wmbus::ExtraQuantity;
 use sql::connection::{DatabaseError, as_ms, cell, day_cell, day_value, only, optional_day};
 
 use crate::store::BillingStore;
-use mysql::MeterCondition;
-use mysql::extra;
-use mysql::extra::json_cell;
-use mysql::meter_sets::list;
-use mysql::{MeterPlace, meter_places as places};
+use reading_store::MeterCondition;
+use reading_store::extra;
+use reading_store::extra::json_cell;
+use reading_store::meter_sets::list;
+use reading_store::{MeterPlace, meter_places as places};
 
 /// With fewer readings a day, their temperatures say little about the water between them.
 const INTERVALS_MIN: u32 = 8;

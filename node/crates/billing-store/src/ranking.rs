@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering;
 
-use mysql::Page;
+use reading_store::Page;
 
 /// Rows that are gathered beyond the page before the last ones are dropped.
 const SPARE_ROWS: usize = 4_096;

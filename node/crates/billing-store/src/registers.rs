@@ -20,12 +20,12 @@ use sql::connection::{DatabaseError, as_ms, cell, day_cell, day_value, millis};
 use sql::schema::progress;
 
 use crate::store::BillingStore;
-use mysql::archive::{ArchiveQuery, archived, merged};
-use mysql::meter_sets::list;
-use mysql::rollup::counter_days::{self, Register, Sample};
-use mysql::rollup::counter_months::{self, CounterMonth};
-use mysql::rollup::late;
-use mysql::{PlantZone, RollupSpan};
+use reading_store::archive::{ArchiveQuery, archived, merged};
+use reading_store::meter_sets::list;
+use reading_store::rollup::counter_days::{self, Register, Sample};
+use reading_store::rollup::counter_months::{self, CounterMonth};
+use reading_store::rollup::late;
+use reading_store::{PlantZone, RollupSpan};
 
 /// That of the columns of `counter`. `None`: [`counter_days`] has it.
 const fn unit(counter: Counter) -> Option<&'static str> {

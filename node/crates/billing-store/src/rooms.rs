@@ -4,15 +4,15 @@ use std::collections::BTreeMap;
 
 use billing::{Labels, Place};
 use heat::RoomDay;
-use mysql::meter_sets::list;
 use mysql_async::{Row, Value};
 use protocol::wmbus::ExtraQuantity;
 use raft_store::state::registry::PLACES;
+use reading_store::meter_sets::list;
 use sql::connection::{DatabaseError, as_ms, cell, millis};
 
 use crate::store::BillingStore;
-use mysql::extra;
-use mysql::extra::json_cell;
+use reading_store::extra;
+use reading_store::extra::json_cell;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RoomTemperature {

@@ -14,9 +14,9 @@ use super::stored::Stored;
 use crate::cells::{containing, key_list, places_for};
 use crate::statement_numbers::StatementNumber;
 use crate::store::BillingStore;
-use mysql::Page;
-use mysql::meter_sets::list;
-use mysql::{Columns, Order};
+use reading_store::Page;
+use reading_store::meter_sets::list;
+use reading_store::{Columns, Order};
 
 /// Messages that are in memory at once.
 const MESSAGES_AT_ONCE: usize = 10_000;

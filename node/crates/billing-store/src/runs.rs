@@ -167,7 +167,7 @@ impl BillingStore {
     ) -> Result<Vec<(u64, PlaceKey)>, DatabaseError> {
         let sql = format!(
             "SELECT DISTINCT run_id, building_key FROM billing_statement FORCE INDEX (by_building) WHERE run_id IN ({}) AND building_key IN ({})",
-            mysql::meter_sets::list(runs),
+            reading_store::meter_sets::list(runs),
             key_list(buildings)
         );
         self.select(&sql, Vec::new(), |row| cell(row, "run_id").zip(cell(row, "building_key"))).await

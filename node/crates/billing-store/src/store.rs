@@ -5,7 +5,7 @@ use std::time::Duration;
 use mysql_async::{Row, Value};
 use sql::connection::{DatabaseError, Session, millis, only};
 
-use mysql::{Clocks, Page, Reader, require_checkpoint};
+use reading_store::{Clocks, Page, Reader, require_checkpoint};
 
 /// It adds the facts of households, and the details of costs.
 pub(crate) const PRICE_LIST_MIGRATION: u32 = 33;

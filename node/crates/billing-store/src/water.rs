@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use archive::Reading;
 use billing::{Counter, TemperatureBasis, TemperatureSeries, WaterSample};
-use mysql::archive::{ArchiveQuery, archived};
-use mysql::extra;
-use mysql::meter_sets::list;
 use mysql_async::Row;
 use protocol::meter::{ExtraQuantity, Quality, sound_temperature};
+use reading_store::archive::{ArchiveQuery, archived};
+use reading_store::extra;
+use reading_store::meter_sets::list;
 use sql::connection::{DatabaseError, as_ms, cell};
 
 use crate::store::BillingStore;

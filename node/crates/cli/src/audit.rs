@@ -36,7 +36,7 @@ pub async fn run(args: Args, session: &Session, out: Out) -> Result<(), Failure>
     let Args { user, contains, refused, from, to, limit } = args;
     let (from, to) = (from.unwrap_or(0), to.unwrap_or(0));
     let request = api::ListActsRequest { user, contains, refused_only: refused, from, to, limit, ..Default::default() };
-    let reply = AuditClient::new(session.console()).list(request).await.map_err(Failure::of_read)?.into_inner();
+    let reply = AuditClient::new(session.api_channel()).list(request).await.map_err(Failure::of_read)?.into_inner();
     if !reply.history_error.is_empty() {
         eprintln!("hearth: older rows are missing: {}", reply.history_error);
     }

@@ -45,7 +45,7 @@ pub enum Decision {
 }
 
 pub async fn run(decision: Decision, session: &Session, out: Out) -> Result<(), Failure> {
-    let mut client = DatabaseClient::new(session.console());
+    let mut client = DatabaseClient::new(session.api_channel());
     let api::StatusReply { database, problems, .. } = session.status(false).await?;
     let database = database.unwrap_or_default();
     let (reply, text) = match decision {

@@ -45,13 +45,13 @@ pub const PAGE_ROWS: u32 = 1_000;
 /// A connection to a node that answered.
 #[derive(Debug, Clone)]
 pub struct Session {
-    channel: Console,
+    channel: ApiChannel,
     /// To the same node, without a time limit for calls. It connects when it is first used.
-    unlimited: Console,
+    unlimited: ApiChannel,
 }
 
 /// A connection on which every request shows the person's token, and why he does it.
-pub type Console = InterceptedService<Channel, ShowToken>;
+pub type ApiChannel = InterceptedService<Channel, ShowToken>;
 
 #[derive(Debug, Clone)]
 pub struct ShowToken {
@@ -104,82 +104,82 @@ impl Session {
         session.map_err(|why| Failure::Unreachable(format!("{at}: {why}: name a running node with --at")))
     }
 
-    pub fn console(&self) -> Console {
+    pub fn api_channel(&self) -> ApiChannel {
         self.channel.clone()
     }
 
-    pub fn access(&self) -> AccessClient<Console> {
+    pub fn access(&self) -> AccessClient<ApiChannel> {
         AccessClient::new(self.channel.clone())
     }
 
-    pub fn alarms(&self) -> AlarmsClient<Console> {
+    pub fn alarms(&self) -> AlarmsClient<ApiChannel> {
         AlarmsClient::new(self.channel.clone()).max_decoding_message_size(ANSWER_BYTES_MAX)
     }
 
     /// Its calls take as long as the file or the run needs. A node that is gone is noticed by the keep-alive.
-    pub fn billing(&self) -> BillingClient<Console> {
+    pub fn billing(&self) -> BillingClient<ApiChannel> {
         BillingClient::new(self.unlimited.clone()).max_decoding_message_size(ANSWER_BYTES_MAX)
     }
 
     /// A comparison of all tables takes as long as it needs.
-    pub fn database(&self) -> DatabaseClient<Console> {
+    pub fn database(&self) -> DatabaseClient<ApiChannel> {
         DatabaseClient::new(self.unlimited.clone())
     }
 
-    pub fn delivery(&self) -> DeliveryClient<Console> {
+    pub fn delivery(&self) -> DeliveryClient<ApiChannel> {
         DeliveryClient::new(self.unlimited.clone()).max_decoding_message_size(ANSWER_BYTES_MAX)
     }
 
     /// As with billing, a file takes as long as it needs.
-    pub fn heat(&self) -> HeatClient<Console> {
+    pub fn heat(&self) -> HeatClient<ApiChannel> {
         HeatClient::new(self.unlimited.clone()).max_decoding_message_size(ANSWER_BYTES_MAX)
     }
 
-    pub fn homes(&self) -> HomesClient<Console> {
-        HomesClient::new(self.console()).max_decoding_message_size(ANSWER_BYTES_MAX)
+    pub fn homes(&self) -> HomesClient<ApiChannel> {
+        HomesClient::new(self.api_channel()).max_decoding_message_size(ANSWER_BYTES_MAX)
     }
 
-    pub fn radio(&self) -> RadioClient<Console> {
-        RadioClient::new(self.console())
+    pub fn radio(&self) -> RadioClient<ApiChannel> {
+        RadioClient::new(self.api_channel())
     }
 
-    pub fn outlets(&self) -> OutletsClient<Console> {
-        OutletsClient::new(self.console())
+    pub fn outlets(&self) -> OutletsClient<ApiChannel> {
+        OutletsClient::new(self.api_channel())
     }
 
-    pub fn fleet(&self) -> FleetClient<Console> {
+    pub fn fleet(&self) -> FleetClient<ApiChannel> {
         FleetClient::new(self.channel.clone())
     }
 
-    pub fn cluster(&self) -> ClusterClient<Console> {
+    pub fn cluster(&self) -> ClusterClient<ApiChannel> {
         ClusterClient::new(self.channel.clone()).max_decoding_message_size(ANSWER_BYTES_MAX)
     }
 
-    pub fn lines(&self) -> LinesClient<Console> {
+    pub fn lines(&self) -> LinesClient<ApiChannel> {
         LinesClient::new(self.channel.clone()).max_decoding_message_size(ANSWER_BYTES_MAX)
     }
 
-    pub fn meters(&self) -> MetersClient<Console> {
+    pub fn meters(&self) -> MetersClient<ApiChannel> {
         MetersClient::new(self.channel.clone()).max_decoding_message_size(ANSWER_BYTES_MAX)
     }
 
-    pub fn plant(&self) -> PlantClient<Console> {
+    pub fn plant(&self) -> PlantClient<ApiChannel> {
         PlantClient::new(self.channel.clone()).max_decoding_message_size(ANSWER_BYTES_MAX)
     }
 
-    pub fn readings(&self) -> ReadingsClient<Console> {
+    pub fn readings(&self) -> ReadingsClient<ApiChannel> {
         ReadingsClient::new(self.channel.clone()).max_decoding_message_size(ANSWER_BYTES_MAX)
     }
 
-    pub fn ledger(&self) -> LedgerClient<Console> {
+    pub fn ledger(&self) -> LedgerClient<ApiChannel> {
         LedgerClient::new(self.channel.clone()).max_decoding_message_size(ANSWER_BYTES_MAX)
     }
 
-    pub fn reports(&self) -> ReportsClient<Console> {
+    pub fn reports(&self) -> ReportsClient<ApiChannel> {
         ReportsClient::new(self.channel.clone()).max_decoding_message_size(ANSWER_BYTES_MAX)
     }
 
-    pub fn commands(&self) -> CommandsClient<Console> {
+    pub fn commands(&self) -> CommandsClient<ApiChannel> {
         CommandsClient::new(self.channel.clone()).max_decoding_message_size(ANSWER_BYTES_MAX)
     }
 

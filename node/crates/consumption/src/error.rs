@@ -1,7 +1,7 @@
 //! Why a run or a month was not calculated.
 
-use mysql::DatabaseError;
 use protocol::codes::Message;
+use reading_store::DatabaseError;
 
 #[derive(Debug, thiserror::Error)]
 pub enum RunError {

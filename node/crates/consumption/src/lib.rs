@@ -1,4 +1,4 @@
-//! What was consumed, and what follows from it. The arithmetic is in `vee`, `corroboration` and `billing`; this crate reads
+//! What was consumed, and what follows from it. The arithmetic is in `vee`, `high-low` and `billing`; this crate reads
 //! their input from the database, and stores their results.
 //!
 //! ```text

@@ -9,11 +9,11 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use billing::{Row, Run, RunState};
 use billing_store::BillingStore;
 use futures::future::try_join;
-use mysql::PlantZone;
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::planted::Bug;
 use raft_store::state::{State, UnixMillis};
+use reading_store::PlantZone;
 
 use crate::bills::{Calculated, Calculator, Draft, PAGE_METERS, is_as_reviewed};
 use crate::error::RunError;

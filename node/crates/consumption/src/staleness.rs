@@ -3,9 +3,9 @@
 
 use billing::Run;
 use billing_store::{BillingStore, BuildingEntry};
-use mysql::DatabaseError;
 use protocol::coded;
 use protocol::codes::Message;
+use reading_store::DatabaseError;
 
 use crate::bills::{Calculator, DeviceIndex, PAGE_METERS, buildings_with};
 

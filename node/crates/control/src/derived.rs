@@ -8,10 +8,10 @@ use std::time::Duration;
 use analysis::Analysis;
 use base::config::Sanity;
 use heat_store::HeatStore;
-use mysql::derived::{Comparison, Entry, Scope};
-use mysql::rollup::verify as rollups;
-use mysql::{DatabaseError, flag_index};
 use raft_store::state::State;
+use reading_store::derived::{Comparison, Entry, Scope};
+use reading_store::rollup::verify as rollups;
+use reading_store::{DatabaseError, flag_index};
 
 /// A writer marks the counts of its rows within this time after it has committed them.
 const SECOND_COMPARISON_AFTER: Duration = Duration::from_secs(2);

@@ -14,9 +14,9 @@ use documents::statement;
 use documents::{Document, Envelope, Language};
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
-use mysql::DatabaseError;
 use protocol::api::admin as api;
 use raft_store::state::plant::Selector;
+use reading_store::DatabaseError;
 
 use crate::plant::Plant;
 

@@ -44,7 +44,7 @@ pub async fn create(
     store: &mut BillingStore,
     plant: &Plant,
     account: &Account,
-) -> Result<ResidentLink, mysql::DatabaseError> {
+) -> Result<ResidentLink, reading_store::DatabaseError> {
     let config = &plant.config;
     let mut bytes = [0; TOKEN_BYTES];
     getrandom::fill(&mut bytes).expect("the system has random numbers");

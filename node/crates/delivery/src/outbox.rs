@@ -2,8 +2,8 @@
 
 use billing::{Mailing, MessageState};
 use billing_store::{BillingStore, MailingRow, Messages};
-use mysql::DatabaseError;
 use raft_store::state::mail::Mail;
+use reading_store::DatabaseError;
 
 /// Begins a transaction in which nobody else changes `mailing`, whose letters have to be there. If the database has forgotten
 /// that some were sent, it is unknown of all that it would still send.

@@ -12,9 +12,9 @@ use consumption::bills::Calculator;
 use jiff::Timestamp;
 use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
-use mysql::{DatabaseError, PlantZone, SessionPurpose};
 use raft_store::state::State;
 use raft_store::state::plant::Selector;
+use reading_store::{DatabaseError, PlantZone, SessionPurpose};
 
 #[derive(Debug, Clone)]
 pub struct Plant {
@@ -59,7 +59,7 @@ impl Plant {
         state.require_whole_database().map_err(|refused| anyhow::anyhow!("{}", refused.message()))?;
         let mut store = match open {
             Some(store) => store,
-            None => mysql::connect(&self.config.mysql, SessionPurpose::Write).await?.into(),
+            None => reading_store::connect(&self.config.mysql, SessionPurpose::Write).await?.into(),
         };
         store.require_checkpoint(state.readable_checkpoint()).await?;
         let expected = state.inventory.last_change;

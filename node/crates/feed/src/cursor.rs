@@ -7,8 +7,8 @@ mod text;
 
 use std::collections::BTreeSet;
 
-use mysql::feed::FeedPosition;
 use raft_store::state::plant::Selector;
+use reading_store::feed::FeedPosition;
 
 /// More are merged. With so many, a cursor has at most 255 characters.
 const MARKS_MAX: usize = 8;

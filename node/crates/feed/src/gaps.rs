@@ -1,12 +1,12 @@
 //! Whether a cursor can be followed in a database, and else what its reader is told (docs/guide/connect.md#gaps).
 
 use base::clock::cluster_now;
-use mysql::feed::{self, FeedBatches, FeedGap, FeedPosition};
-use mysql::{CLOCK_TOLERANCE_MS, DatabaseError, Session};
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::state::State;
 use raft_store::state::level::FeatureLevel;
+use reading_store::feed::{self, FeedBatches, FeedGap, FeedPosition};
+use reading_store::{CLOCK_TOLERANCE_MS, DatabaseError, Session};
 
 use crate::cursor::{Cursor, Fork};
 
@@ -48,7 +48,7 @@ pub(crate) async fn follow(
         }
     };
     // What was found in a database that is being restored says nothing.
-    mysql::require_checkpoint(session, state.database.checkpoint.number).await?;
+    reading_store::require_checkpoint(session, state.database.checkpoint.number).await?;
     Ok(Err(gap))
 }
 

@@ -5,8 +5,6 @@ use std::collections::BTreeSet;
 use base::clock::cluster_now;
 use base::config::Config;
 use cluster::{Cluster, ProposeError};
-use mysql::feed::{self, FeedBatch, FeedBatches, FeedPosition};
-use mysql::{DatabaseError, ExpectedCheckpoint, ExportedRow, MeterCondition, Reader, Session, SlotKey};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::{Message, escaped};
@@ -14,6 +12,8 @@ use protocol::meter::MeterId;
 use raft_store::state::State;
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::plant::Selector;
+use reading_store::feed::{self, FeedBatch, FeedBatches, FeedPosition};
+use reading_store::{DatabaseError, ExpectedCheckpoint, ExportedRow, MeterCondition, Reader, Session, SlotKey};
 use std::sync::Arc;
 
 use crate::cursor::{Cursor, Selection};
@@ -168,7 +168,7 @@ impl Feed {
         // After the rows, so that none is newer.
         let newest = feed::newest(session).await?;
         // This fails if the load of a dump has begun meanwhile.
-        mysql::require_checkpoint(session, state.database.checkpoint.number).await?;
+        reading_store::require_checkpoint(session, state.database.checkpoint.number).await?;
         cursor.mark(newest, taken.keys.iter().map(|key| key.slot).min().unwrap_or(u64::MAX));
         let page = Page {
             rows: Vec::new(),
@@ -232,7 +232,7 @@ async fn selected_meters(
     }
     if !removed.is_empty() {
         let conditions = Vec::from_iter(selectors.iter().flat_map(MeterCondition::all_of));
-        selected.extend(mysql::selection::selected_among(session, &removed, &conditions).await?);
+        selected.extend(reading_store::selection::selected_among(session, &removed, &conditions).await?);
     }
     Ok(Some(selected))
 }

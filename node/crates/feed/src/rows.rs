@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
-use mysql::{DatabaseError, ExportedRow, MeterPlace, Reader};
 use protocol::api::admin as api;
 use protocol::api::peer::spool_record::Kind;
 use protocol::meter::{LineId, MeterId, Quality, ValveState};
 use raft_store::state::State;
 use raft_store::state::registry::PLACES;
+use reading_store::{DatabaseError, ExportedRow, MeterPlace, Reader};
 use status::names::line_name;
 
 /// Names and places of meters: from the replicated state, and of removed ones from the database.

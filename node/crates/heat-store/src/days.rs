@@ -12,7 +12,7 @@ use sql::row;
 
 use super::progress::{BASE_FLOW, ROOMS};
 use crate::store::HeatStore;
-use mysql::meter_sets::list;
+use reading_store::meter_sets::list;
 
 const METER_DAYS: Table = Table { name: "heat_meter_day", on_duplicate: OnDuplicate::Replace { key_columns: 2 } };
 const PLACE_DAYS: Table = Table { name: "heat_place_day", on_duplicate: OnDuplicate::Replace { key_columns: 2 } };

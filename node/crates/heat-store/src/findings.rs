@@ -13,11 +13,11 @@ use sql::row;
 use super::progress::ROOMS;
 use crate::store::HeatStore;
 use billing_store::place;
-use mysql::MeterCondition;
-use mysql::Page;
-use mysql::extra::json_cell;
-use mysql::meter_sets::list;
-use mysql::{Columns, Order};
+use reading_store::MeterCondition;
+use reading_store::Page;
+use reading_store::extra::json_cell;
+use reading_store::meter_sets::list;
+use reading_store::{Columns, Order};
 
 const FINDINGS: Table = Table { name: "finding", on_duplicate: OnDuplicate::Replace { key_columns: 5 } };
 pub(super) const WITH_METERS: &str =

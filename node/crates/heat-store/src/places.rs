@@ -9,8 +9,8 @@ use sql::row;
 
 use crate::store::HeatStore;
 use billing_store::place;
-use mysql::MeterCondition;
-use mysql::meter_sets::list;
+use reading_store::MeterCondition;
+use reading_store::meter_sets::list;
 
 const PLACES: Table = Table { name: "heat_place", on_duplicate: OnDuplicate::Keep };
 const MEMBERS: Table = Table { name: "heat_meter", on_duplicate: OnDuplicate::Keep };

@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 
 use billing::{Counter, Days, Unit};
 use jiff::civil::Date;
-use mysql::meter_sets::among;
+use reading_store::meter_sets::among;
 use sql::connection::{DatabaseError, NamedRow, Table, cell, day_cell, day_value, only, optional_day};
 use sql::schema::progress;
 
 use crate::store::HeatStore;
-use mysql::RollupSpan;
+use reading_store::RollupSpan;
 
 /// Migrations that add columns to the tables of the analysis.
 pub(super) const ROOMS: u32 = 17;

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use jiff::civil::Date;
-use mysql::heat_requests::{Request, Step};
-use mysql::meter_sets::list;
 use mysql_async::Value;
+use reading_store::heat_requests::{Request, Step};
+use reading_store::meter_sets::list;
 use sql::connection::{DatabaseError, cell, only, optional_day};
 
 use crate::store::HeatStore;

@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use heat::now::{Reading, STEP};
 use heat::present::PresentValues;
-use mysql::extra;
-use mysql::meter_sets::{among, around};
 use mysql_async::{Row, Value};
 use protocol::meter::{Quality, ValveState};
 use protocol::wmbus::ExtraQuantity;
+use reading_store::extra;
+use reading_store::meter_sets::{among, around};
 use sql::connection::{DatabaseError, as_ms, cell, millis};
 
 use crate::samples::CLOSED;
@@ -28,7 +28,7 @@ fn columns(quality: &str) -> String {
 
 fn present_values(row: &Row) -> Option<PresentValues> {
     let extra = extra::parse(cell::<Option<Vec<u8>>>(row, "extra")?.as_deref()).unwrap_or_default();
-    let values = mysql::present_values(row, &extra)?;
+    let values = reading_store::present_values(row, &extra)?;
     let is_allocator = extra.contains_key(ExtraQuantity::AllocatorUnits.name());
     Some(PresentValues { room: values.room.filter(|_| !is_allocator), ..values })
 }

@@ -9,9 +9,9 @@ use protocol::meter::{Quality, sound_temperature};
 use sql::connection::{DatabaseError, as_ms, cell};
 
 use crate::store::HeatStore;
-use mysql::archive::{ArchiveQuery, archived, quantities};
-use mysql::meter_sets::list;
-use mysql::rollup::late;
+use reading_store::archive::{ArchiveQuery, archived, quantities};
+use reading_store::meter_sets::list;
+use reading_store::rollup::late;
 
 /// Rows of one query, so that neither its time nor the node's memory depends on how often meters are read.
 const PAGE_ROWS: usize = 50_000;

@@ -10,9 +10,9 @@ use super::days::at;
 use super::places::LEVELS;
 use crate::store::HeatStore;
 use billing_store::place;
-use mysql::MeterCondition;
-use mysql::meter_sets::list;
-use mysql::meter_sets::{MeterBits, WORD, around};
+use reading_store::MeterCondition;
+use reading_store::meter_sets::list;
+use reading_store::meter_sets::{MeterBits, WORD, around};
 
 /// If one meter in so many is selected, reading the sites of all is faster than looking up theirs.
 const DENSE: usize = 5;

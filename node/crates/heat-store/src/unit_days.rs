@@ -11,7 +11,7 @@ use sql::connection::{DatabaseError, OnDuplicate, Table, day_value};
 use super::days::PlaceDay;
 use super::days::SUMS;
 use crate::store::HeatStore;
-use mysql::meter_sets::list;
+use reading_store::meter_sets::list;
 
 const UNIT_DAYS: Table =
     Table { name: "heat_unit_day", on_duplicate: OnDuplicate::Replace { key_columns: KEY_COLUMNS } };

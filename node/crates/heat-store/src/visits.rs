@@ -8,8 +8,8 @@ use sql::connection::{DatabaseError, as_ms, cell};
 
 use super::findings::{FindingFilter, WITH_METERS};
 use crate::store::HeatStore;
-use mysql::MeterCondition;
-use mysql::meter_sets::list;
+use reading_store::MeterCondition;
+use reading_store::meter_sets::list;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum VisitResult {

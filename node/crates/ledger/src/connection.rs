@@ -22,7 +22,7 @@ use super::duty_pages::{DutyPage, DutyPages, ROWS_PER_QUERY};
 use crate::duty_row::DutyRow;
 use crate::past_duties;
 use crate::quarter_counts;
-use mysql::{CLOCK_TOLERANCE_MS, Clocks};
+use reading_store::{CLOCK_TOLERANCE_MS, Clocks};
 
 #[derive(Debug, thiserror::Error)]
 pub enum LedgerError {

@@ -18,8 +18,8 @@ use super::narrowing::MeterIds;
 use super::query::{Group, SlotFilter, is_by, is_due};
 use crate::begun_slots::slot_joins;
 use crate::slot_outcome::{BACKFILLED, LATE, ON_TIME};
-use mysql::PlantZone;
-use mysql::count_marks::is_in_block;
+use reading_store::PlantZone;
+use reading_store::count_marks::is_in_block;
 
 /// The number of end classes, which say where the end of a slot lies: 0 up to the horizon, 1 between that and now, 2 after now.
 pub const END_CLASSES: usize = 3;

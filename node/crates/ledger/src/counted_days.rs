@@ -16,7 +16,7 @@ use raft_store::state::UnixMillis;
 use sql::connection::{DatabaseError, Session, as_ms, cell, day_cell};
 
 use crate::day_counts;
-use mysql::PlantZone;
+use reading_store::PlantZone;
 
 /// Whole days that follow each other.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -77,7 +77,8 @@ impl CountedDays {
         );
         let read =
             |row: &_| Some((day_cell(row, "day")?, cell::<String>(row, "zone")?, cell::<u64>(row, "begins_ms")?));
-        let progress = session.select(&sql, vec![mysql::count_marks::COUNTED_DAYS_KEY.into()], read).await?.pop();
+        let progress =
+            session.select(&sql, vec![reading_store::count_marks::COUNTED_DAYS_KEY.into()], read).await?.pop();
         let Some((next_day, counted_zone, begins)) = progress else { return Ok(Self::none((from, to))) };
         let counted_zone = PlantZone::new(&counted_zone);
         if begins >= to || zone.is_some_and(|zone| !zone.has_days_of(&counted_zone)) {

@@ -1,7 +1,7 @@
 //! One step of the leader's work on the counts of days and quarters.
 
-use mysql::PlantZone;
 use raft_store::state::UnixMillis;
+use reading_store::PlantZone;
 use sql::connection::{DatabaseError, Session};
 
 use crate::{day_counts, quarter_counts};

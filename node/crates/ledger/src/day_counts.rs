@@ -20,10 +20,10 @@ use sql::row;
 use sql::schema::{progress, set_progress};
 
 use super::slot_outcome::{BACKFILLED, LATE, ON_TIME, is_closed};
-use mysql::PlantZone;
-use mysql::count_marks::COUNTED_DAYS_KEY;
-use mysql::meter_sets::among;
-use mysql::rollup::requests::{
+use reading_store::PlantZone;
+use reading_store::count_marks::COUNTED_DAYS_KEY;
+use reading_store::meter_sets::among;
+use reading_store::rollup::requests::{
     Requests, RollupSpan, lock_unchanged, next_requests, remove_requests, request_next_meters,
 };
 

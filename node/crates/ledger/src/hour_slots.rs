@@ -11,8 +11,8 @@ use super::clock::LedgerClock;
 use crate::begun_slots::BegunSlots;
 use crate::packs::{self, Outcome, Pack, PackBuilder, StoredPack};
 use crate::quarter_counts::{self, TimeCount};
-use mysql::PlantZone;
-use mysql::count_marks::BLOCK;
+use reading_store::PlantZone;
+use reading_store::count_marks::BLOCK;
 
 /// The number of meter ids that one statement covers. It returns a row or more for each.
 const PAGE: u64 = 1_000;
@@ -46,7 +46,7 @@ pub async fn closed_quarters(
     block: u64,
     hour: &Range<u64>,
 ) -> Result<Option<Vec<TimeCount>>, DatabaseError> {
-    let quarters = mysql::count_marks::quarters(session).await?.unwrap_or_default();
+    let quarters = reading_store::count_marks::quarters(session).await?.unwrap_or_default();
     let quarter_rows = quarter_counts::of_block(session, hour.clone(), block).await?;
     Ok(quarter_rows.filter(|_| quarters.start <= hour.start && hour.end <= quarters.end))
 }

@@ -3,9 +3,9 @@
 use sql::connection::{DatabaseError, Session, only};
 
 use super::query::{SlotFilter, is_due};
-use mysql::count_marks::{BLOCK, is_in_block};
-use mysql::meter_sets::among;
-use mysql::meter_sets::around;
+use reading_store::count_marks::{BLOCK, is_in_block};
+use reading_store::meter_sets::among;
+use reading_store::meter_sets::around;
 
 const LISTED_MAX: usize = 5_000;
 /// The number of rows that can be looked up in about the time that reading one pack takes.

@@ -12,7 +12,7 @@ use sql::schema::{progress, set_progress};
 use super::clock::LedgerClock;
 use super::narrowing::MeterIds;
 use super::query::SlotFilter;
-use mysql::PlantZone;
+use reading_store::PlantZone;
 
 /// The key of `keeper_progress`. Its `after_meter` is the moment at which the last complete pass began.
 const PROGRESS_KEY: &str = "packed";

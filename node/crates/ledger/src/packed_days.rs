@@ -28,7 +28,7 @@ use super::outcome_counts::OutcomeCounts;
 use super::query::{Group, SlotFilter, is_by};
 use crate::packs;
 use crate::quarter_counts;
-use mysql::PlantZone;
+use reading_store::PlantZone;
 
 const PACKS_AT_ONCE: usize = 100;
 

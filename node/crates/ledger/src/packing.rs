@@ -16,8 +16,8 @@ use super::hour_slots::{HourSlots, closed_quarters};
 use super::open_hours::{days_of_pass, publish};
 use crate::packs;
 use crate::quarter_counts;
-use mysql::PlantZone;
-use mysql::count_marks::BLOCK;
+use reading_store::PlantZone;
+use reading_store::count_marks::BLOCK;
 
 #[derive(Debug)]
 pub struct Packing {
@@ -49,7 +49,7 @@ impl Packing {
     /// change of the time zone.
     pub async fn of_past_days(session: &mut Session, zone: &PlantZone) -> Result<Option<Self>, DatabaseError> {
         let Some(clock) = clock_with_table(session).await? else { return Ok(None) };
-        let Some(counted) = mysql::count_marks::quarters(session).await? else { return Ok(None) };
+        let Some(counted) = reading_store::count_marks::quarters(session).await? else { return Ok(None) };
         let blocks = first_duties(session).await?;
         let packed = packs::final_days(session).await?;
         let first = zone.day_of(UnixMillis(clock.begins.max(counted.start)));

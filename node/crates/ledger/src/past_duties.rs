@@ -12,12 +12,12 @@ use sql::connection::{DatabaseError, Session, as_ms, cell};
 use super::duty_row::DutyRow;
 use crate::clock::LedgerClock;
 use crate::{day_counts, quarter_counts};
-use mysql::count_marks::{BLOCK, outdate_days};
-use mysql::meter_sets::among;
+use reading_store::count_marks::{BLOCK, outdate_days};
+use reading_store::meter_sets::among;
 
 /// Marks the stored counts that `duties` change as outdated. It has to run in the transaction that is about to write them.
 pub async fn outdate_counts(session: &mut Session, duties: &[DutyRow]) -> Result<(), DatabaseError> {
-    let counted = mysql::count_marks::quarters(session).await?.unwrap_or_default();
+    let counted = reading_store::count_marks::quarters(session).await?.unwrap_or_default();
     let duties = Vec::from_iter(duties.iter().filter(|duty| duty.from < counted.end));
     if duties.is_empty() {
         return Ok(());

@@ -10,8 +10,8 @@ use std::ops::{Range, RangeInclusive};
 use sql::connection::{DatabaseError, Session, millis, only};
 
 use crate::quarter_counts::{self, OutdatedBlock, TimeCount, count_slots};
-use mysql::QUARTER_MS;
-use mysql::count_marks::quarter_of;
+use reading_store::QUARTER_MS;
+use reading_store::count_marks::quarter_of;
 
 /// The longest span without stored counts that is counted slot by slot, in ms. A longer one is counted faster by reading the rows of each
 /// meter in their order.
@@ -31,7 +31,7 @@ impl PlantCounts {
         let sql = format!("SELECT {} FROM schedule_slot WHERE slot >= ? AND slot < ?", millis("MIN(slot)"));
         let rows = session.query(&sql, vec![session.moment(span.start)?, session.moment(span.end)?]).await?;
         let Some(first) = rows.first().and_then(only::<u64>) else { return Ok(all) };
-        let quarters = mysql::count_marks::quarters(session).await?.unwrap_or_default();
+        let quarters = reading_store::count_marks::quarters(session).await?.unwrap_or_default();
         let sql = format!("SELECT {} FROM ledger_horizon WHERE id = 1", millis("begins"));
         let begins = session.select(&sql, Vec::new(), only).await?.pop().unwrap_or(u64::MAX);
         // A quarter before the ledger's beginning is being pruned, and has fewer slots than were counted.

@@ -21,9 +21,9 @@ use sql::row;
 use super::slot_outcome::{BACKFILLED, LATE, ON_TIME, is_closed};
 use crate::begun_slots::BegunSlots;
 use crate::packs;
-use mysql::count_marks::{BLOCK, quarter_of, quarters};
-use mysql::rollup::requests::random_number;
-use mysql::{PlantZone, QUARTER_MS};
+use reading_store::count_marks::{BLOCK, quarter_of, quarters};
+use reading_store::rollup::requests::random_number;
+use reading_store::{PlantZone, QUARTER_MS};
 
 /// The most blocks that one step counts. Other maintenance waits for a step.
 const BLOCKS_PER_STEP: usize = 10;

@@ -8,8 +8,8 @@ use raft_store::state::UnixMillis;
 use sql::connection::{DatabaseError, ExpectedCheckpoint, Session, SharedConnection, as_ms, cell};
 
 use crate::begun_slots::BegunSlots;
-use mysql::PlantZone;
-use mysql::selection::{self, MeterCondition};
+use reading_store::PlantZone;
+use reading_store::selection::{self, MeterCondition};
 
 const FEW_METERS: usize = 1_000;
 

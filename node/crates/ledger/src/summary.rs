@@ -22,7 +22,7 @@ use super::plant_counts::PlantCounts;
 use super::query::{Group, LedgerQuery, SlotFilter, is_by};
 use crate::day_counts;
 use crate::packs;
-use mysql::PlantZone;
+use reading_store::PlantZone;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LedgerSummary {

@@ -10,8 +10,8 @@ use super::counted_days::CountedDays;
 use super::narrowing::MeterIds;
 use super::query::{LedgerQuery, SlotFilter};
 use super::unread_slots::UnreadSlots;
-use mysql::meter_sets::among;
-use mysql::{Columns, Order};
+use reading_store::meter_sets::among;
+use reading_store::{Columns, Order};
 
 /// The factor by which each range of meters is wider than the one before.
 const WIDENING: u64 = 4;

@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use base::clock::cluster_now;
-use mysql::count_marks::{COUNTED_DAYS_KEY, quarters};
-use mysql::derived::{Comparison, Entry, Rows, Scope, requested};
-use mysql::meter_sets::{among, list};
-use mysql::rollup::requests::request;
-use mysql::{QUARTER_MS, RollupSpan};
 use prost::Message as _;
+use reading_store::count_marks::{COUNTED_DAYS_KEY, quarters};
+use reading_store::derived::{Comparison, Entry, Rows, Scope, requested};
+use reading_store::meter_sets::{among, list};
+use reading_store::rollup::requests::request;
+use reading_store::{QUARTER_MS, RollupSpan};
 use sql::connection::{DatabaseError, Session, day_value};
 use sql::schema::progress;
 

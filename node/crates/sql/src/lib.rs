@@ -1,4 +1,4 @@
-//! The database as a whole. The queries of each table are in the crate `mysql`.
+//! The database as a whole. The queries of each table are in the crate `reading-store`.
 //!
 //! ```text
 //!   dump         all tables, to a file and back, or to another server

@@ -10,9 +10,9 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use mysql::MarkedMeter;
 use protocol::meter::{LineId, MeterId, Quality};
 use raft_store::state::registry::Meters;
+use reading_store::MarkedMeter;
 
 /// With more lines than this, a mark is one trouble of the whole plant.
 const LINES_MAX: usize = 20;

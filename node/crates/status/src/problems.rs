@@ -23,7 +23,6 @@ use std::time::Duration;
 
 use base::clock::SteeredClock;
 use cluster::capacity::Load;
-use mysql::OTHER_CLUSTER;
 use protocol::api::admin::database_status::State as Database;
 use protocol::api::admin::problem::Severity;
 use protocol::api::admin::{Node, NodeHealth, NodeReport, NodeRole, Problem, Silence, StatusReply};
@@ -32,6 +31,7 @@ use protocol::codes::{Coded, counted};
 use protocol::meter::NodeId;
 use raft_store::state::assignment::Phase;
 use raft_store::state::membership::Labels;
+use reading_store::OTHER_CLUSTER;
 
 use super::ClusterView;
 use super::names::utc_text;

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use cluster::Cluster;
 use cluster::ticks::Ticks;
-use mysql::ActRow;
 use raft_store::state::Entry;
+use reading_store::ActRow;
 use tokio_util::sync::CancellationToken;
 
 use crate::history::{History, HistoryError, HistoryRows};

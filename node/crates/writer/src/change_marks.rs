@@ -16,10 +16,10 @@
 //! dropped or corrected.
 
 use base::change_limits::ChangeLimits;
-use mysql::LastReading;
 use protocol::api::peer::spool_record::Content;
 use protocol::api::peer::{SpoolRecord, SpooledReading};
 use protocol::meter::{Device, Quality, Quantity, Shape, true_at};
+use reading_store::LastReading;
 
 /// Sets the change marks of `record` by comparing it with the `last` reading of its meter. Its earlier change marks are replaced.
 pub fn mark_changes(last: Option<&LastReading>, record: &mut SpoolRecord, limits: &ChangeLimits) {

@@ -13,11 +13,11 @@ use std::time::Duration;
 use base::clock::{cluster_now, millis};
 use cluster::Cluster;
 use cluster::ticks::Ticks;
-use mysql::CommandRow;
 use protocol::meter::CommandId;
 use raft_store::planted::Bug;
 use raft_store::state::command::{Command, Phase};
 use raft_store::state::{Entry, State, UnixMillis};
+use reading_store::CommandRow;
 use tokio_util::sync::CancellationToken;
 
 use crate::history::{History, HistoryError, HistoryRows};

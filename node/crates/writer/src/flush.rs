@@ -12,7 +12,6 @@ use std::time::Duration;
 
 use cluster::Cluster;
 use futures::future::try_join_all;
-use mysql::SpoolPosition;
 use protocol::api::admin::NodeHealth;
 use protocol::api::admin::database_status::State as DatabaseState;
 use protocol::api::peer::flusher_client::FlusherClient;
@@ -21,6 +20,7 @@ use protocol::api::peer::spool_client::SpoolClient;
 use protocol::api::peer::{FlushReply, FlushRequest, PullRequest, RecordRefusalsReply, RecordRefusalsRequest};
 use protocol::coded;
 use protocol::meter::NodeId;
+use reading_store::SpoolPosition;
 use status::leader_status::LeaderStatus;
 use tokio::sync::watch;
 use tokio::time::sleep;

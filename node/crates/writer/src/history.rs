@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use base::config;
 use cluster::ProposeError;
-use mysql::{ActRow, CheckpointRows, CommandRow, DatabaseError};
 use raft_store::planted::Bug;
+use reading_store::{ActRow, CheckpointRows, CommandRow, DatabaseError};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::timeout;
 

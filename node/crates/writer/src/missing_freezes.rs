@@ -3,10 +3,10 @@
 
 use base::config::Config;
 use cluster::Cluster;
-use mysql::{MissedFreeze, MissingFreezes};
 use protocol::api::admin::database_status::State as DatabaseState;
 use protocol::api::peer::history_server::History;
 use protocol::api::peer::{MissingFreeze, MissingReply, MissingRequest};
+use reading_store::{MissedFreeze, MissingFreezes};
 use status::leader_status::LeaderStatus;
 use tonic::{Request, Response, Status};
 

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use base::clock::Moment;
 use ledger::Packing;
-use mysql::{DatabaseError, PlantZone, Session};
+use reading_store::{DatabaseError, PlantZone, Session};
 
 /// The pause between two passes, as a multiple of the time that the last one took. It stays between `PAUSE_MIN` and `PAUSE_MAX`.
 const PAUSE_FACTOR: u32 = 9;

@@ -8,9 +8,9 @@ use base::config::Config;
 use cluster::Cluster;
 use cluster::cold_start::DATABASE_WAIT;
 use cluster::ticks::Ticks;
-use mysql::recovery::{MARKS_EVERY, raise_marks};
-use mysql::{DatabaseError, Session, SessionPurpose};
 use protocol::api::admin::database_status::State as DatabaseState;
+use reading_store::recovery::{MARKS_EVERY, raise_marks};
+use reading_store::{DatabaseError, Session, SessionPurpose};
 use status::leader_status::LeaderStatus;
 use tokio::time::{Instant, timeout};
 use tokio_util::sync::CancellationToken;
@@ -82,8 +82,9 @@ impl MarkWriter {
         let mut session = match self.session.take() {
             Some(session) => session,
             None => {
-                let mut session = mysql::connect(&self.config.mysql, SessionPurpose::Write).await?;
-                mysql::require_checkpoint(&mut session, self.cluster.state().state.database.checkpoint.number).await?;
+                let mut session = reading_store::connect(&self.config.mysql, SessionPurpose::Write).await?;
+                reading_store::require_checkpoint(&mut session, self.cluster.state().state.database.checkpoint.number)
+                    .await?;
                 session
             }
         };

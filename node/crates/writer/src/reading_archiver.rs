@@ -8,12 +8,12 @@ use base::clock::cluster_now;
 use base::config::Config;
 use cluster::Cluster;
 use cluster::ticks::Ticks;
-use mysql::{ArchivedDay, Clocks, DatabaseError, FileFault, KnownFaults, Session, SessionPurpose};
 use protocol::api::admin::database_status::State as DatabaseState;
 use protocol::coded;
 use raft_store::state::inventory::InventoryChange;
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::{Entry, State};
+use reading_store::{ArchivedDay, Clocks, DatabaseError, FileFault, KnownFaults, Session, SessionPurpose};
 use status::leader_status::LeaderStatus;
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
@@ -67,15 +67,17 @@ async fn look(
     while status.database().state() != DatabaseState::Ok || cluster.state().state.level < FeatureLevel::RECOVERY {
         tokio::time::sleep(config.mysql.retry_min).await;
     }
-    let mut session = mysql::connect(&config.mysql, SessionPurpose::Maintain).await?;
+    let mut session = reading_store::connect(&config.mysql, SessionPurpose::Maintain).await?;
     compare(cluster, config, &mut session, checks).await?;
     // After a rollback, files are taken back before any day moves.
     while let state = cluster.state().state
         && !state.awaits_comparison()
     {
-        mysql::require_checkpoint(&mut session, state.database.checkpoint.number).await?;
+        reading_store::require_checkpoint(&mut session, state.database.checkpoint.number).await?;
         let now = Clocks::read(&mut session).await?.reached();
-        let Some(ArchivedDay { day, readings }) = mysql::archive_next_day(&mut session, now).await? else { break };
+        let Some(ArchivedDay { day, readings }) = reading_store::archive_next_day(&mut session, now).await? else {
+            break;
+        };
         archived.notify_one();
         status
             .event(coded!(event::DayArchived { day, readings }), format!("{readings} readings of {day} are archived"));
@@ -85,10 +87,10 @@ async fn look(
 
 /// Adds the archive's files that the database does not know to its list again.
 pub async fn take_back(session: &mut Session, state: &State) -> Result<(), DatabaseError> {
-    mysql::mark_archive(session, state.inventory.is_archive_marked).await?;
+    reading_store::mark_archive(session, state.inventory.is_archive_marked).await?;
     let known = &mut KnownFaults::default();
-    let unlisted = mysql::compare_archive(session, known, |_| false).await?.unlisted;
-    mysql::take_back_files(session, known, &unlisted).await.map(drop)
+    let unlisted = reading_store::compare_archive(session, known, |_| false).await?.unlisted;
+    reading_store::take_back_files(session, known, &unlisted).await.map(drop)
 }
 
 async fn compare(
@@ -99,8 +101,8 @@ async fn compare(
 ) -> Result<(), DatabaseError> {
     let state = cluster.state().state;
     let inventory = &state.inventory;
-    mysql::require_checkpoint(session, state.database.checkpoint.number).await?;
-    let marked = mysql::mark_archive(session, inventory.is_archive_marked).await;
+    reading_store::require_checkpoint(session, state.database.checkpoint.number).await?;
+    let marked = reading_store::mark_archive(session, inventory.is_archive_marked).await;
     let now = cluster_now().0;
     // A look that fails does not download its files again.
     let span = std::mem::replace(&mut checks.done_until, now)..now;
@@ -108,9 +110,9 @@ async fn compare(
         has_turn_in(&span, path, config.archive.verify_every)
             || inventory.archive_faults.iter().any(|fault| fault.starts_with(path))
     };
-    let mut compared = mysql::compare_archive(session, &mut checks.faults, is_read).await?;
+    let mut compared = reading_store::compare_archive(session, &mut checks.faults, is_read).await?;
     if marked.is_ok() {
-        compared.faults.extend(mysql::take_back_files(session, &mut checks.faults, &compared.unlisted).await?);
+        compared.faults.extend(reading_store::take_back_files(session, &mut checks.faults, &compared.unlisted).await?);
     }
     let mut faults: Vec<String> = compared.faults.iter().take(NAMED).map(FileFault::to_string).collect();
     faults.extend((compared.faults.len() > NAMED).then(|| format!("{} more", compared.faults.len() - NAMED)));

@@ -11,8 +11,6 @@ use std::time::Duration;
 
 use base::clock::cluster_now;
 use cluster::{Applied, Cluster, ProposeError};
-use mysql::recovery::{self, HighWaterMarks, StoredRow};
-use mysql::{CLOCK_TOLERANCE_MS, Clocks, DatabaseError, Session, fence_former_members, repair_duties};
 use protocol::coded;
 use protocol::codes::{Message, counted};
 use protocol::meter::{LineId, MeterId};
@@ -22,6 +20,8 @@ use raft_store::state::numbering::LostTime;
 use raft_store::state::record::{Act, RecordedAct};
 use raft_store::state::recovery::{LastIds, RecoveryChange};
 use raft_store::state::{Entry, State, UnixMillis};
+use reading_store::recovery::{self, HighWaterMarks, StoredRow};
+use reading_store::{CLOCK_TOLERANCE_MS, Clocks, DatabaseError, Session, fence_former_members, repair_duties};
 use status::leader_status::LeaderStatus;
 use tokio::time::timeout;
 

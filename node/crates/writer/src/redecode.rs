@@ -10,7 +10,6 @@
 //! also on the first reading behind the span.
 
 use base::change_limits::ChangeLimits;
-use mysql::{Correction, DatabaseError, LastReading, SlotSpan, StoredRecord, TelegramStore};
 use protocol::api::peer::spool_record::Content;
 use protocol::api::peer::{SpoolRecord, SpooledReading, SpooledValue};
 use protocol::mbus::compact::{Format, Formats};
@@ -20,6 +19,7 @@ use protocol::pushed;
 use protocol::wmbus::{Access, Key};
 use raft_store::state::radio::{FORMATS_MAX, Radio};
 use raft_store::state::registry::Meter;
+use reading_store::{Correction, DatabaseError, LastReading, SlotSpan, StoredRecord, TelegramStore};
 use spool::spooled_values;
 
 use crate::change_marks::mark_changes;

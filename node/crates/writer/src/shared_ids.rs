@@ -13,8 +13,6 @@ use base::clock::cluster_now;
 use base::config::Config;
 use cluster::ticks::Ticks;
 use cluster::{Applied, Cluster};
-use mysql::recovery::shared_ids::{EarlierDevice, audited, earlier_devices, stored_names};
-use mysql::{DatabaseError, Session, SessionPurpose};
 use protocol::api::peer::SharedId;
 use protocol::coded;
 use protocol::codes::Message;
@@ -22,6 +20,8 @@ use protocol::meter::{Address, MeterId};
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::record::{Act, RecordedAct};
 use raft_store::state::{Entry, State};
+use reading_store::recovery::shared_ids::{EarlierDevice, audited, earlier_devices, stored_names};
+use reading_store::{DatabaseError, Session, SessionPurpose};
 use status::leader_status::LeaderStatus;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
@@ -110,7 +110,7 @@ async fn look(cluster: &Cluster, status: &LeaderStatus, config: &Config) -> Resu
     if cluster.flush().await.is_err() {
         return Ok(false);
     }
-    let mut session = mysql::connect(&config.mysql, SessionPurpose::Maintain).await?;
+    let mut session = reading_store::connect(&config.mysql, SessionPurpose::Maintain).await?;
     let mut others = BTreeMap::from_iter(audited(&mut session).await?);
     for meters in suspects {
         let devices = earlier_devices(&mut session, meters).await?.into_iter();

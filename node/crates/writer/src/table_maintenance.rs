@@ -11,10 +11,10 @@ use base::clock::Moment;
 use base::config::Config;
 use cluster::Cluster;
 use cluster::ticks::Ticks;
-use mysql::{Clocks, DatabaseError, PlantZone, Retention, Session, SessionPurpose};
 use protocol::api::admin::database_status::State as DatabaseState;
 use protocol::coded;
 use raft_store::state::UnixMillis;
+use reading_store::{Clocks, DatabaseError, PlantZone, Retention, Session, SessionPurpose};
 use status::leader_status::LeaderStatus;
 use tokio_util::sync::CancellationToken;
 
@@ -81,7 +81,7 @@ impl TableMaintenance {
         // Kept only where everything went well: a connection that failed may be in the middle of anything.
         let mut session = match open.take() {
             Some(session) => session,
-            None => mysql::connect(&self.config.mysql, SessionPurpose::Maintain).await?,
+            None => reading_store::connect(&self.config.mysql, SessionPurpose::Maintain).await?,
         };
         self.maintain_tables(&mut session).await?;
         *open = Some(session);
@@ -89,9 +89,9 @@ impl TableMaintenance {
     }
 
     async fn maintain_tables(&mut self, session: &mut Session) -> Result<(), DatabaseError> {
-        mysql::require_checkpoint(session, self.cluster.state().state.database.checkpoint.number).await?;
+        reading_store::require_checkpoint(session, self.cluster.state().state.database.checkpoint.number).await?;
         let clocks = Clocks::read(session).await?;
-        mysql::repair_progress(session, clocks).await?;
+        reading_store::repair_progress(session, clocks).await?;
         self.guard_retention(session, clocks).await?;
         // A table that somebody has locked keeps partitions from being changed, and nothing else.
         let partitioned = self.change_partitions(session, clocks.reached()).await;
@@ -127,14 +127,14 @@ impl TableMaintenance {
             return Ok(());
         }
         self.ticks_left = TICKS_BETWEEN_TRIES;
-        mysql::make_partitions(session, now).await?;
+        reading_store::make_partitions(session, now).await?;
         let are_days_held = self.held.contains(&Retention::Readings) || self.held.contains(&Retention::Missed);
         // Where more partitions are too old than may be dropped at once, the next tick goes on.
-        if are_days_held || mysql::drop_old_days(session, now).await? < self.config.mysql.retention_drops {
+        if are_days_held || reading_store::drop_old_days(session, now).await? < self.config.mysql.retention_drops {
             self.partitioned_at = Some(Moment::now());
         }
         self.ticks_left = 0;
-        if self.held.contains(&Retention::Audit) { Ok(()) } else { mysql::drop_old_acts(session, now).await }
+        if self.held.contains(&Retention::Audit) { Ok(()) } else { reading_store::drop_old_acts(session, now).await }
     }
 
     async fn roll_up(&mut self, session: &mut Session, now: UnixMillis) -> Result<(), DatabaseError> {
@@ -142,14 +142,16 @@ impl TableMaintenance {
         let began = Moment::now();
         let mut flags_left = true;
         while Moment::now().since(began) < LOOK_MAX {
-            let rolled = mysql::roll_up(session, &zone, now).await?;
-            let emptied = !self.held.contains(&Retention::Frames) && mysql::empty_old_frames(session, now).await?;
+            let rolled = reading_store::roll_up(session, &zone, now).await?;
+            let emptied =
+                !self.held.contains(&Retention::Frames) && reading_store::empty_old_frames(session, now).await?;
             flags_left = flags_left
-                && (mysql::index_older_flags(session).await? || mysql::forget_old_flags(session, now).await?);
+                && (reading_store::index_older_flags(session).await?
+                    || reading_store::forget_old_flags(session, now).await?);
             let meters = self.cluster.state().state.registry.meters.len();
             let counted = ledger::count_closed_slots(session, &zone, now).await?;
             let packed = self.packer.step(session, &zone, meters >= self.config.ledger.count_ahead_meters).await?;
-            let expired = mysql::expire_feed(session, now).await?;
+            let expired = reading_store::expire_feed(session, now).await?;
             if ![rolled, emptied, flags_left, counted, packed, expired].contains(&true) {
                 break;
             }

@@ -5,7 +5,7 @@ use std::time::Duration;
 use base::config::{self, Config};
 use base::identity::Identity;
 use bytesize::ByteSize;
-use mysql::{ServerFacts, SessionPurpose};
+use reading_store::{ServerFacts, SessionPurpose};
 
 use super::Finding;
 use crate::format1::database::{Tables, tables};
@@ -21,7 +21,7 @@ const SLOW_COMMIT: Duration = Duration::from_millis(50);
 
 pub(super) async fn examine(config: &Config) -> Vec<Finding> {
     if config.mysql.builtin && !config.builtin_dir().exists() {
-        return vec![match mariadb::check_installed() {
+        return vec![match builtin_database::check_installed() {
             Ok(()) => {
                 Finding::ok("database", "MariaDB is installed; the node creates the built-in database when it starts")
             }
@@ -40,7 +40,7 @@ pub(super) async fn examine(config: &Config) -> Vec<Finding> {
                 has_primary = true;
                 findings.extend(found);
             }
-            Err(mysql::DatabaseError::NextEndpoint(fault)) if is_read_only(&settings).await => {
+            Err(reading_store::DatabaseError::NextEndpoint(fault)) if is_read_only(&settings).await => {
                 read_only.push(fault.endpoint);
             }
             // The text names the server, and says what to do.
@@ -62,20 +62,23 @@ pub(super) async fn examine(config: &Config) -> Vec<Finding> {
 }
 
 async fn is_read_only(settings: &config::Mysql) -> bool {
-    let Ok(mut session) = mysql::connect(settings, SessionPurpose::Read).await else { return false };
+    let Ok(mut session) = reading_store::connect(settings, SessionPurpose::Read).await else { return false };
     session.is_read_only().await == Ok(true)
 }
 
-async fn examine_server(settings: &config::Mysql, config: &Config) -> Result<Vec<Finding>, mysql::DatabaseError> {
-    let mut session = mysql::connect(settings, SessionPurpose::Write).await?;
+async fn examine_server(
+    settings: &config::Mysql,
+    config: &Config,
+) -> Result<Vec<Finding>, reading_store::DatabaseError> {
+    let mut session = reading_store::connect(settings, SessionPurpose::Write).await?;
     let endpoint = session.endpoint().to_owned();
     let mut findings = Vec::new();
     let own = Identity::load(&config.node.data_dir).ok();
-    if let (Some(own), Some(owner)) = (own, mysql::owner(&mut session).await?)
+    if let (Some(own), Some(owner)) = (own, reading_store::owner(&mut session).await?)
         && owner.cluster != own.cluster_id
     {
         let text = format!("{endpoint} belongs to {owner}: this cluster writes nothing to it");
-        findings.push(Finding::problem("database", text, mysql::OTHER_CLUSTER));
+        findings.push(Finding::problem("database", text, reading_store::OTHER_CLUSTER));
     }
     if tables(&mut session).await? == Tables::Format1 {
         let text = format!("{endpoint} has the tables of release 0.1.0");
@@ -85,13 +88,15 @@ async fn examine_server(settings: &config::Mysql, config: &Config) -> Result<Vec
             "run `hearth convert --config FILE`: see docs/operate/upgrade.md",
         ));
     }
-    let (facts, growth) =
-        (mysql::examine(&mut session).await?, mysql::growth(&mut session, base::clock::wall_now()).await?);
+    let (facts, growth) = (
+        reading_store::examine(&mut session).await?,
+        reading_store::growth(&mut session, base::clock::wall_now()).await?,
+    );
     // The built-in database begins small, and needs no more memory than it has tables.
     let pool = if settings.builtin { POOL.min(ByteSize::b(growth.bytes)) } else { POOL };
     let mut judged = judge(&endpoint, &facts, pool);
     for finding in judged.iter_mut().skip(1).filter(|_| settings.builtin) {
-        finding.remedy += &format!(", in {}", config.builtin_dir().join(mariadb::OPTIONS_FILE).display());
+        finding.remedy += &format!(", in {}", config.builtin_dir().join(builtin_database::OPTIONS_FILE).display());
     }
     findings.extend(judged);
     findings.push(super::growth::judge(growth, settings));

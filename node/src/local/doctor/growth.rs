@@ -4,7 +4,7 @@ use archive::{Store, StoreError};
 use base::config::{self, Config};
 use base::identity::Identity;
 use bytesize::ByteSize;
-use mysql::{ArchiveComparison, Growth, SessionPurpose};
+use reading_store::{ArchiveComparison, Growth, SessionPurpose};
 
 use super::Finding;
 
@@ -54,8 +54,8 @@ pub(super) async fn examine_archive(config: &Config) -> Option<Finding> {
 
 /// `None` where the database cannot tell, which other findings say.
 async fn compare(settings: &config::Mysql) -> Option<ArchiveComparison> {
-    let mut session = mysql::connect(settings, SessionPurpose::Read).await.ok()?;
-    mysql::compare_archive(&mut session, &mut mysql::KnownFaults::default(), |_| false).await.ok()
+    let mut session = reading_store::connect(settings, SessionPurpose::Read).await.ok()?;
+    reading_store::compare_archive(&mut session, &mut reading_store::KnownFaults::default(), |_| false).await.ok()
 }
 
 async fn try_archive(settings: &config::Mysql) -> Result<(), StoreError> {

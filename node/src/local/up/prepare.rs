@@ -106,7 +106,7 @@ fn write_config(file: &Path, listen: Option<SocketAddr>) -> anyhow::Result<()> {
 
 /// It names no data directory, so that the folder can be moved.
 pub(in crate::local) fn first_settings(listen: Option<SocketAddr>) -> anyhow::Result<String> {
-    mariadb::check_installed()?;
+    builtin_database::check_installed()?;
     let address = choose_address(listen, Node::default().listen, true)?;
     let text = template(&machine_name(), Path::new(DATA_DIR)).replacen("\ndata_dir = ", "\n#data_dir = ", 1);
     let text = with_address(&text, address, &Node::default())?;
@@ -152,7 +152,7 @@ fn choose_address(wanted: Option<SocketAddr>, present: SocketAddr, is_new: bool)
 
 fn create_cluster(mut config: Config) -> anyhow::Result<Config> {
     if config.mysql.builtin || config.mysql.endpoints.is_empty() {
-        mariadb::check_installed()?;
+        builtin_database::check_installed()?;
         if !config.mysql.builtin {
             config = change(&config.file, "mysql", "builtin", &true.into())?;
         }

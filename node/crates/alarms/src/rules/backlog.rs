@@ -1,9 +1,9 @@
 //! Lists the alarms that were over by the time their readings arrived, such as after an outage. Nobody is notified of them.
 
 use heat::limits::{Episode, Scope};
-use mysql::{CLOCK_TOLERANCE_MS, DatabaseError, Reader, Session};
 use raft_store::state::UnixMillis;
 use raft_store::state::alarms::{AlarmChange, Alarms, Trouble};
+use reading_store::{CLOCK_TOLERANCE_MS, DatabaseError, Reader, Session};
 
 use super::past::Past;
 use super::plant::Plant;

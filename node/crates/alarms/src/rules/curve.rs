@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use heat::limits::{Limit, Verdict};
-use mysql::{DatabaseError, PresentPages, Session};
 use protocol::api::admin as api;
 use raft_store::state::State;
 use raft_store::state::alarms::Alarm;
 use raft_store::state::registry::Meter;
+use reading_store::{DatabaseError, PresentPages, Session};
 
 use super::plant::{LastVolume, Season, is_in_place_of};
 use super::{HOUR_MS, WINDOW_MS};

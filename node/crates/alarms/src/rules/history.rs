@@ -5,9 +5,9 @@ use std::ops::Range;
 
 use base::clock::cluster_now;
 use heat::limits::Subject;
-use mysql::{CLOCK_TOLERANCE_MS, DatabaseError, PresentPages, PresentRow, Session};
 use raft_store::planted::Bug;
 use raft_store::state::alarms::Alarms;
+use reading_store::{CLOCK_TOLERANCE_MS, DatabaseError, PresentPages, PresentRow, Session};
 use roaring::RoaringBitmap;
 use tokio::time::Instant;
 

@@ -25,12 +25,12 @@ use base::clock::cluster_now;
 use base::config::Config;
 use cluster::ticks::Ticks;
 use cluster::{Cluster, ProposeError};
-use mysql::feed::{self, FeedBatches, FeedPosition};
-use mysql::{DatabaseError, ExpectedCheckpoint, Reader, Session};
 pub use plant::is_in_place_of;
 use protocol::api::admin::database_status::State as DatabaseState;
 use raft_store::state::alarms::AlarmChange;
 use raft_store::state::{Entry, State};
+use reading_store::feed::{self, FeedBatches, FeedPosition};
+use reading_store::{DatabaseError, ExpectedCheckpoint, Reader, Session};
 use status::leader_status::LeaderStatus;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
@@ -175,7 +175,7 @@ async fn follow_feed(session: &mut Session, progress: &mut Progress, state: &Sta
         let position = FeedPosition { offset: last.start.offset + last.keys.len() as u32, ..last.start };
         let now = cluster_now().0;
         let keys = progress.watch.watched(batches.into_iter().flat_map(|batch| batch.keys), now);
-        for row in mysql::present_rows_with(session, &keys).await? {
+        for row in reading_store::present_rows_with(session, &keys).await? {
             progress.watch.arrive(&row, now);
         }
         progress.position = Some(position);

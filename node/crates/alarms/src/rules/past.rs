@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use heat::limits::{Episode, Judged, Limit, Standing, Verdict, replay};
-use mysql::{DatabaseError, PresentPages, Session};
+use reading_store::{DatabaseError, PresentPages, Session};
 use roaring::RoaringBitmap;
 
 use super::plant::{LastVolume, Plant};

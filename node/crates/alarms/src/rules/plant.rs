@@ -2,7 +2,6 @@
 
 use base::timetable::is_heated;
 use heat::limits::{Path, PlaceTree, Reading, Scope};
-use mysql::{DatabaseError, PlantZone, PresentRow, Session};
 use protocol::labels::PLACES;
 use protocol::meter::MeterId;
 use raft_store::state::alarms::Trouble;
@@ -10,6 +9,7 @@ use raft_store::state::plant::Selector;
 use raft_store::state::plant::calendar::Calendar;
 use raft_store::state::registry::{Meter, Registry};
 use raft_store::state::{State, UnixMillis};
+use reading_store::{DatabaseError, PlantZone, PresentRow, Session};
 use roaring::RoaringBitmap;
 
 use super::suspensions::Suspensions;

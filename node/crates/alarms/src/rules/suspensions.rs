@@ -4,8 +4,8 @@ use std::collections::HashMap;
 
 use billing::{Days, Place};
 use jiff::civil::Date;
-use mysql::{DatabaseError, Session};
 use raft_store::state::registry::Registry;
+use reading_store::{DatabaseError, Session};
 
 #[derive(Debug, Default)]
 pub(super) struct Suspensions {

@@ -1,10 +1,10 @@
 //! The dry run of a rule: the alarms that it would have raised in the last seven days.
 
 use heat::limits::{Episode, Limit};
-use mysql::{CLOCK_TOLERANCE_MS, DatabaseError, Session};
 use raft_store::state::alarm_rules::AlarmRule;
 use raft_store::state::alarms::{Alarm, End};
 use raft_store::state::{State, UnixMillis};
+use reading_store::{CLOCK_TOLERANCE_MS, DatabaseError, Session};
 use roaring::RoaringBitmap;
 
 use super::past::Past;

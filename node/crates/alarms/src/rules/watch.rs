@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, HashMap};
 
 use heat::limits::{Limit, Reading, Scope, Standing, Verdict};
-use mysql::{CLOCK_TOLERANCE_MS, PresentRow, SlotKey};
 use raft_store::state::State;
 use raft_store::state::alarm_rules::{AlarmRule, AlarmRules};
+use reading_store::{CLOCK_TOLERANCE_MS, PresentRow, SlotKey};
 use roaring::RoaringBitmap;
 
 use super::WINDOW_MS;

@@ -8,10 +8,10 @@ use std::ops::Range;
 use billing::Days;
 use jiff::ToSpan as _;
 use jiff::civil::{Date, DateTime};
-use mysql::PlantZone;
 use protocol::coded;
 use protocol::codes::{Message, escaped};
 use raft_store::state::UnixMillis;
+use reading_store::PlantZone;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Step {

@@ -3,8 +3,8 @@
 use billing::Unit;
 use heat::Sums;
 use heat::present::{self, PresentValues};
-use mysql::ExportedRow;
 use protocol::meter::{ExtraQuantity, Quantity};
+use reading_store::ExportedRow;
 
 use crate::wording::{amount, degrees};
 

@@ -2,8 +2,8 @@
 
 use billing::Unit;
 use heat::Sums;
-use mysql::{DatabaseError, ExportQuery, Reader};
 use protocol::api::admin as api;
+use reading_store::{DatabaseError, ExportQuery, Reader};
 
 use super::Plan;
 use super::calendar::Timeline;

@@ -9,9 +9,9 @@ use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 use base::timetable::Zone;
 use heat::now::{Curve, Pace, Point, Reading, STEP};
 use heat_store::HeatStore;
-use mysql::DatabaseError;
 use protocol::api::admin as api;
 use protocol::meter::MeterId;
+use reading_store::DatabaseError;
 
 use super::meters::Path;
 use super::units::{cubic_metres, kilowatts, thousandths};

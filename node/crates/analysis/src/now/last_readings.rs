@@ -6,11 +6,11 @@ use billing::Place;
 use heat::FROST_GUARD;
 use heat::now::{Pace, Reading, Tally};
 use heat_store::HeatStore;
-use mysql::{DatabaseError, PlantZone};
 use protocol::labels::{MEASURES, RATING_FACTOR};
 use protocol::meter::MeterId;
 use raft_store::state::registry::{Meter, Registry};
 use raft_store::state::{State, UnixMillis};
+use reading_store::{DatabaseError, PlantZone};
 
 use super::meters::{Paces, Path};
 use crate::labels;

@@ -3,12 +3,12 @@
 use billing::Place;
 use heat::now::Tally;
 use heat_store::HeatStore;
-use mysql::DatabaseError;
 use protocol::api::admin as api;
 use protocol::meter::MeterId;
 use protocol::profile::Catalogue;
 use raft_store::state::State;
 use raft_store::state::plant::Selector;
+use reading_store::DatabaseError;
 
 use super::aggregation::{Aggregator, PlantTotal, Subtotal};
 use super::curve::{Sample, Source, curve};

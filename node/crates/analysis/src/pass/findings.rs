@@ -8,10 +8,10 @@ use heat::{DaySummary, Finding, Kind, Period, WINDOW_DAYS};
 use heat_store::{Member, Places, Requests, StoredFinding};
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use mysql::heat_requests::Request;
-use mysql::{DatabaseError, MeterPlace};
 use protocol::meter::MeterId;
 use raft_store::state::level::FeatureLevel;
+use reading_store::heat_requests::Request;
+use reading_store::{DatabaseError, MeterPlace};
 
 use super::Analysis;
 use crate::labels;

@@ -12,9 +12,9 @@ use heat::{DaySummary, Sample, Used};
 use heat_store::{HeatDay, Member, Members, Requests};
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use mysql::DatabaseError;
-use mysql::heat_requests::Request;
 use raft_store::state::plant::Selector;
+use reading_store::DatabaseError;
+use reading_store::heat_requests::Request;
 
 use super::{Analysis, rooms, slices};
 use consumption::bills::{Calculator, DailyUse, Meter};

@@ -6,7 +6,7 @@ use billing::{Counter, Place};
 use heat::{DaySummary, RoomDay};
 use heat_store::{HeatDay, Member};
 use jiff::civil::Date;
-use mysql::DatabaseError;
+use reading_store::DatabaseError;
 
 use super::Analysis;
 use crate::labels;

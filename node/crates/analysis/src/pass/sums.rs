@@ -4,8 +4,8 @@ use std::collections::HashMap;
 
 use billing::{Days, Place};
 use heat_store::{Members, PlaceDay, Places, Requests};
-use mysql::DatabaseError;
-use mysql::heat_requests::Request;
+use reading_store::DatabaseError;
+use reading_store::heat_requests::Request;
 
 use super::{Analysis, ROWS_AT_ONCE, slices};
 use crate::tree::{Sources, Totals, UNIT};

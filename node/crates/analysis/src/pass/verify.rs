@@ -9,10 +9,10 @@ use billing::{BUILDING, Days, Place};
 use consumption::bills::PeerSamples;
 use heat_store::{HeatStore, Places};
 use jiff::ToSpan as _;
-use mysql::derived::{Comparison, Entry, Scope};
-use mysql::heat_requests::{Request, Step};
-use mysql::{DatabaseError, PlantZone};
 use raft_store::state::State;
+use reading_store::derived::{Comparison, Entry, Scope};
+use reading_store::heat_requests::{Request, Step};
+use reading_store::{DatabaseError, PlantZone};
 
 use super::meters::COMPARED_DAYS;
 use super::{Analysis, PAGE_SITES, ROWS_AT_ONCE, slices};

@@ -6,10 +6,10 @@ use billing::Days;
 use heat::weather::day_mean;
 use heat_store::Requests;
 use jiff::civil::Date;
-use mysql::heat_requests::Request;
-use mysql::{DatabaseError, PresentPages};
 use protocol::meter::{Quantity, booked_at};
 use raft_store::state::UnixMillis;
+use reading_store::heat_requests::Request;
+use reading_store::{DatabaseError, PresentPages};
 
 use super::Analysis;
 

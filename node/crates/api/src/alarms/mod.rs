@@ -39,7 +39,7 @@ const THINGS: [&str; 11] =
     ["meter", "line", "node", "gateway", "profile", "reason", "error", "mark", "channel", "requires", "rule"];
 
 /// Without a column, they stay in the order of their numbers.
-const COLUMNS: &mysql::Columns<sorting::Compare<(), api::Alarm>> = &[
+const COLUMNS: &reading_store::Columns<sorting::Compare<(), api::Alarm>> = &[
     ("", |(), _, _| std::cmp::Ordering::Equal),
     ("what", |(), one, other| one.code.cmp(&other.code)),
     ("place", |(), one, other| levels(one).cmp(&levels(other))),

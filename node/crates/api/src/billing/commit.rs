@@ -4,13 +4,13 @@ use base::clock::cluster_now;
 use billing::Run;
 use billing_store::BillingStore;
 use control::journal::{self, JournalError, JournalFiles, copy_to_another_node};
-use mysql::dump::DumpError;
 use protocol::coded;
 use protocol::codes::{Message, act};
 use raft_store::state::inventory::{InventoryChange, IssuedRun, JournalEntry};
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::numbering::run_delay;
 use raft_store::state::{Entry, Reply};
+use reading_store::dump::DumpError;
 use tonic::Status;
 
 use super::shared::failed;

@@ -4,11 +4,11 @@ use base::clock::cluster_now;
 use billing::{Counter, Days, Unit};
 use billing_store::{BillingStore, Change};
 use consumption::bills::{MeterBill, Registers};
-use mysql::MeterPlace;
 use protocol::api::{Caller as Needed, admin as api};
 use protocol::coded;
 use protocol::codes::{Message, remark};
 use raft_store::state::UnixMillis;
+use reading_store::MeterPlace;
 use tonic::Status;
 
 use super::shared::{everything, failed, page};

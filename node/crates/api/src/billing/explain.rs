@@ -111,7 +111,7 @@ async fn explained(
         let times = || rows.iter().flat_map(|row| &row.readings).map(|reading| reading.at);
         let span = (times().fold(from, u64::min).saturating_sub(MARGIN_MS), times().fold(to, u64::max) + MARGIN_MS);
         let mut edits = store
-            .edits(Some(&[bill.meter]), None, (None, mysql::Page { offset: 0, limit: EDITS_MAX }))
+            .edits(Some(&[bill.meter]), None, (None, reading_store::Page { offset: 0, limit: EDITS_MAX }))
             .await
             .map_err(failed)?;
         edits.retain(|edit| edit.counter.is_empty() || edit.counter == counter.name());

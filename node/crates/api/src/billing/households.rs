@@ -7,7 +7,6 @@ use billing::{Advance, Days, Decimal, HouseholdEntry, Households, Labels, Place,
 use billing_store::{BillingStore, Change, HouseholdFilter};
 use consumption::bills::Meter;
 use jiff::civil::{Date, date};
-use mysql::MeterCondition;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
@@ -16,6 +15,7 @@ use raft_store::state::Entry;
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::{MeterSpec, MeterUpdate};
+use reading_store::MeterCondition;
 use tonic::Status;
 
 use super::edits::stored_meter;

@@ -13,11 +13,11 @@ use lists::billing_import::{
     Import, Options, accounts, advances, costs, decimal_mark, flats, households, readings, weather,
 };
 use lists::table::{Choices, shortened};
-use mysql::heat_requests::Request;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::state::UnixMillis;
+use reading_store::heat_requests::Request;
 use tokio::runtime::Handle;
 use tokio::sync::SemaphorePermit;
 use tonic::{Code, Status};

@@ -10,12 +10,12 @@ use consumption::RunError;
 use consumption::bills::Calculator;
 use heat_store::HeatStore;
 use jiff::civil::Date;
-use mysql::{DatabaseError, Page, PlantZone};
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::state::State;
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::plant::Selector;
+use reading_store::{DatabaseError, Page, PlantZone};
 use tokio::sync::OwnedSemaphorePermit;
 use tonic::Status;
 

@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use billing::{Classes, DWELLING, Days, Place, Tariff, Tariffs};
 use billing_store::BillingStore;
-use mysql::MeterCondition;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::state::level::FeatureLevel;
+use reading_store::MeterCondition;
 use tonic::Status;
 
 use super::households::listed;

@@ -3,13 +3,13 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use mysql::{Columns, CommandColumn, CommandQuery, Order};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::meter::CommandId;
 use raft_store::state::State;
 use raft_store::state::command::{Command, Phase};
 use raft_store::state::registry::Meter;
+use reading_store::{Columns, CommandColumn, CommandQuery, Order};
 use status::names::meter_name;
 use tonic::Status;
 

@@ -3,13 +3,13 @@
 use std::collections::HashMap;
 
 use discovery::advice;
-use mysql::{CommandRow, StoredCommand};
 use protocol::api::admin as api;
 use protocol::codes::Message;
 use protocol::meter::{Action, CommandId};
 use raft_store::state::State;
 use raft_store::state::batch::Batch;
 use raft_store::state::command::{Command, Outcome, Phase};
+use reading_store::{CommandRow, StoredCommand};
 use status::names::meter_name;
 
 pub(super) fn command_message(state: &State, command: &Command) -> api::Command {

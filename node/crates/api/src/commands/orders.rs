@@ -4,11 +4,11 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
 
 use analysis::now::home::Order;
-use mysql::CommandQuery;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::meter::Action;
 use raft_store::state::State;
+use reading_store::CommandQuery;
 use tonic::Status;
 
 use super::messages::{command_message, stored_message};

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use mysql::{Columns, CommandCount, CommandQuery, DatabaseError};
 use protocol::api::admin as api;
 use protocol::meter::CommandId;
 use raft_store::state::State;
+use reading_store::{Columns, CommandCount, CommandQuery, DatabaseError};
 use tonic::Status;
 
 use super::history::{check_state, urgency};

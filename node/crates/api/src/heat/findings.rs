@@ -6,13 +6,13 @@ use billing::Unit;
 use heat::Kind;
 use heat_store::HeatStore;
 use heat_store::{FindingFilter, StoredFinding, VisitResult};
-use mysql::{MeterCondition, Order, Page};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::state::State;
 use raft_store::state::alarms::AlarmChange;
 use raft_store::state::level::FeatureLevel;
+use reading_store::{MeterCondition, Order, Page};
 use tonic::Status;
 
 use super::{failed, progress};

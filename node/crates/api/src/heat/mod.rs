@@ -12,13 +12,13 @@ use analysis::figures::{Report, period};
 use analysis::selection::Selection;
 use heat_store::HeatStore;
 use jiff::civil::Date;
-use mysql::{DatabaseError, MeterCondition};
 use protocol::api::admin as api;
 use protocol::api::admin::heat_server::Heat;
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::state::State;
 use raft_store::state::plant::Selector;
+use reading_store::{DatabaseError, MeterCondition};
 use tokio::sync::SemaphorePermit;
 use tonic::Status;
 

@@ -5,10 +5,10 @@ use std::time::Duration;
 
 use analysis::now::{Controller, Survey, in_place_order};
 use base::clock::cluster_now;
-use mysql::ReadingQuery;
 use protocol::api::admin as api;
 use raft_store::state::State;
 use raft_store::state::plant::Selector;
+use reading_store::ReadingQuery;
 use status::names::meter_name;
 use tonic::Status;
 

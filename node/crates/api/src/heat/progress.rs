@@ -5,11 +5,11 @@ use billing::{Counter, Unit};
 use heat_store::HeatStore;
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use mysql::MeterCondition;
-use mysql::heat_requests::Request;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
+use reading_store::MeterCondition;
+use reading_store::heat_requests::Request;
 use tonic::Status;
 
 use super::failed;

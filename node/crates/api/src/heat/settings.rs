@@ -2,11 +2,11 @@
 
 use billing::Unit;
 use heat_store::HeatStore;
-use mysql::ReadingQuery;
-use mysql::heat_requests::Request;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::meter::{MeterId, Quantity};
+use reading_store::ReadingQuery;
+use reading_store::heat_requests::Request;
 use tonic::Status;
 
 use super::failed;

@@ -2,10 +2,10 @@
 
 use lists::language::Language;
 use lists::work_list::{self, Format};
-use mysql::Page;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
+use reading_store::Page;
 use tonic::Status;
 
 use super::{failed, findings, progress};

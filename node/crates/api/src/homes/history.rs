@@ -7,10 +7,10 @@ use analysis::now::home::Order;
 use billing::Place;
 use billing_store::{BillingStore, Change, StoredEdit};
 use jiff::civil::Date;
-use mysql::{MeterCondition, PlantZone};
 use protocol::api::admin as api;
 use raft_store::state::UnixMillis;
 use raft_store::state::registry::Meter;
+use reading_store::{MeterCondition, PlantZone};
 use tonic::Status;
 
 use crate::billing::failed;

@@ -24,7 +24,7 @@ use crate::{Admin, page, sorting};
 
 /// Each node hears a sender differently, so all of them have to be collected before they are sorted.
 const SORTED_MAX: u32 = 20_000;
-const COLUMNS: &mysql::Columns<sorting::Compare<(), api::HeardSender>> = &[
+const COLUMNS: &reading_store::Columns<sorting::Compare<(), api::HeardSender>> = &[
     ("sender", |(), one, other| one.serial_number.cmp(&other.serial_number)),
     ("kind", |(), one, other| (&one.medium, &one.manufacturer).cmp(&(&other.medium, &other.manufacturer))),
     ("signal", |(), one, other| strongest(one).cmp(&strongest(other))),

@@ -7,8 +7,8 @@ use billing::{
     Run, Statement, Terms,
 };
 use billing_store::BillingStore;
-use mysql::DatabaseError;
 use raft_store::state::registry::PLACES;
+use reading_store::DatabaseError;
 
 use super::Calculator;
 use super::meters::by_key;

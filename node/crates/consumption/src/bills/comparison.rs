@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use billing::{Counter, Days, Decimal, Statement, Unit};
 use billing_store::BillingStore;
-use mysql::DatabaseError;
 use protocol::api::admin as api;
+use reading_store::DatabaseError;
 use vee::{Remark, Status};
 
 use super::Calculator;

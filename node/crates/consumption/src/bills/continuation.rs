@@ -5,10 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use billing::{Advance, Baseline, Days, Difference, Issued, Place, PlaceKey, Row, Run, Statement};
 use billing_store::{AdvanceSpan, BillingStore};
 use jiff::civil::Date;
-use mysql::DatabaseError;
 use protocol::codes::remark;
 use raft_store::planted::Bug;
 use raft_store::state::level::FeatureLevel;
+use reading_store::DatabaseError;
 
 use super::Calculator;
 use super::charging::Building;

@@ -3,7 +3,7 @@
 use billing::Counter;
 use billing_store::BillingStore;
 use heat::Used;
-use mysql::DatabaseError;
+use reading_store::DatabaseError;
 use vee::{Estimator, History};
 
 use super::histories::{Loader, Registers};

@@ -7,10 +7,10 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use billing::{Balance, Counter, PlaceKey, Row, Run, RunRow, RunState, RunningTotals, Statement, Terms, Unit};
 use billing_store::BillingStore;
-use mysql::{DatabaseError, MeterCondition};
 use protocol::api::admin::RunTotals;
 use protocol::coded;
 use protocol::meter::Quality;
+use reading_store::{DatabaseError, MeterCondition};
 
 use super::continuation::RunsOfBuildings;
 use super::duplicate_devices::{self, DeviceIndex};

@@ -1,8 +1,8 @@
 //! The due dates of an allocator: from its telegrams, and from its label.
 
 use billing::{Days, DueDate};
-use mysql::{PlantZone, Register};
 use raft_store::state::UnixMillis;
+use reading_store::{PlantZone, Register};
 use vee::{DueDates, DueValue, Reading, Source};
 
 /// The time after which a register that began again from zero may have passed its earlier value, ms.

@@ -7,9 +7,9 @@ use std::sync::{Mutex, PoisonError};
 
 use billing::Row;
 use billing_store::BillingStore;
-use mysql::DatabaseError;
 use protocol::coded;
 use protocol::codes::Message;
+use reading_store::DatabaseError;
 
 /// The fewest digits of a serial number.
 const DIGITS_MIN: usize = 5;

@@ -13,15 +13,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use base::config::Sanity;
 use billing::{Counter, Days, DueDate, Labels, Unit};
 use billing_store::{BillingStore, Change, StoredEdit};
-use corroboration::{Burst, Series};
+use high_low::{Burst, Series};
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use mysql::{CounterMonth, DatabaseError, PlantZone, Register};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
 use protocol::meter::Quality;
 use raft_store::state::UnixMillis;
+use reading_store::{CounterMonth, DatabaseError, PlantZone, Register};
 use vee::{DueDates, Edits, Exchange, History, Limits, Reading, Source};
 
 use super::due_dates::{due_dates, may_hide_due_date};
@@ -311,7 +311,7 @@ impl<'a> Loader<'a> {
 
     fn screened(&self, mut registers: Registers, months: &[Reading]) -> Registers {
         if self.counter.is_energy() {
-            (registers.series, registers.bursts) = corroboration::screen(&mut registers.history, months);
+            (registers.series, registers.bursts) = high_low::screen(&mut registers.history, months);
         }
         registers
     }
@@ -360,7 +360,7 @@ impl<'a> Loader<'a> {
             }
         }
         // Every later period is in the wrong unit, too.
-        let rescaled = corroboration::rescaled_at(near, &loaded.months).map(|at| self.zone.day_of(UnixMillis(at)));
+        let rescaled = high_low::rescaled_at(near, &loaded.months).map(|at| self.zone.day_of(UnixMillis(at)));
         let changed = meter.facts.unit_changed.into_iter().chain(rescaled).min();
         let changed = changed.map(|day| widened(Days { from: day, to: day }, 2 * NEAR_DAYS).from);
         Days { from: changed.map_or(days.from, |changed| changed.min(days.from)), ..days }

@@ -2,8 +2,8 @@
 
 use billing::Counter;
 use billing_store::BillingStore;
-use mysql::DatabaseError;
 use protocol::api::admin as api;
+use reading_store::DatabaseError;
 use vee::{Estimator, History, Part};
 
 use super::Calculator;

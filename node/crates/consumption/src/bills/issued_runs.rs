@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use billing::{Difference, Issued, Place, PlaceKey, Row, Run, RunState, Statement, Tariff};
 use billing_store::{BillingStore, BuildingEntry};
-use mysql::{DatabaseError, MeterCondition};
+use reading_store::{DatabaseError, MeterCondition};
 
 use super::meters::by_key;
 use super::{Calculator, PAGE_METERS};

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use billing::{IssuedDays, LeftOut, PlaceKey, Run, RunState};
 use billing_store::BillingStore;
-use mysql::DatabaseError;
 use raft_store::planted::Bug;
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::registry::PLACES;
+use reading_store::DatabaseError;
 
 use super::Calculator;
 

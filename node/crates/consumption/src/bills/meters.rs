@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use billing::{Assignments, Counter, Days, Device, Labels, Place, Tariff};
 use billing_store::{BillingStore, Change, MeterFacts, StoredEdit};
 use jiff::civil::Date;
-use mysql::{DatabaseError, MeterCondition, MeterPlace};
 use protocol::meter::MeterId;
 use raft_store::state::plant::Selector;
+use reading_store::{DatabaseError, MeterCondition, MeterPlace};
 
 use super::Calculator;
 

@@ -4,7 +4,7 @@
 //!   meters      the period of each, cut where its labels, account or tariff change --+
 //!   histories   its readings and edits, validated by `vee` --------------------------+--> rows --> draft, monthly: by `billing`
 //!   neighbours  the histories of meters near it, where it has a gap -----------------+
-//!   references  what `corroboration` compares each row with -------------------------+
+//!   references  what `high-low` compares each row with -------------------------+
 //!   temperatures, peaks   the mean temperatures of its water, and its highest days, where a tariff charges by them
 //!   left_out    the days that issued runs have billed already
 //!   charging    from rows to statements      issued_runs, continuation, outdated   what issued runs mean for a draft, and for themselves
@@ -41,20 +41,20 @@ use base::config::Sanity;
 use billing::{Counter, Days, IssuedDays, Row, Tariffs};
 use billing_store::BillingStore;
 pub use comparison::{Comparison, EarlierUse, comparisons, year_changes};
-use corroboration::Season;
 pub use days::DailyUse;
 pub use draft::Draft;
 pub(crate) use duplicate_devices::DeviceIndex;
+use high_low::Season;
 use histories::Loader;
 pub use histories::Registers;
 pub use issued_runs::IssuedRuns;
 pub(crate) use issued_runs::buildings_with;
 use jiff::civil::Date;
 pub use meters::Meter;
-use mysql::{DatabaseError, PlantZone};
 pub use peer_samples::PeerSamples;
 use raft_store::state::State;
 use raft_store::state::plant::Selector;
+use reading_store::{DatabaseError, PlantZone};
 use references::PeerGroups;
 pub use rows::is_as_reviewed;
 use vee::{DegreeDays, Estimator, History, Part};

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use billing::{Households, Issued, Mailing, MonthlyUse, PlaceKey, Row, Run, Tallies, Terms};
 use billing_store::{BillingStore, MailingRow};
-use mysql::DatabaseError;
 use protocol::coded;
+use reading_store::DatabaseError;
 
 use super::{Calculator, PAGE_METERS};
 use crate::error::RunError;

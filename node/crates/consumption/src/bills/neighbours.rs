@@ -6,8 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use billing::{BUILDING, Counter, Days, Device, Place};
 use billing_store::BillingStore;
 use jiff::civil::Date;
-use mysql::DatabaseError;
 use raft_store::state::UnixMillis;
+use reading_store::DatabaseError;
 use vee::{History, Part, Remark};
 
 use super::histories::{Loader, Registers, widened};

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use billing::{Decimal, Money, Run, money};
 use billing_store::{AdvanceSpan, BillingStore};
-use mysql::DatabaseError;
 use protocol::api::admin as api;
+use reading_store::DatabaseError;
 
 use super::Calculator;
 use super::issued_runs::{Candidates, IssuedRuns};

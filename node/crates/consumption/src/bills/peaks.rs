@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use billing::{Counter, DailyPower, Days, Decimal, Place, Row, Unit};
 use billing_store::BillingStore;
 use heat::Used;
-use mysql::DatabaseError;
 use protocol::meter::Quality;
+use reading_store::DatabaseError;
 use vee::{Estimator, Status};
 
 use super::Calculator;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use billing_store::BillingStore;
-use mysql::DatabaseError;
+use reading_store::DatabaseError;
 
 use super::PAGE_METERS;
 

@@ -1,4 +1,4 @@
-//! Gathers what [`corroboration`] compares a row with, and asks it.
+//! Gathers what [`high_low`] compares a row with, and asks it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -6,10 +6,10 @@ use std::sync::{Arc, Mutex, PoisonError};
 use billing::{Counter, Days, Device, Household, Place};
 use billing_store::MeterFault;
 use billing_store::{BillingStore, Change};
-use corroboration::{KWH, Peer, Premises, Row, Season, Verdict, Water, check};
-use mysql::DatabaseError;
+use high_low::{KWH, Peer, Premises, Row, Season, Verdict, Water, check};
 use protocol::codes::Message;
 use raft_store::state::plant::Selector;
+use reading_store::DatabaseError;
 use vee::{Estimator, Part, Status};
 
 use super::histories::{FAR_DAYS, Loader, NEAR_DAYS, Registers, widened};
@@ -200,7 +200,7 @@ impl Calculator {
             let peer_group = references.peer_groups.get(station(meter)).filter(|_| follows_weather);
             let (from, to) = self.span(days);
             let is_whole = span.0.abs_diff(from).max(span.1.abs_diff(to)) <= PART_MIN_MS;
-            let references = corroboration::References {
+            let references = high_low::References {
                 own: &registers.series,
                 peers: peer_group.map(|peer_group| peer_group.without_member.get(&id).unwrap_or(&peer_group.season)),
                 weather: (references.counter == Counter::Energy && follows_weather).then_some(&self.season),

@@ -1,6 +1,6 @@
 //! What validation and corroboration say of a row, in words.
 
-use corroboration::{Basis, Burst, Doubt};
+use high_low::{Basis, Burst, Doubt};
 use protocol::coded;
 use protocol::codes::Message;
 use protocol::meter::Quality;

@@ -2,7 +2,7 @@
 
 use billing::{Counter, Days, Row, Unit};
 use billing_store::Change;
-use corroboration::KWH;
+use high_low::KWH;
 use jiff::civil::Date;
 use protocol::coded;
 use protocol::codes::Message;

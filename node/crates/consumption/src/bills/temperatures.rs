@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use billing::{COVERAGE_MIN_PERCENT, NeededMeans, Row, Tariff, TemperatureBasis, Temperatures, WaterSample};
 use billing_store::BillingStore;
-use mysql::DatabaseError;
 use protocol::coded;
+use reading_store::DatabaseError;
 
 use super::histories::{FAR_DAYS, Registers, widened};
 use super::{Calculator, MeterBill};

@@ -6,8 +6,8 @@ use billing::{Classes, Days, Decimal, Place, Run, Statement, Tariff, Tariffs};
 use billing_store::BillingStore;
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use mysql::DatabaseError;
 use protocol::api::admin as api;
+use reading_store::DatabaseError;
 
 use super::{Calculator, PAGE_METERS};
 

@@ -18,11 +18,11 @@ use age::secrecy::SecretString;
 use age::stream::StreamWriter;
 use base::config::Mysql;
 use bytes::Buf as _;
-use mysql::dump::{self, Contents, Dump, DumpError};
 use raft_store::Applied;
 use raft_store::codec::{self, CodecError, STATE_LIMIT};
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::{LogPosition, State, UnixMillis};
+use reading_store::dump::{self, Contents, Dump, DumpError};
 use sha2::{Digest as _, Sha256};
 
 const MAGIC: &[u8] = b"HRTHBACK";

@@ -1,7 +1,6 @@
 //! What a database that is younger than a restored state tells of the time in between. Only what takes something away is repeated: a
 //! restore may be meant to undo the rest.
 
-use mysql::{DatabaseError, Session, recovery};
 use protocol::MissReason;
 use protocol::codes::{Message, act};
 use protocol::mbus::compact::Formats;
@@ -14,6 +13,7 @@ use raft_store::state::inventory::InventoryChange;
 use raft_store::state::plant::Selector;
 use raft_store::state::radio::{ANY_MANUFACTURER, KeyScope};
 use raft_store::state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
+use reading_store::{DatabaseError, Session, recovery};
 
 /// What the audit log has of the time since a state.
 #[derive(Debug, Default)]

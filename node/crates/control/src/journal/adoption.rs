@@ -12,10 +12,10 @@
 use base::clock::cluster_now;
 use billing_store::BillingStore;
 use cluster::Cluster;
-use mysql::CLOCK_TOLERANCE_MS;
 use raft_store::state::inventory::{InventoryChange, JournalEntry};
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::{Entry, State};
+use reading_store::CLOCK_TOLERANCE_MS;
 
 use super::JournalError;
 use super::withdrawals::{kept_withdrawn, unknown_changes};
@@ -70,7 +70,7 @@ pub async fn adopt_in_transaction(cluster: &Cluster, store: &mut BillingStore) -
 /// The texts for what the database has had since the journal's last change.
 async fn later_changes(store: &mut BillingStore, state: &State) -> Result<Vec<String>, JournalError> {
     let since = state.inventory.journal.get_max().map_or(0, |(_, entry)| entry.at.0);
-    let redecodes = mysql::inventory::redecodes_since(&mut store.session, since, REDECODES_NAMED).await?;
+    let redecodes = reading_store::inventory::redecodes_since(&mut store.session, since, REDECODES_NAMED).await?;
     let accounts = store.contacts_with_withdrawals(since.saturating_sub(CLOCK_TOLERANCE_MS), ACCOUNTS_MAX).await?;
     let withdrawals = accounts.iter().map(|(account, contact)| kept_withdrawn(account, contact));
     Ok(std::iter::once(unknown_changes(since, &redecodes)).chain(withdrawals).collect())

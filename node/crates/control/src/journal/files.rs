@@ -8,8 +8,8 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use base::config::Config;
-use mysql::dump;
 use raft_store::state::inventory::Inventory;
+use reading_store::dump;
 use tokio::task::spawn_blocking;
 
 const FOLDER: &str = "journal";

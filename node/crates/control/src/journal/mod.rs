@@ -27,9 +27,9 @@ use billing_store::BillingStore;
 use cluster::{Cluster, ProposeError};
 pub use copies::{JournalService, copy_to_another_node};
 pub use files::JournalFiles;
-use mysql::DatabaseError;
 use raft_store::state::inventory::{InventoryChange, JournalEntry};
 use raft_store::state::{Entry, State};
+use reading_store::DatabaseError;
 use tokio::time::{sleep, timeout};
 
 const RETRY_EVERY: Duration = Duration::from_secs(2);

@@ -7,11 +7,11 @@ use base::clock::cluster_now;
 use base::config::Config;
 use billing_store::BillingStore;
 use cluster::Cluster;
-use mysql::dump::DumpError;
-use mysql::{DatabaseError, SessionPurpose};
 use raft_store::state::inventory::{InventoryChange, JournalEntry};
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::{Entry, State};
+use reading_store::dump::DumpError;
+use reading_store::{DatabaseError, SessionPurpose};
 use tokio::time::sleep;
 
 use super::files::JournalFiles;
@@ -30,7 +30,7 @@ struct Step<'a> {
 }
 
 pub(super) async fn run(cluster: &Cluster, config: &Config, files: &JournalFiles) -> anyhow::Result<()> {
-    let mut store = BillingStore::from(mysql::connect(&config.mysql, SessionPurpose::Write).await?);
+    let mut store = BillingStore::from(reading_store::connect(&config.mysql, SessionPurpose::Write).await?);
     let mut put = Vec::new();
     while let state = cluster.state().state
         && is_awaited(&state)
@@ -56,7 +56,7 @@ pub(super) async fn run(cluster: &Cluster, config: &Config, files: &JournalFiles
             Some(Err(DumpError::Database(error @ DatabaseError::BadRow(_)))) => {
                 tracing::warn!(what = step.entry.what, %error, "the database refuses the rows of a change");
                 // The old connection has its transaction open.
-                store = mysql::connect(&config.mysql, SessionPurpose::Write).await?.into();
+                store = reading_store::connect(&config.mysql, SessionPurpose::Write).await?.into();
                 do_without_file(cluster, &mut store, &step).await?;
             }
             Some(Err(error)) => return Err(error.into()),

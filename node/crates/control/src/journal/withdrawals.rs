@@ -2,8 +2,8 @@
 
 use billing::Contact;
 use billing_store::BillingStore;
-use mysql::DatabaseError;
 use protocol::codes::{Message, act};
+use reading_store::DatabaseError;
 use status::names::utc_text;
 
 /// Each begins a text of the journal, and is durable.

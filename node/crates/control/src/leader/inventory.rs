@@ -11,13 +11,13 @@ use base::clock::cluster_now;
 use base::config::Config;
 use billing_store::BillingStore;
 use cluster::Cluster;
-use mysql::inventory::{COUNTED, issued_runs, last_change, skip_changes};
-use mysql::{DatabaseError, Session, SessionPurpose};
 use protocol::api::admin::database_status::State as DatabaseState;
 use protocol::codes::counted;
 use raft_store::state::inventory::{Inventory, InventoryChange, JournalEntry, Missing};
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::{Entry, State};
+use reading_store::inventory::{COUNTED, issued_runs, last_change, skip_changes};
+use reading_store::{DatabaseError, Session, SessionPurpose};
 use status::leader_status::LeaderStatus;
 use status::names::utc_text;
 use tokio::sync::Notify;
@@ -77,7 +77,7 @@ impl Comparison {
         }
         let mut session = match kept {
             Some(session) => session,
-            None => mysql::connect(&self.config.mysql, SessionPurpose::Maintain).await?,
+            None => reading_store::connect(&self.config.mysql, SessionPurpose::Maintain).await?,
         };
         let rollback = state.database.rollback.as_ref().map_or(0, |rollback| rollback.number);
         if state.awaits_comparison() && self.repaired != rollback {
@@ -109,7 +109,7 @@ impl Comparison {
         };
         if let Some(change) = change.filter(|change| is_news(&state.inventory, change)) {
             // What was found in a database that is being restored says nothing.
-            mysql::require_checkpoint(&mut session, state.database.checkpoint.number).await?;
+            reading_store::require_checkpoint(&mut session, state.database.checkpoint.number).await?;
             self.cluster.propose(Entry::ChangeInventory { term: Some(self.term), change }).await?;
         }
         self.session = Some(session);
@@ -124,7 +124,7 @@ impl Comparison {
     }
 
     async fn take_back_files(&self, session: &mut Session, state: &State) -> Result<(), DatabaseError> {
-        mysql::require_checkpoint(session, state.database.checkpoint.number).await?;
+        reading_store::require_checkpoint(session, state.database.checkpoint.number).await?;
         if self.config.archive.url.is_none() { Ok(()) } else { reading_archiver::take_back(session, state).await }
     }
 
@@ -136,7 +136,7 @@ impl Comparison {
         last: u64,
     ) -> anyhow::Result<Option<InventoryChange>> {
         let inventory = &state.inventory;
-        mysql::require_checkpoint(session, state.database.checkpoint.number).await?;
+        reading_store::require_checkpoint(session, state.database.checkpoint.number).await?;
         // What the journal has forgotten may have revoked any link. Once changes are awaited, this was looked at.
         if !is_awaited(state) && !inventory.reaches_back_to(last) && state.level >= FeatureLevel::RESTORES {
             let change = InventoryChange::SuspendLinks { at: cluster_now() };
@@ -169,12 +169,12 @@ fn is_done(result: Result<(), DatabaseError>, otherwise: &str) -> Result<bool, D
 }
 
 async fn mend_views(session: &mut Session, state: &State) -> Result<(), DatabaseError> {
-    if mysql::has_views(session).await? {
+    if reading_store::has_views(session).await? {
         return Ok(());
     }
     sleep(VIEWS_AFTER).await;
-    mysql::require_checkpoint(session, state.database.checkpoint.number).await?;
-    if mysql::has_views(session).await? { Ok(()) } else { mysql::make_views(session).await }
+    reading_store::require_checkpoint(session, state.database.checkpoint.number).await?;
+    if reading_store::has_views(session).await? { Ok(()) } else { reading_store::make_views(session).await }
 }
 
 fn named(entry: &JournalEntry) -> String {

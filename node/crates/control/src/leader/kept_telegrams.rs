@@ -11,12 +11,12 @@ use base::config::Config;
 use cluster::Cluster;
 use cluster::ticks::Ticks;
 use intake::{DeliveryError, Intake, KeptTelegram, oldest_taken};
-use mysql::{DatabaseError, KeptRow, Session, SessionPurpose};
 use protocol::api::admin::database_status::State as DatabaseState;
 use protocol::meter::{Address, LineId, MeterId};
 use raft_store::state::State;
 use raft_store::state::radio::Radio;
 use raft_store::state::registry::Meter;
+use reading_store::{DatabaseError, KeptRow, Session, SessionPurpose};
 use status::leader_status::LeaderStatus;
 use tokio_util::sync::CancellationToken;
 
@@ -77,7 +77,7 @@ impl KeptTelegrams {
     /// Tries the telegrams that `state` may open and `before` did not. Returns whether it came to the end.
     async fn pass(&self, before: &Radio, state: &State, stop: &CancellationToken) -> bool {
         let pass = async {
-            let mut session = mysql::connect(&self.config.mysql, SessionPurpose::Write).await?;
+            let mut session = reading_store::connect(&self.config.mysql, SessionPurpose::Write).await?;
             let has_new_formats = before.formats != state.radio.formats;
             for source in state.registry.sources() {
                 let is_concerned = |meter: &&Meter| has_new_formats || has_new_key(before, &state.radio, meter);
@@ -99,7 +99,7 @@ impl KeptTelegrams {
     async fn decode(&self, session: &mut Session, source: LineId, meters: &[u64]) -> Result<(), PassError> {
         let (since, mut after) = (oldest_taken(&self.config, cluster_now().0), None);
         loop {
-            let rows = mysql::kept_telegrams(session, meters, since, after, ROWS_AT_ONCE).await?;
+            let rows = reading_store::kept_telegrams(session, meters, since, after, ROWS_AT_ONCE).await?;
             let Some(last) = rows.last() else { return Ok(()) };
             after = Some((last.meter, last.slot));
             let telegram = |KeptRow { meter, slot, heard_at, raw, lacks_format }| KeptTelegram {

@@ -2,8 +2,8 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use mysql::feed::FeedPosition;
 use prost::Message;
+use reading_store::feed::FeedPosition;
 
 use super::{Cursor, MARKS_MAX, Mark, Selection};
 

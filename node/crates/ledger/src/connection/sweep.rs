@@ -23,7 +23,7 @@ use super::{Ledger, LedgerError};
 use crate::coverage::GatewayCoverage;
 use crate::duty_pages::ROWS_PER_QUERY;
 use crate::unaccounted::UnaccountedSlots;
-use mysql::MISSED_BUT_READ;
+use reading_store::MISSED_BUT_READ;
 
 /// The limits of a sweep, and the facts that explain its missed slots. Moments are Unix ms.
 #[derive(Debug, Clone, PartialEq, Default)]

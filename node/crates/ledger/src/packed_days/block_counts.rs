@@ -7,7 +7,7 @@ use super::selection::Selection;
 use crate::outcome_counts::OutcomeCounts;
 use crate::packs::{Pack, add_times};
 use crate::query::{Group, is_by};
-use mysql::PlantZone;
+use reading_store::PlantZone;
 
 #[derive(Debug)]
 pub struct BlockCounts<'a> {

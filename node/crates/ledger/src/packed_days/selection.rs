@@ -4,8 +4,8 @@ use std::collections::HashMap;
 
 use super::ranks::Ranks;
 use super::selection_rows::SelectionRows;
-use mysql::count_marks::BLOCK;
-use mysql::meter_sets::MeterBits;
+use reading_store::count_marks::BLOCK;
+use reading_store::meter_sets::MeterBits;
 
 /// The selected meters of a block, and their groups. A change of duty can move a meter to another group, so the selection advances in time.
 #[derive(Debug)]

@@ -8,8 +8,8 @@ use sql::connection::{DatabaseError, Session, millis};
 
 use crate::count_statement::name_joins;
 use crate::query::{Group, SlotFilter, is_by};
-use mysql::count_marks::BLOCK;
-use mysql::meter_sets::{MeterBits, WORD, around};
+use reading_store::count_marks::BLOCK;
+use reading_store::meter_sets::{MeterBits, WORD, around};
 
 #[derive(Debug)]
 pub struct SelectionRows {

@@ -12,7 +12,7 @@ use super::selection_rows::SelectionRows;
 use crate::outcome_counts::OutcomeCounts;
 use crate::packs::Pack;
 use crate::query::{Group, is_by};
-use mysql::PlantZone;
+use reading_store::PlantZone;
 
 /// The most parts that wait for the worker. Each takes up to a few MB.
 const WAITING_PARTS: usize = 4;

@@ -4,8 +4,8 @@ use jiff::civil::date;
 use super::{NINE, QUARTER, WriteAll as _, reading};
 use billing_store::BillingStore;
 use heat_store::{HeatDay, HeatStore, PlaceDay};
-use mysql::heat_requests::{Request, Step};
-use mysql::testing::TestDatabase;
+use reading_store::heat_requests::{Request, Step};
+use reading_store::testing::TestDatabase;
 
 #[tokio::test]
 async fn samples_are_thinned_alike_however_many_pages_their_readings_fill() {

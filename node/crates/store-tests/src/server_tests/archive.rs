@@ -12,8 +12,8 @@ use tempfile::TempDir;
 use super::read::marked;
 use super::{QUARTER, WriteAll as _, miss, reading};
 use billing_store::BillingStore;
-use mysql::testing::{Galera, TestDatabase};
-use mysql::{
+use reading_store::testing::{Galera, TestDatabase};
+use reading_store::{
     DatabaseError, ExportQuery, KnownFaults, PlantZone, Reader, ReadingQuery, RecordWriter, Retention, Session,
     SessionPurpose, archive_next_day, connect, drop_old_days, empty_old_frames, roll_up,
 };
@@ -75,10 +75,10 @@ impl Plant {
     pub async fn archive(&self) -> Result<Vec<u64>, DatabaseError> {
         let mut session = self.rolled_up().await;
         let mut moved = Vec::new();
-        mysql::mark_archive(&mut session, false).await?;
+        reading_store::mark_archive(&mut session, false).await?;
         while let Some(day) = archive_next_day(&mut session, cluster_now()).await? {
             moved.push(day.readings);
-            while mysql::forget_old_flags(&mut session, cluster_now()).await? {}
+            while reading_store::forget_old_flags(&mut session, cluster_now()).await? {}
         }
         Ok(moved)
     }
@@ -130,7 +130,7 @@ async fn old_days_leave_the_database_once_they_are_rolled_up_and_no_answer_chang
     let answers = plant.answers().await.unwrap();
     let before = plant.count("reading").await;
     let mut session = connect(&plant.config, SessionPurpose::Maintain).await.unwrap();
-    mysql::mark_archive(&mut session, false).await.unwrap();
+    reading_store::mark_archive(&mut session, false).await.unwrap();
     assert_eq!(archive_next_day(&mut session, cluster_now()).await, Ok(None), "nothing is rolled up yet");
     let moved = plant.archive().await.unwrap();
     assert_eq!((moved.len(), moved.iter().sum::<u64>() + plant.count("reading").await), (2, before));
@@ -225,9 +225,12 @@ async fn a_search_for_a_flag_opens_only_the_files_that_have_it() {
     plant.archive().await.unwrap();
     // A late reading that loses the flag does not take it from the archived day.
     plant.writer.write_all(&[low_battery(second + 10 * QUARTER)]).await.unwrap();
-    let mut store = mysql::TelegramStore::connect(&plant.config, 0, "UTC").await.unwrap();
-    let before = store.page(5, mysql::SlotSpan::default(), None).await.unwrap().remove(0);
-    store.write(&[mysql::Correction { after: marked(before.record.clone(), Quality::ROUNDED), before }]).await.unwrap();
+    let mut store = reading_store::TelegramStore::connect(&plant.config, 0, "UTC").await.unwrap();
+    let before = store.page(5, reading_store::SlotSpan::default(), None).await.unwrap().remove(0);
+    store
+        .write(&[reading_store::Correction { after: marked(before.record.clone(), Quality::ROUNDED), before }])
+        .await
+        .unwrap();
 
     for path in plant.db.sql("SELECT path FROM archive_file WHERE last_meter < 5").await {
         std::fs::remove_file(plant.dir.path().join(path)).unwrap();
@@ -241,12 +244,12 @@ async fn a_search_for_a_flag_opens_only_the_files_that_have_it() {
 #[tokio::test]
 async fn the_feed_finds_its_readings_in_the_archive() {
     let Some(plant) = Plant::new().await else { return };
-    let mut reader = mysql::connect(&plant.config, SessionPurpose::Read).await.unwrap();
+    let mut reader = reading_store::connect(&plant.config, SessionPurpose::Read).await.unwrap();
     let keys = super::feed::follow(&mut reader, Default::default()).await.unwrap().0.into_iter().collect();
-    let before = mysql::feed::readings_with(&mut reader, &keys).await.unwrap();
+    let before = reading_store::feed::readings_with(&mut reader, &keys).await.unwrap();
     assert_eq!(before.len(), keys.len());
     assert!(plant.archive().await.unwrap().iter().sum::<u64>() > 20);
-    assert_eq!(mysql::feed::readings_with(&mut reader, &keys).await.unwrap(), before);
+    assert_eq!(reading_store::feed::readings_with(&mut reader, &keys).await.unwrap(), before);
 }
 
 #[tokio::test]
@@ -315,14 +318,21 @@ async fn files_that_the_database_does_not_know_come_back_with_every_value_and_th
     }
     plant.db.sql("DELETE FROM flag_bitmap WHERE slot < (SELECT MIN(slot) FROM reading)").await;
     let mut session = connect(&plant.config, SessionPurpose::Maintain).await.unwrap();
-    let unlisted = mysql::compare_archive(&mut session, &mut KnownFaults::default(), |_| true).await.unwrap().unlisted;
+    let unlisted =
+        reading_store::compare_archive(&mut session, &mut KnownFaults::default(), |_| true).await.unwrap().unlisted;
     let damaged = plant.dir.path().join(&unlisted[0]);
     let sound = std::fs::read(plant.dir.path().join(&unlisted[0])).unwrap();
     std::fs::write(&damaged, sound.iter().enumerate().map(|(at, byte)| byte ^ u8::from(at == 99)).collect::<Vec<_>>())
         .unwrap();
-    assert_eq!(mysql::take_back_files(&mut session, &mut KnownFaults::default(), &unlisted).await.unwrap().len(), 1);
+    assert_eq!(
+        reading_store::take_back_files(&mut session, &mut KnownFaults::default(), &unlisted).await.unwrap().len(),
+        1
+    );
     std::fs::write(&damaged, sound).unwrap();
-    assert_eq!(mysql::take_back_files(&mut session, &mut KnownFaults::default(), &unlisted).await, Ok(Vec::new()));
+    assert_eq!(
+        reading_store::take_back_files(&mut session, &mut KnownFaults::default(), &unlisted).await,
+        Ok(Vec::new())
+    );
     // Unlike a dump, this table has one partition for these days, so an export has them in another order.
     let lines = |text: &str| {
         let mut lines = Vec::from_iter(text.lines().map(str::to_owned));
@@ -345,9 +355,13 @@ async fn files_that_release_0_2_0_named_without_a_checksum_come_back_too() {
     }
     plant.db.sql("DELETE FROM archive_file").await;
     let mut session = connect(&plant.config, SessionPurpose::Maintain).await.unwrap();
-    let unlisted = mysql::compare_archive(&mut session, &mut KnownFaults::default(), |_| true).await.unwrap().unlisted;
+    let unlisted =
+        reading_store::compare_archive(&mut session, &mut KnownFaults::default(), |_| true).await.unwrap().unlisted;
     assert!(unlisted.len() == 7 && unlisted[0].ends_with("-00001.parquet"), "{unlisted:?}");
-    assert_eq!(mysql::take_back_files(&mut session, &mut KnownFaults::default(), &unlisted).await, Ok(Vec::new()));
+    assert_eq!(
+        reading_store::take_back_files(&mut session, &mut KnownFaults::default(), &unlisted).await,
+        Ok(Vec::new())
+    );
     assert_eq!(plant.answers().await.unwrap(), answers);
 }
 

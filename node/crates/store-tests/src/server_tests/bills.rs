@@ -6,8 +6,8 @@ use raft_store::state::level::FeatureLevel;
 use super::registry_tables::meter;
 use super::{NINE, QUARTER, WriteAll as _, reading};
 use billing_store::BillingStore;
-use mysql::testing::TestDatabase;
-use mysql::{
+use reading_store::testing::TestDatabase;
+use reading_store::{
     PlantZone, Reader, RegistryChanges, Session, SessionPurpose, connect, migrate_for, roll_up, update_registry,
 };
 

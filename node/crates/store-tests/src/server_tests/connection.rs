@@ -6,8 +6,8 @@ use base::config;
 use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyPair};
 use sql::connection::{SharedConnection, only};
 
-use mysql::testing::{Kind, TestDatabase};
-use mysql::{DatabaseError, Session, SessionPurpose, check, connect, examine};
+use reading_store::testing::{Kind, TestDatabase};
+use reading_store::{DatabaseError, Session, SessionPurpose, check, connect, examine};
 
 async fn connect_any(endpoints: &[String]) -> Result<Session, DatabaseError> {
     let connect_timeout = Duration::from_secs(60);

@@ -7,8 +7,10 @@ use sql::dump::{Dump, load, restore};
 
 use super::rights::documented_grant;
 use super::{NINE, WriteAll as _, reading};
-use mysql::testing::TestDatabase;
-use mysql::{RecordWriter, SessionPurpose, StoredCheckpoint, connect, first_checkpoint, migrate, require_checkpoint};
+use reading_store::testing::TestDatabase;
+use reading_store::{
+    RecordWriter, SessionPurpose, StoredCheckpoint, connect, first_checkpoint, migrate, require_checkpoint,
+};
 
 /// As a user with the documented grants.
 async fn settings(db: &TestDatabase) -> config::Mysql {

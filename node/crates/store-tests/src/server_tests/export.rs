@@ -5,8 +5,8 @@ use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
 
 use super::{NINE, QUARTER, WriteAll as _, miss, reading};
-use mysql::testing::TestDatabase;
-use mysql::{DatabaseError, ExportQuery, ExportedRow, Reader, RecordWriter};
+use reading_store::testing::TestDatabase;
+use reading_store::{DatabaseError, ExportQuery, ExportedRow, Reader, RecordWriter};
 
 const WAIT_LIMIT: Duration = Duration::from_secs(20);
 const DAY: u64 = 24 * 3_600_000;
@@ -185,7 +185,7 @@ async fn an_export_goes_on_where_it_was_when_its_connection_is_lost() {
 async fn a_query_is_ended_on_the_server_as_soon_as_nobody_waits_for_it() {
     let Some(db) = TestDatabase::shared().await else { return };
     if !db.is_mariadb().await {
-        return mysql::testing::skip::not_applicable("tables are filled by a sequence of MariaDB's");
+        return reading_store::testing::skip::not_applicable("tables are filled by a sequence of MariaDB's");
     }
     db.migrated().await;
     // A query that takes minutes, because each cell is computed. A server that computes does not notice that its client

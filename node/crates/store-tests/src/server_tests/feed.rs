@@ -1,12 +1,12 @@
 use std::collections::BTreeSet;
 
 use base::clock::cluster_now;
-use mysql::feed::{self, FeedGap, FeedPosition};
-use mysql::testing::TestDatabase;
-use mysql::{RecordWriter, Session, SessionPurpose, SlotKey, TelegramStore};
 use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Kind;
 use protocol::meter::Quality;
+use reading_store::feed::{self, FeedGap, FeedPosition};
+use reading_store::testing::TestDatabase;
+use reading_store::{RecordWriter, Session, SessionPurpose, SlotKey, TelegramStore};
 
 use super::read::marked;
 use super::{NINE, QUARTER, WriteAll as _, miss, reading};
@@ -14,7 +14,7 @@ use super::{NINE, QUARTER, WriteAll as _, miss, reading};
 const DAY: u64 = 86_400_000;
 
 pub async fn reader(db: &TestDatabase) -> Session {
-    mysql::connect(&db.config(), SessionPurpose::Read).await.unwrap()
+    reading_store::connect(&db.config(), SessionPurpose::Read).await.unwrap()
 }
 
 /// The keys from `start` on, and the position behind them.
@@ -59,8 +59,8 @@ async fn late_replaced_and_redecoded_readings_come_once_more_and_missed_slots_do
     }
 
     let mut store = TelegramStore::connect(&db.config(), 0, "UTC").await.unwrap();
-    let before = store.page(1, mysql::SlotSpan::default(), None).await.unwrap().remove(1);
-    store.write(&[mysql::Correction { before, after: reading(1, NINE, 50) }]).await.unwrap();
+    let before = store.page(1, reading_store::SlotSpan::default(), None).await.unwrap().remove(1);
+    store.write(&[reading_store::Correction { before, after: reading(1, NINE, 50) }]).await.unwrap();
     assert_eq!(news(&mut reader, &mut position).await, [(1, 0, 50, 1)]);
 }
 
@@ -78,7 +78,7 @@ async fn only_the_wanted_readings_come_whether_their_slots_have_many_keys_or_few
     };
     let wanted = BTreeSet::from_iter(records.iter().filter_map(SlotKey::of).filter(is_wanted));
     let rows = feed::readings_with(&mut reader(&db).await, &wanted).await.unwrap();
-    assert_eq!(Vec::from_iter(rows.iter().map(mysql::ExportedRow::key)), Vec::from_iter(wanted));
+    assert_eq!(Vec::from_iter(rows.iter().map(reading_store::ExportedRow::key)), Vec::from_iter(wanted));
 }
 
 #[tokio::test]
@@ -121,7 +121,7 @@ async fn a_reader_beside_three_writers_passes_no_reading() {
 async fn a_position_behind_expired_keys_names_their_oldest_slot_and_one_at_their_end_goes_on() {
     let Some(db) = TestDatabase::shared().await else { return };
     let mut writer = db.migrated().await;
-    let mut session = mysql::connect(&db.config(), SessionPurpose::Maintain).await.unwrap();
+    let mut session = reading_store::connect(&db.config(), SessionPurpose::Maintain).await.unwrap();
     let mut reader = reader(&db).await;
     let mut ends = vec![FeedPosition::default()];
     for (day, slots) in [(40, [NINE - 9 * DAY, NINE]), (38, [NINE - 5 * DAY, NINE + QUARTER])] {
@@ -133,10 +133,10 @@ async fn a_position_behind_expired_keys_names_their_oldest_slot_and_one_at_their
             "UPDATE feed_batch SET committed_at = UTC_DATE() - INTERVAL {day} DAY WHERE reading_keys IS NOT NULL"
         ))
         .await;
-        while mysql::expire_feed(&mut session, cluster_now()).await.unwrap() {}
+        while reading_store::expire_feed(&mut session, cluster_now()).await.unwrap() {}
     }
     writer.write_all(&[reading(2, NINE, 1)]).await.unwrap();
-    assert!(!mysql::expire_feed(&mut session, cluster_now()).await.unwrap());
+    assert!(!reading_store::expire_feed(&mut session, cluster_now()).await.unwrap());
     assert_eq!(db.sql("SELECT number FROM feed_batch ORDER BY number").await, ["0", "2", "4", "5"]);
 
     let kept = [SlotKey { meter: 2, slot: NINE, kind: 1 }];
@@ -180,9 +180,9 @@ async fn a_replayed_telegram_with_a_wrong_clock_does_not_undo_its_redecode() {
         |joule| marked(SpoolRecord { epoch: 0, heard_at: NINE, ..reading(1, NINE, joule) }, Quality::CLOCK_OFF);
     writer.write_all(&[pushed(5)]).await.unwrap();
     let mut store = TelegramStore::connect(&db.config(), 0, "UTC").await.unwrap();
-    let before = store.page(1, mysql::SlotSpan::default(), None).await.unwrap().remove(0);
+    let before = store.page(1, reading_store::SlotSpan::default(), None).await.unwrap().remove(0);
     let after = SpoolRecord { at: before.record.at, ..pushed(50) };
-    store.write(&[mysql::Correction { before, after }]).await.unwrap();
+    store.write(&[reading_store::Correction { before, after }]).await.unwrap();
     writer.write_all(&[pushed(5)]).await.unwrap();
     assert_eq!(db.sql("SELECT energy_joule FROM reading").await, ["50"]);
 }

@@ -10,8 +10,8 @@ use sql::connection::millis;
 use super::ledger_query::maintenance;
 use super::read::{marked, with_frame};
 use super::{NINE, QUARTER, WriteAll as _, miss, reading};
-use mysql::testing::TestDatabase;
-use mysql::{
+use reading_store::testing::TestDatabase;
+use reading_store::{
     Correction, Reader, ReadingQuery, RecordWriter, SlotSpan, TelegramStore, forget_old_flags, index_older_flags,
     migrate, migrate_for,
 };
@@ -76,7 +76,7 @@ async fn compare(db: &TestDatabase, reader: &Reader, query: &ReadingQuery) -> us
         query.missed_with_frame,
         query.from.unwrap_or(0),
         query.to.unwrap_or(u64::MAX),
-        query.meters.as_deref().map_or_else(|| "meter_id".to_owned(), mysql::meter_sets::list),
+        query.meters.as_deref().map_or_else(|| "meter_id".to_owned(), reading_store::meter_sets::list),
         query.limit
     );
     let rows = reader.list(query).await.unwrap();

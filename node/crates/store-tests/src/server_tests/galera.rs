@@ -4,8 +4,8 @@ use base::config;
 use sql::schema::lock::SchemaLock;
 
 use super::{NINE, QUARTER, WriteAll as _, reading};
-use mysql::testing::{Galera, TestDatabase};
-use mysql::{DatabaseError, Session, SessionPurpose, connect, migrate};
+use reading_store::testing::{Galera, TestDatabase};
+use reading_store::{DatabaseError, Session, SessionPurpose, connect, migrate};
 
 const LIMIT: Duration = Duration::from_secs(30);
 

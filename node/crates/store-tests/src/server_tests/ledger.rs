@@ -4,8 +4,8 @@ use protocol::api::peer::spool_record::Content;
 
 use super::{NINE, QUARTER, WriteAll as _, miss, reading};
 use ledger::{DutyRow, GeneratedSlots, Ledger, LedgerError, ScheduleRow, SlotRow, SweepLimits};
-use mysql::testing::TestDatabase;
-use mysql::{DatabaseError, RecordWriter};
+use reading_store::testing::TestDatabase;
+use reading_store::{DatabaseError, RecordWriter};
 
 const LEDGER_PAGE: &str = include_str!("../../../../../docs/reference/ledger.md");
 const OUTCOMES: &str = "SELECT outcome, COUNT(*) FROM slot_ledger GROUP BY outcome ORDER BY outcome";

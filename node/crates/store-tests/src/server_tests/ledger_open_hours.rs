@@ -1,8 +1,8 @@
 use base::clock::cluster_now;
 use ledger::{DutyRow, LedgerQuery, Packing, SlotFilter, SlotRow, count_outdated_quarters};
-use mysql::testing::TestDatabase;
-use mysql::{MeterCondition, PlantZone, RecordWriter, Session};
 use protocol::api::peer::SpoolRecord;
+use reading_store::testing::TestDatabase;
+use reading_store::{MeterCondition, PlantZone, RecordWriter, Session};
 
 use super::ledger::{duty, plant, settings, slot};
 use super::ledger_query::{add_meters, maintenance, sql_time};

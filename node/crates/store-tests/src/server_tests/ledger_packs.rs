@@ -8,9 +8,9 @@ use super::ledger_view::{compare_some, group};
 use super::{QUARTER, WriteAll as _, miss, reading};
 use ledger::verify;
 use ledger::{DutyRow, Ledger, LedgerQuery, Packing, SlotFilter};
-use mysql::derived::Scope;
-use mysql::testing::TestDatabase;
-use mysql::{MeterCondition, PlantZone, RecordWriter, Session};
+use reading_store::derived::Scope;
+use reading_store::testing::TestDatabase;
+use reading_store::{MeterCondition, PlantZone, RecordWriter, Session};
 
 const QUESTIONS: [(&str, &str, &str); 12] = [
     ("schedule", "day", ""),

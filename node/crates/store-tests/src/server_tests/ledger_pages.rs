@@ -9,7 +9,7 @@ use super::{NINE, QUARTER, miss, reading};
 use ledger::ROWS_PER_QUERY;
 use ledger::count_slots;
 use ledger::{DutyRow, Ledger, LedgerQuery};
-use mysql::testing::{TestDatabase, numbers};
+use reading_store::testing::{TestDatabase, numbers};
 
 const UNACCOUNTED: &str = "SELECT COUNT(*) FROM slot_ledger WHERE outcome = 'unaccounted'";
 

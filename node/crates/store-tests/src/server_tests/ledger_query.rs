@@ -9,8 +9,10 @@ use super::ledger::{duty, plant, settings, slot, sweep, until};
 use super::ledger_view::{compare_with_view, group};
 use super::{NINE, QUARTER, WriteAll as _, miss, reading};
 use ledger::{DutyRow, GROUPS, LedgerQuery, SlotCounts, SlotFilter, SlotRow, UNREAD_COLUMNS, UnreadPage, UnreadQuery};
-use mysql::testing::TestDatabase;
-use mysql::{MeterCondition, Order, PlantZone, Session, SessionPurpose, connect, roll_up, update_last_readings};
+use reading_store::testing::TestDatabase;
+use reading_store::{
+    MeterCondition, Order, PlantZone, Session, SessionPurpose, connect, roll_up, update_last_readings,
+};
 
 const HOUR: u64 = 4 * QUARTER;
 

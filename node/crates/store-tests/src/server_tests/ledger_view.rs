@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use super::ledger::settings;
 use ledger::{GROUPS, Group, LedgerQuery, SlotFilter};
-use mysql::testing::TestDatabase;
-use mysql::{MeterCondition, PlantZone};
+use reading_store::testing::TestDatabase;
+use reading_store::{MeterCondition, PlantZone};
 
 const OUTCOMES: [&str; 7] = ["on-time", "late", "backfilled", "missed", "waiting", "open", "unaccounted"];
 const BY: [&str; 9] = ["region", "line", "model", "meter", "node", "reason", "hour", "day", "schedule"];

@@ -7,8 +7,8 @@ use protocol::meter::Quality;
 
 use super::ledger_query::{maintenance, sql_time};
 use super::{QUARTER, miss, reading};
-use mysql::testing::{TestDatabase, numbers};
-use mysql::{ExportQuery, PlantZone, Reader, ReadingQuery, index_older_flags, roll_up};
+use reading_store::testing::{TestDatabase, numbers};
+use reading_store::{ExportQuery, PlantZone, Reader, ReadingQuery, index_older_flags, roll_up};
 
 const METERS: u64 = 10;
 const SLOTS: u64 = 600;

@@ -6,8 +6,8 @@ use sql::connection::cell;
 
 use billing_store::BillingStore;
 use heat_store::{HeatStore, Members, PlaceDay, Places};
-use mysql::testing::{TestDatabase, numbers};
-use mysql::{MeterCondition, Reader};
+use reading_store::testing::{TestDatabase, numbers};
+use reading_store::{MeterCondition, Reader};
 
 const ROWS: u64 = 5_000;
 

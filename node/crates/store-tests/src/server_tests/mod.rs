@@ -31,7 +31,7 @@ mod write;
 use protocol::api::peer::spool_record::{Content, Kind};
 use protocol::api::peer::{SpoolRecord, SpooledMiss, SpooledReading, SpooledValue};
 
-use mysql::{DatabaseError, RecordWriter, WriteResult, in_key_order};
+use reading_store::{DatabaseError, RecordWriter, WriteResult, in_key_order};
 
 /// 2026-11-23 09:00:00 UTC.
 const NINE: u64 = 1_795_424_400_000;

@@ -4,7 +4,7 @@ use protocol::api::peer::spool_record::Content;
 use protocol::meter::Quality;
 
 use super::reading;
-use mysql::testing::TestDatabase;
+use reading_store::testing::TestDatabase;
 
 /// 2020-01-01 00:00 UTC.
 const SLOT: u64 = 1_577_836_800_000;

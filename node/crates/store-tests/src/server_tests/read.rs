@@ -6,8 +6,8 @@ use protocol::meter::{Quality, Quantity};
 use super::ledger::duty;
 use super::{NINE, QUARTER, WriteAll as _, miss, reading};
 use ledger::{Ledger, ScheduleRow, SlotRow};
-use mysql::testing::TestDatabase;
-use mysql::{
+use reading_store::testing::TestDatabase;
+use reading_store::{
     LineRow, MeterRow, MissedFreeze, MissingFreezes, Reader, ReadingQuery, ReadingRow, RecordWriter, RegistryChanges,
     update_last_readings, update_registry,
 };

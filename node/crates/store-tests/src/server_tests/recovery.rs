@@ -12,8 +12,8 @@ use sql::connection::SharedConnection;
 
 use super::{NINE, reading};
 use ledger::Ledger;
-use mysql::testing::TestDatabase;
-use mysql::*;
+use reading_store::testing::TestDatabase;
+use reading_store::*;
 
 const DAY: u64 = 86_400_000;
 
@@ -48,9 +48,9 @@ async fn no_checkpoint_commits_after_any_part_of_the_database_went_back() {
         let session = &mut writer.session;
         let rows = CheckpointRows::Latest(&[]);
         first_checkpoint(session, None, &numbered(5)).await.unwrap();
-        rows.commit_with(session, numbered(6), &mysql::LoadWatch::default()).await.unwrap();
+        rows.commit_with(session, numbered(6), &reading_store::LoadWatch::default()).await.unwrap();
         db.sql(fault).await;
-        assert!(rows.commit_with(session, numbered(7), &mysql::LoadWatch::default()).await.is_err(), "{fault}");
+        assert!(rows.commit_with(session, numbered(7), &reading_store::LoadWatch::default()).await.is_err(), "{fault}");
         assert!(require_checkpoint(session, 6).await.is_err(), "{fault}");
         assert_eq!(inspect(session).await.unwrap().flaw.is_some(), is_held, "{fault}");
     }
@@ -62,7 +62,7 @@ async fn checkpoints_that_are_written_meanwhile_are_no_dump_that_is_being_loaded
     let mut writer = db.migrated().await.session;
     let mut last = StoredCheckpoint::default();
     first_checkpoint(&mut writer, None, &last).await.unwrap();
-    let mut maintenance = mysql::connect(&db.config(), mysql::SessionPurpose::Maintain).await.unwrap();
+    let mut maintenance = reading_store::connect(&db.config(), reading_store::SessionPurpose::Maintain).await.unwrap();
     let write = async {
         for _ in 0..200 {
             last.number += 1;
@@ -85,12 +85,12 @@ async fn an_audit_row_keeps_its_codes_and_one_without_needs_no_columns_for_them(
     coded.act.act.what = protocol::coded!(act::MeterRemoved { meter: "\"a\" 表" });
     coded.act.result = protocol::coded!(error::NotFound { kind: "meter", name: "a b" });
     let rows = [coded, act(1), act(0)];
-    let query = mysql::ActQuery { limit: 9, ..Default::default() };
-    mysql::write_acts(&mut session, &rows[..2]).await.unwrap();
-    assert_eq!(mysql::Reader::new(db.config()).acts(&query).await.unwrap(), rows[..2]);
+    let query = reading_store::ActQuery { limit: 9, ..Default::default() };
+    reading_store::write_acts(&mut session, &rows[..2]).await.unwrap();
+    assert_eq!(reading_store::Reader::new(db.config()).acts(&query).await.unwrap(), rows[..2]);
     db.sql("ALTER TABLE audit DROP what_code, DROP what_parameters, DROP result_code, DROP result_parameters").await;
-    mysql::write_acts(&mut session, &rows[2..]).await.unwrap();
-    let read = mysql::Reader::new(db.config()).acts(&query).await.unwrap();
+    reading_store::write_acts(&mut session, &rows[2..]).await.unwrap();
+    let read = reading_store::Reader::new(db.config()).acts(&query).await.unwrap();
     assert_eq!((&read[0].act.act.what.text, &read[1..]), (&rows[0].act.act.what.text, &rows[1..]));
 }
 
@@ -111,7 +111,7 @@ async fn a_checkpoint_counts_each_audit_row_once_whatever_its_id() {
     for acts in [[1, 70], [70, 9000]] {
         last.number += 1;
         last = CheckpointRows::Acts(&acts.map(act))
-            .commit_with(&mut session, last, &mysql::LoadWatch::default())
+            .commit_with(&mut session, last, &reading_store::LoadWatch::default())
             .await
             .unwrap();
     }
@@ -195,7 +195,7 @@ async fn what_a_clock_ten_years_ahead_has_left_returns_to_the_present() {
     assert_eq!(db.sql(&format!("SELECT energy_joule FROM reading PARTITION ({today})")).await, ["5"]);
 
     repair_progress(session, clocks).await.unwrap();
-    while mysql::index_older_flags(session).await.unwrap() {
+    while reading_store::index_older_flags(session).await.unwrap() {
         repair_progress(session, clocks).await.unwrap();
     }
     let indexed = db.sql("SELECT day FROM keeper_progress WHERE duty = 'reading-flags'").await;

@@ -1,8 +1,8 @@
 use std::collections::BTreeSet;
 
-use mysql::PlantLabels;
-use mysql::testing::{Kind, TestDatabase};
-use mysql::{
+use reading_store::PlantLabels;
+use reading_store::testing::{Kind, TestDatabase};
+use reading_store::{
     CommandQuery, CommandRow, LineRow, MeterRow, Reader, RegistryChanges, StoredCommand, update_registry,
     write_commands,
 };
@@ -105,7 +105,7 @@ async fn changes_replace_only_their_own_rows_and_what_is_gone_keeps_its_name() {
     let meters =
         db.sql("SELECT meter_id, name, interval_s, enabled FROM meter WHERE removed_at IS NULL ORDER BY 1").await;
     assert_eq!(meters, ["1|m1|300|1", "3|m2|60|1"], "a name that became free was given again");
-    let meters_gone = mysql::registered_ids(&mut writer.session, "meter").await.unwrap().into_iter().collect();
+    let meters_gone = reading_store::registered_ids(&mut writer.session, "meter").await.unwrap().into_iter().collect();
     update_registry(&mut writer.session, &RegistryChanges { meters_gone, ..RegistryChanges::default() }).await.unwrap();
     assert_eq!(db.sql("SELECT name FROM meter WHERE removed_at IS NULL").await, [""; 0]);
     let removed = db.sql("SELECT meter_id, name, building FROM meter ORDER BY 1").await;

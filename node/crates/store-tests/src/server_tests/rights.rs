@@ -4,8 +4,8 @@ use raft_store::state::UnixMillis;
 use raft_store::state::record::{Act, RecordedAct};
 
 use super::{NINE, WriteAll as _, miss, reading};
-use mysql::testing::TestDatabase;
-use mysql::{
+use reading_store::testing::TestDatabase;
+use reading_store::{
     ActRow, PlantZone, RecordWriter, SessionPurpose, connect, drop_old_acts, drop_old_days, empty_old_frames,
     make_partitions, migrate, roll_up, write_acts,
 };
@@ -36,8 +36,8 @@ async fn the_rights_that_the_documentation_names_are_enough_for_everything() {
     writer.write_all(&[reading(1, NINE, 5), miss(2, NINE, "no-answer")]).await.unwrap();
     let jump = protocol::meter::Quality::JUMP;
     writer.write_all(&[super::read::marked(reading(1, cluster_now().0, 6), jump)]).await.unwrap();
-    let search = mysql::ReadingQuery { marks: Some(jump), limit: 9, ..Default::default() };
-    assert_eq!(mysql::Reader::new(config.clone()).list(&search).await.unwrap().len(), 1);
+    let search = reading_store::ReadingQuery { marks: Some(jump), limit: 9, ..Default::default() };
+    assert_eq!(reading_store::Reader::new(config.clone()).list(&search).await.unwrap().len(), 1);
     let act = ActRow::of(
         1,
         &RecordedAct { at: UnixMillis(NINE), act: Act::default(), is_done: true, result: Default::default(), times: 1 },

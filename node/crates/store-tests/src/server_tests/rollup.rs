@@ -8,8 +8,8 @@ use protocol::api::peer::{SpoolRecord, SpooledMiss};
 use raft_store::state::UnixMillis;
 
 use super::{QUARTER, WriteAll as _, reading};
-use mysql::testing::{TestDatabase, numbers};
-use mysql::{PlantZone, Reader, Session, SessionPurpose, connect, roll_up};
+use reading_store::testing::{TestDatabase, numbers};
+use reading_store::{PlantZone, Reader, Session, SessionPurpose, connect, roll_up};
 
 /// 2020-01-01 00:00 UTC.
 const NEW_YEAR: u64 = 1_577_836_800_000;
@@ -99,9 +99,11 @@ async fn a_missed_slot_keeps_the_first_telegram_that_waits_for_a_key_in_place_of
             SpoolRecord { content: Some(Content::Miss(miss)), heard_at: NEW_YEAR + 5, ..reading(1, NEW_YEAR, 0) };
         writer.write_all(&[record]).await.unwrap();
     }
-    let kept =
-        async |session: &mut Session, after| mysql::kept_telegrams(session, &[1, 2], NEW_YEAR, after, 9).await.unwrap();
-    let row = mysql::KeptRow { meter: 1, slot: NEW_YEAR, heard_at: NEW_YEAR + 5, raw: vec![2], lacks_format: false };
+    let kept = async |session: &mut Session, after| {
+        reading_store::kept_telegrams(session, &[1, 2], NEW_YEAR, after, 9).await.unwrap()
+    };
+    let row =
+        reading_store::KeptRow { meter: 1, slot: NEW_YEAR, heard_at: NEW_YEAR + 5, raw: vec![2], lacks_format: false };
     assert_eq!(kept(&mut writer.session, None).await, [row]);
     assert_eq!(kept(&mut writer.session, Some((1, NEW_YEAR))).await, []);
 }

@@ -8,8 +8,8 @@ use sql::schema::{MIGRATIONS, migrate_at, migrate_to};
 use super::ledger::duty;
 use super::{NINE, WriteAll as _, miss, reading};
 use ledger::{Ledger, ScheduleRow, SlotRow, SweepLimits};
-use mysql::testing::{Kind, TestDatabase};
-use mysql::{
+use reading_store::testing::{Kind, TestDatabase};
+use reading_store::{
     DatabaseError, Owner, RecordWriter, SessionPurpose, connect, drop_old_days, empty_old_frames, make_partitions,
     migrate, owner, take_over,
 };
@@ -99,7 +99,7 @@ async fn a_migration_that_was_interrupted_goes_on_where_it_stopped() {
 #[tokio::test]
 async fn a_table_is_created_though_a_killed_server_left_files_of_its_partitions() {
     if Kind::chosen() == Kind::MySql {
-        return mysql::testing::skip::not_applicable("MySQL creates tables atomically");
+        return reading_store::testing::skip::not_applicable("MySQL creates tables atomically");
     }
     let Some(db) = TestDatabase::alone().await else { return };
     let mut session = db.session().await;
@@ -337,10 +337,10 @@ async fn a_fenced_database_serves_its_cluster_and_is_another_clusters_to_release
     let Some(db) = TestDatabase::shared().await else { return };
     let mut former = migrated_by(&db, "one").await.unwrap();
     let mut recovered = migrated_by(&db, "one").await.unwrap();
-    mysql::fence_former_members(&mut recovered.session).await.unwrap();
+    reading_store::fence_former_members(&mut recovered.session).await.unwrap();
     former.write_all(&[reading(1, NINE, 100)]).await.unwrap_err();
     let mut later = migrated_by(&db, "one").await.unwrap();
-    mysql::fence_former_members(&mut recovered.session).await.unwrap();
+    reading_store::fence_former_members(&mut recovered.session).await.unwrap();
     later.write_all(&[reading(1, NINE, 100)]).await.unwrap();
     // That release compares this with its cluster's id.
     assert_eq!(db.sql("SELECT cluster FROM database_owner WHERE id = 1").await, ["one-recovered"]);

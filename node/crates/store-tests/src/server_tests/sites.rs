@@ -2,8 +2,8 @@ use std::collections::BTreeSet;
 
 use billing_store::BillingStore;
 use heat_store::HeatStore;
-use mysql::testing::{TestDatabase, numbers};
-use mysql::{MeterCondition, Reader};
+use reading_store::testing::{TestDatabase, numbers};
+use reading_store::{MeterCondition, Reader};
 
 /// Sites have ten meters each, and those from 28 on are no buildings. Every 37th meter was once at the next site.
 async fn plant(db: &TestDatabase) {

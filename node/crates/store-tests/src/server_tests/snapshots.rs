@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use mysql::testing::TestDatabase;
-use mysql::{DatabaseError, Session, SessionPurpose, StoredCheckpoint, connect, first_checkpoint};
+use reading_store::testing::TestDatabase;
+use reading_store::{DatabaseError, Session, SessionPurpose, StoredCheckpoint, connect, first_checkpoint};
 use sql::connection::PARTITIONED_TABLES;
 use sql::dump::{Dump, verify};
 

@@ -4,8 +4,8 @@ use protocol::meter::Quality;
 use sql::connection::InsertMethod;
 
 use super::{NINE, QUARTER, WriteAll as _, miss, reading};
-use mysql::testing::TestDatabase;
-use mysql::{DatabaseError, LastReading, RecordWriter, WriteResult, last_readings, update_last_readings};
+use reading_store::testing::TestDatabase;
+use reading_store::{DatabaseError, LastReading, RecordWriter, WriteResult, last_readings, update_last_readings};
 
 const READINGS: &str = "SELECT meter_id, slot, kind, energy_joule FROM reading ORDER BY 1, 2, 3";
 const MISSES: &str = "SELECT meter_id, slot, kind, reason FROM missed ORDER BY 1, 2, 3";
@@ -214,7 +214,7 @@ async fn a_file_is_taken_as_it_is_whatever_bytes_are_in_it() {
     let Some(db) = TestDatabase::shared().await else { return };
     let mut writer = db.migrated().await;
     let Some(files) = db.insert_methods().await.into_iter().find(|method| method.files) else {
-        return mysql::testing::skip::not_applicable("this server takes no files");
+        return reading_store::testing::skip::not_applicable("this server takes no files");
     };
     use_method(&mut writer, files);
     // Also one with all columns, one without most of them, and moments with and without thousandths.

@@ -58,7 +58,7 @@ impl Kind {
     /// The program that each kind has under its own name.
     pub(super) fn program(self, mariadb: &str, mysql: &str) -> Result<PathBuf> {
         match self {
-            Self::MariaDb => Ok(mariadb::find(mariadb)?),
+            Self::MariaDb => Ok(builtin_database::find(mariadb)?),
             Self::MySql => {
                 let found = Path::new(MYSQL_PROGRAMS).join(mysql).canonicalize();
                 found.with_context(|| format!("{mysql} is missing: run `make needs-mysql`"))
@@ -83,7 +83,7 @@ impl Kind {
     /// Makes the system tables in `data`, with a user `root` who has no password. It takes seconds.
     pub(super) fn initialize(self, data: &Path) -> Result<()> {
         if self == Self::MariaDb {
-            return Ok(mariadb::initialize(data)?);
+            return Ok(builtin_database::initialize(data)?);
         }
         let tmpdir = tempfile::tempdir()?;
         run(Command::new(self.server()?).args(self.arguments(data, tmpdir.path())).arg("--initialize-insecure"))?;

@@ -14,8 +14,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use base::config;
-use mysql::UnreadableRecord;
 use protocol::api::peer::SpoolRecord;
+use reading_store::UnreadableRecord;
 use tokio::sync::mpsc::OwnedPermit;
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot};

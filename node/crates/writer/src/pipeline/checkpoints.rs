@@ -16,9 +16,6 @@ use std::time::Duration;
 use base::clock::cluster_now;
 use base::metrics::Metrics;
 use cluster::ProposeError;
-use mysql::{
-    CLOCK_TOLERANCE_MS, CheckpointRows, Clocks, DatabaseError, LoadWatch, SampleRow, Session, StoredCheckpoint,
-};
 use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
 use protocol::meter::NodeId;
@@ -26,6 +23,9 @@ use raft_store::state::database::{Checkpoint, DatabaseChange};
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::membership::Membership;
 use raft_store::state::{State, UnixMillis};
+use reading_store::{
+    CLOCK_TOLERANCE_MS, CheckpointRows, Clocks, DatabaseError, LoadWatch, SampleRow, Session, StoredCheckpoint,
+};
 use tokio::sync::watch;
 use tokio::time::Instant;
 
@@ -89,7 +89,7 @@ impl Checkpoints {
         let is_resumed = state.database.is_resumed(cluster_now());
         let is_accepted = is_resumed || written == 0;
         self.load_watch.look(session).await?;
-        let inspection = mysql::inspect(session).await?;
+        let inspection = reading_store::inspect(session).await?;
         let found = if is_accepted {
             StoredCheckpoint { witness: None, ..inspection.checkpoint }
         } else {
@@ -111,9 +111,9 @@ impl Checkpoints {
         CheckedDatabase { found, first }: CheckedDatabase,
     ) -> Result<(), DatabaseError> {
         if found.is_none() {
-            mysql::create_checkpoint_tables(session).await?;
+            reading_store::create_checkpoint_tables(session).await?;
         }
-        mysql::first_checkpoint(session, found, &first).await?;
+        reading_store::first_checkpoint(session, found, &first).await?;
         self.load_watch.look(session).await?;
         self.last = first;
         self.begin_generation().await.map_err(|error| not_logged(session, &error))
@@ -253,7 +253,7 @@ mod tests {
     #[test]
     fn a_node_that_left_before_the_checkpoint_has_delivered_nothing_since() {
         let with_next_node = |next_node| Membership { next_node, ..Membership::default() };
-        let spools = [(4, mysql::SpoolPosition::default())].into();
+        let spools = [(4, reading_store::SpoolPosition::default())].into();
         let found = of_members(StoredCheckpoint { spools, ..StoredCheckpoint::default() }, &with_next_node(5));
         assert_eq!(may_have_delivered_since(&found, &with_next_node(6)), [NodeId(5)]);
     }

@@ -1,12 +1,12 @@
 //! How the database is, for the console: its state in the status, and an event when it goes away or comes back.
 
 use base::clock::cluster_now;
-use mysql::{DatabaseError, InsertMethod};
 use protocol::api::admin::DatabaseStatus;
 use protocol::api::admin::database_status::State;
 use protocol::coded;
 use protocol::codes::{Coded, counted};
 use raft_store::planted::Bug;
+use reading_store::{DatabaseError, InsertMethod};
 use status::leader_status::LeaderStatus;
 use tokio::time::Instant;
 

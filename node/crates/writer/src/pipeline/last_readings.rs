@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use base::change_limits::ChangeLimits;
-use mysql::LastReading;
 use protocol::MissReason;
 use protocol::api::peer::spool_record::Content;
 use protocol::api::peer::{SpoolRecord, SpooledMiss};
@@ -11,6 +10,7 @@ use protocol::dialogue::LineFault;
 use protocol::meter::{Device, KnownDevice, MeterId};
 use raft_store::state::by_meter::ByMeter;
 use raft_store::state::registry::{Meter, Registry};
+use reading_store::LastReading;
 use status::meter_marks::MeterMarks;
 
 use crate::change_marks::mark_changes;

@@ -7,8 +7,8 @@
 
 use base::metrics::Metrics;
 use cluster::Cluster;
-use mysql::{DatabaseError, Session};
 use raft_store::state::level::FeatureLevel;
+use reading_store::{DatabaseError, Session};
 use status::leader_status::LeaderStatus;
 
 use super::checkpoints::Checkpoints;
@@ -35,8 +35,8 @@ impl Preparation {
         checkpoints: &mut Checkpoints,
     ) -> Result<Prepared, DatabaseError> {
         let (level, found) = checkpoints.check(session, &self.metrics).await?;
-        mysql::migrate_for(session, level).await?;
-        mysql::withdraw_retired_sums(session, level).await?;
+        reading_store::migrate_for(session, level).await?;
+        reading_store::withdraw_retired_sums(session, level).await?;
         reconcile::with_database(&self.cluster, &self.leader_status, session).await?;
         shared_ids::record_other_names(&self.cluster, session).await?;
         let is_new_generation = found.is_some();
@@ -49,6 +49,6 @@ impl Preparation {
 
 /// Prepares a database without a cluster, which only applies the migrations.
 pub(super) async fn without_cluster(session: &mut Session, level: FeatureLevel) -> Result<Prepared, DatabaseError> {
-    mysql::migrate_for(session, level).await?;
+    reading_store::migrate_for(session, level).await?;
     Ok(Prepared { level, is_new_generation: false })
 }

@@ -6,13 +6,13 @@
 use base::clock::cluster_now;
 use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
-use mysql::{DatabaseError, LineRow, MeterRow, PlantZone, RegistryChanges, Session};
 use protocol::coded;
 use protocol::meter::{LineId, MeterId};
 use raft_store::state::State;
 use raft_store::state::plant::Plant;
 use raft_store::state::plant::duty::Duties;
 use raft_store::state::registry::{Meter, Registry};
+use reading_store::{DatabaseError, LineRow, MeterRow, PlantZone, RegistryChanges, Session};
 use roaring::RoaringTreemap;
 
 use super::database_report::DatabaseReport;
@@ -152,8 +152,8 @@ impl RegistrySync {
         let backlog = match &mut self.backlog {
             Some(backlog) => backlog,
             unknown => {
-                let lines = mysql::registered_ids(session, "line").await?;
-                let meters = mysql::registered_ids(session, "meter").await?;
+                let lines = reading_store::registered_ids(session, "line").await?;
+                let meters = reading_store::registered_ids(session, "meter").await?;
                 unknown.insert(Backlog::new(state, Ids { lines, meters }))
             }
         };
@@ -162,7 +162,7 @@ impl RegistrySync {
         let today = PlantZone::new(&state.plant.calendar.zone).day_of(cluster_now());
         let changes = RegistryChanges { today: Some(today), ..changes };
         report.write_begins();
-        if let Some(error) = tolerate_refused_rows(mysql::update_registry(session, &changes).await)? {
+        if let Some(error) = tolerate_refused_rows(reading_store::update_registry(session, &changes).await)? {
             let text = format!("lines and meters cannot be copied to the database: {error}");
             report.event(coded!(event::RegistryNotCopied { error }), text);
         }

@@ -13,10 +13,10 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use mysql::SpoolPosition;
 use protocol::api::peer::{AcknowledgeRequest, RewindReply, RewindRequest};
 use protocol::meter::NodeId;
 use raft_store::state::database::{DatabaseChange, Rollback};
+use reading_store::SpoolPosition;
 use tokio::sync::watch;
 use tonic::Status;
 

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use base::config;
 use base::metrics::Metrics;
-use mysql::DatabaseError;
+use reading_store::DatabaseError;
 use tokio::time::sleep;
 
 /// The retries that are left for one operation on one connection, with longer and longer pauses.

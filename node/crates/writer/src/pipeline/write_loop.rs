@@ -15,11 +15,11 @@ use base::clock::cluster_now;
 use base::config::{self, Config};
 use base::metrics::Metrics;
 use cluster::Applied;
-use mysql::{
-    CLOCK_TOLERANCE_MS, CheckpointRows, Clocks, DatabaseError, RecordWriter, Session, UnreadableRecord, WriteResult,
-};
 use protocol::api::peer::SpoolRecord;
 use protocol::coded;
+use reading_store::{
+    CLOCK_TOLERANCE_MS, CheckpointRows, Clocks, DatabaseError, RecordWriter, Session, UnreadableRecord, WriteResult,
+};
 use status::meter_marks::MeterMarks;
 use tokio::sync::{OwnedSemaphorePermit, oneshot, watch};
 use tokio::time::Instant;
@@ -126,7 +126,7 @@ impl WriteLoop {
 
     /// Takes readings from the future out of `reading_latest`, once the clocks agree.
     pub(super) async fn repair_latest(&mut self, session: &mut Session, clocks: Clocks) -> Result<(), DatabaseError> {
-        if !self.is_latest_repaired && mysql::repair_latest(session, clocks).await? {
+        if !self.is_latest_repaired && reading_store::repair_latest(session, clocks).await? {
             self.last_readings.forget();
         }
         self.is_latest_repaired = clocks.agreed().is_some();
@@ -143,9 +143,9 @@ impl WriteLoop {
         if let Some(pending) = &mut self.pending {
             report.write_begins();
             let began = Instant::now();
-            let mut records = mysql::in_key_order(pending.batches.iter_mut().flatten());
+            let mut records = reading_store::in_key_order(pending.batches.iter_mut().flatten());
             let unknown = self.last_readings.unknown(records.iter().map(|record| record.meter));
-            let found = mysql::last_readings(&mut writer.session, &unknown).await?;
+            let found = reading_store::last_readings(&mut writer.session, &unknown).await?;
             self.last_readings.learn(unknown, found);
             let state = self.applied.borrow().state.clone();
             self.last_readings.refuse_other_kinds(&mut records, &state.registry);
@@ -156,7 +156,7 @@ impl WriteLoop {
             let result = write(writer, &records, &self.last_readings, retries).await?;
             for unreadable in &pending.unreadable {
                 if let Some(error) =
-                    tolerate_refused_rows(mysql::reject_unreadable(&mut writer.session, unreadable).await)?
+                    tolerate_refused_rows(reading_store::reject_unreadable(&mut writer.session, unreadable).await)?
                 {
                     let text = format!("not even set aside: {}: {error}", unreadable.why);
                     report.event(coded!(event::RecordLost { error }), text);

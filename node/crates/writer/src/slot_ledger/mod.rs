@@ -27,13 +27,13 @@ use cluster::ticks::Ticks;
 use cluster::{Applied, Cluster};
 use duties::StoredDuties;
 use ledger::{GeneratedSlots, LedgerError, LedgerState, SlotRow, SweepLimits};
-use mysql::{Clocks, DatabaseError, Retention, SessionPurpose};
 use protocol::api::admin::LedgerStatus;
 use protocol::api::admin::database_status::State as DatabaseState;
 use protocol::meter::NodeId;
 use raft_store::state::database::DatabaseChange;
 use raft_store::state::plant::duty::ZonedSchedule;
 use raft_store::state::{Entry, State, UnixMillis};
+use reading_store::{Clocks, DatabaseError, Retention, SessionPurpose};
 use status::leader_status::LeaderStatus;
 use status::leader_status::recent_slots::{EndedSlot, Outcome};
 use tokio_util::sync::CancellationToken;
@@ -132,7 +132,7 @@ impl LedgerUpdater {
             None => self.open_ledger(&applied).await?,
         };
         let clocks = Clocks::read(open.ledger.session()).await?;
-        mysql::require_checkpoint(open.ledger.session(), applied.state.database.checkpoint.number).await?;
+        reading_store::require_checkpoint(open.ledger.session(), applied.state.database.checkpoint.number).await?;
         if open.ledger.return_from_future(open.state, clocks).await? {
             tracing::warn!("the slot ledger was ahead of the clocks, and goes on from now");
             return Ok(());
@@ -144,8 +144,8 @@ impl LedgerUpdater {
 
     async fn open_ledger(&self, applied: &Applied) -> Result<OpenLedger, UpdateError> {
         // Opening inserts a row, which a dump that is being loaded would collide with.
-        let mut session = mysql::connect(&self.config.mysql, SessionPurpose::Write).await?;
-        mysql::require_checkpoint(&mut session, applied.state.database.checkpoint.number).await?;
+        let mut session = reading_store::connect(&self.config.mysql, SessionPurpose::Write).await?;
+        reading_store::require_checkpoint(&mut session, applied.state.database.checkpoint.number).await?;
         let now = Clocks::read(&mut session).await?.reached().0;
         let cluster = &applied.state.membership.cluster_id;
         let (mut ledger, state) = ledger::Ledger::open(&self.config.mysql, &self.config.ledger, cluster, now).await?;

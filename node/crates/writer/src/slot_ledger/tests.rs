@@ -3,13 +3,13 @@
 use base::config;
 use cluster::heartbeat_table::NodeSilence;
 use ledger::{DutyRow, SlotRow};
-use mysql::testing::TestDatabase;
 use protocol::api::admin::NodeReport;
 use protocol::meter::{Address, NodeId};
 use raft_store::state::membership::{Labels, NewNode};
 use raft_store::state::plant::calendar::Calendar;
 use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
 use raft_store::state::{LogPosition, Reply, UnixMillis, apply};
+use reading_store::testing::TestDatabase;
 
 use super::*;
 

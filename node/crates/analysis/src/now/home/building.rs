@@ -3,10 +3,10 @@
 use billing::Place;
 use heat::now::{Reading, Tally};
 use heat_store::HeatStore;
-use mysql::DatabaseError;
 use protocol::api::admin as api;
 use protocol::meter::MeterId;
 use raft_store::state::State;
+use reading_store::DatabaseError;
 
 use crate::now::aggregation::{Aggregator, Subtotal};
 use crate::now::last_readings::Surveyed;

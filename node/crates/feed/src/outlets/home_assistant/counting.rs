@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use base::change_limits::ChangeLimits;
 use base::clock::cluster_now;
 use base::config::{self, Config};
-use mysql::feed::home_assistant::{self as tables, MeterReadings};
-use mysql::{CLOCK_TOLERANCE_MS, DatabaseError, Session, SessionPurpose};
 use protocol::api::admin::ExportRow;
 use protocol::meter::Quality;
+use reading_store::feed::home_assistant::{self as tables, MeterReadings};
+use reading_store::{CLOCK_TOLERANCE_MS, DatabaseError, Session, SessionPurpose};
 
 use super::totals::Totals;
 use crate::Feed;
@@ -88,7 +88,9 @@ impl Counting {
         let mut totals = known.unwrap_or_default();
         let now = cluster_now().0;
         if is_first {
-            let Some((_, newest)) = mysql::last_readings(session, &[meter]).await?.pop() else { return Ok(None) };
+            let Some((_, newest)) = reading_store::last_readings(session, &[meter]).await?.pop() else {
+                return Ok(None);
+            };
             totals.slot = newest.slot.min(now).saturating_sub(FIRST_SPAN_MS);
         }
         let read_until = now + CLOCK_TOLERANCE_MS;
@@ -119,13 +121,13 @@ impl Counting {
         let checkpoint = self.feed.state().database.checkpoint.number;
         // The server may have closed it meanwhile, or become a replica.
         if let Some(mut session) = self.session.take()
-            && mysql::require_checkpoint(&mut session, checkpoint).await.is_ok()
+            && reading_store::require_checkpoint(&mut session, checkpoint).await.is_ok()
             && session.is_read_only().await == Ok(false)
         {
             return Ok(session);
         }
-        let mut session = Box::pin(mysql::connect(&self.database, SessionPurpose::Write)).await?;
-        mysql::require_checkpoint(&mut session, checkpoint).await?;
+        let mut session = Box::pin(reading_store::connect(&self.database, SessionPurpose::Write)).await?;
+        reading_store::require_checkpoint(&mut session, checkpoint).await?;
         Ok(session)
     }
 }

@@ -13,7 +13,6 @@ use base::metrics::Metrics;
 use bytes::Bytes;
 use cluster::Applied;
 use cluster::peers::{Peer, Peers};
-use mysql::testing::TestDatabase;
 use protocol::api::admin::database_status::State as DatabaseState;
 use protocol::api::peer::spool_record::{Content, Kind};
 use protocol::api::peer::spool_server::{self, SpoolServer};
@@ -24,6 +23,7 @@ use protocol::api::peer::{
 use protocol::meter::NodeId;
 use raft_store::state::UnixMillis;
 use raft_store::state::membership::Member;
+use reading_store::testing::TestDatabase;
 use security::tls::testing;
 use spool::Spool;
 use spool::service::SpoolService;

@@ -2,8 +2,8 @@
 
 use std::cell::Cell;
 
-use mysql::testing::Galera;
-use mysql::{DatabaseError, Reader, ReadingQuery, RecordWriter};
+use reading_store::testing::Galera;
+use reading_store::{DatabaseError, Reader, ReadingQuery, RecordWriter};
 
 use super::*;
 use crate::history::HistoryRows;

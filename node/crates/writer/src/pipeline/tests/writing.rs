@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use base::config::Mysql;
-use mysql::CommandRow;
 use prost::Message as _;
 use protocol::meter::{Address, LineId, MeterId};
 use raft_store::state::registry::{Endpoint, Line, LineSpec, Meter, MeterSchedule, Parity, StopBits};
+use reading_store::CommandRow;
 
 use super::*;
 use crate::history::{HistoryError, HistoryRows};
