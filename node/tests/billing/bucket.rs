@@ -108,7 +108,10 @@ async fn days_move_past_a_file_in_cold_storage_and_a_damaged_one_is_not_download
     }
 
     let export = || {
-        office.admin.is_refused("reading export readings.csv --from 2025-11-02 --to 2025-11-03 --force", "is damaged");
+        office.admin.is_refused(
+            "reading export readings.csv --from 2025-11-02T00:00Z --to 2025-11-03T00:00Z --force",
+            "is damaged",
+        );
     };
     export();
     // A look that had listed the file before it changed reads it once more.
@@ -125,7 +128,7 @@ async fn days_move_past_a_file_in_cold_storage_and_a_damaged_one_is_not_download
     change(&damaged, flip_a_bit);
     let said = office.on_its_machine("archive verify --accept-loss --yes").expect_err("it is not given up");
     assert!(said.contains("make these files readable"), "{said}");
-    office.admin.run("reading export readings.csv --from 2025-11-02 --to 2025-11-03 --force");
+    office.admin.run("reading export readings.csv --from 2025-11-02T00:00Z --to 2025-11-03T00:00Z --force");
     change(&cold, |object| object.is_cold = false);
     office.until_gone("archive-damaged").await;
 

@@ -39,15 +39,19 @@ fn every_field_that_an_answer_has_gained_is_appended_in_csv() {
             .map(|it| (it.name().to_owned(), it.field.iter().map(|field| field.name().to_owned()).collect()))
             .collect()
     };
-    let released = fields(&std::fs::read(Fixture::of("efceca59").path("descriptors.bin")).expect("descriptors"));
-    assert!(released.len() > 100);
-    for (message, now) in fields(protocol::api::DESCRIPTORS) {
-        let Some(then) = released.get(&message).filter(|fields| !fields.is_empty()) else { continue };
-        let appended = client::csv::ADDED_FIELDS
-            .into_iter()
-            .filter(|(older, added)| then.contains(*older) && now.contains(*added));
-        let appended: BTreeSet<_> = appended.map(|(_, added)| added.to_owned()).collect();
-        assert_eq!(appended, &now - then, "{message}: append its new fields, and no other, to ADDED_FIELDS");
+    // Messages that are younger than the first of these releases have their columns from the second.
+    for release in ["efceca59", "f77a23fc"] {
+        let released = fields(&std::fs::read(Fixture::of(release).path("descriptors.bin")).expect("descriptors"));
+        assert!(released.len() > 100);
+        for (message, now) in fields(protocol::api::DESCRIPTORS) {
+            let Some(then) = released.get(&message).filter(|fields| !fields.is_empty()) else { continue };
+            let appended = client::csv::ADDED_FIELDS
+                .into_iter()
+                .filter(|(older, added)| then.contains(*older) && now.contains(*added));
+            let mut appended: BTreeSet<_> = appended.map(|(_, added)| added.to_owned()).collect();
+            appended.retain(|field| release == "efceca59" || !then.contains(field));
+            assert_eq!(appended, &now - then, "{message}: append its new fields, and no other, to ADDED_FIELDS");
+        }
     }
 }
 

@@ -24,7 +24,7 @@ pub const FIRST_COLUMNS: &[&str] = &[
 ];
 /// Fields that a message has gained since its columns were released, each with an older field that tells that message from others.
 /// Their columns come last, in this order. Only append.
-pub const ADDED_FIELDS: [(&str, &str); 104] = [
+pub const ADDED_FIELDS: [(&str, &str); 126] = [
     ("baud", "stop_bits"),
     ("read_at", "booked_at"),
     ("begin_at", "expected_by"),
@@ -129,6 +129,28 @@ pub const ADDED_FIELDS: [(&str, &str); 104] = [
     ("home_assistant", "has_secret"),
     ("home_assistant", "header_names"),
     ("periods", "zone_from"),
+    ("counts", "all_causes"),
+    ("counts", "all_silent"),
+    ("counts", "pushing_read"),
+    ("next_page_token", "silent"),
+    ("label", "others"),
+    ("label", "unplaced"),
+    ("url", "headers"),
+    ("rows", "replaced"),
+    ("tenancies", "changes"),
+    ("place", "stray_advances"),
+    ("name", "charge_prices"),
+    ("part", "changes"),
+    ("place", "shared_by"),
+    ("account", "changes"),
+    ("rows", "left_out"),
+    ("key", "left_out"),
+    ("from", "parts"),
+    ("statements", "year_changes"),
+    ("name", "credit_note"),
+    ("name", "due_days"),
+    ("name", "logo"),
+    ("line", "other_source"),
 ];
 /// Objects that are written as one cell, name=value;name=value.
 const LABELS: [&str; 6] = ["labels", "requires", "parameters", "place", "why_parameters", "result_parameters"];
