@@ -133,12 +133,13 @@ test("the reviewed run is issued, and a corrected reading gives a correction wit
   await reads(page, ".billing-totals", "310.00 EUR");
 });
 
-test("a draft for days that are billed says so before anybody tries to issue it", async () => {
+test("a draft leaves out the days that are billed, and leads to their run", async () => {
   visitor.demo.hearth("billing", "draft", "--month", "2024-11");
   const page = await visitor.logIn("/billing");
   await press(page, "Run 3");
-  await reads(page, ".billing-note", "is billed already for a part of this period, by run 2");
-  await page.waitForSelector("button[aria-disabled]::-p-text(Issue…)");
+  await reads(page, ".billing-to-do", "Days that another run has billed are left out");
+  await press(page, "That run");
+  await press(page, "corrects run 1");
 });
 
 test("a report has the cluster's sums in the chosen unit, also in its file", async () => {
@@ -176,8 +177,9 @@ test("a building's costs are entered and shared, and a failed meter gets the mea
   await reads(page, "tbody", "Germany's rules");
 
   await press(page, "Runs", ".pages");
-  await press(page, "Draft a run…");
-  await answer(page, { first: "2024-11-01", last: "2024-11-30", selector: "building=Alder House" });
+  await press(page, "Run 2");
+  await press(page, "Draft a correction…");
+  await answer(page);
   await reads(page, ".billing-totals", "1,000.00 EUR");
   await press(page, "Statements", ".billing-tabs");
   await page.locator(".list-find").fill("A1-202");
