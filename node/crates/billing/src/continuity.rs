@@ -14,27 +14,18 @@ use vee::Status;
 
 use crate::days::Days;
 use crate::devices::rating_factor;
+use crate::issued_days::{IssuedDays, is_among};
 use crate::item::Item;
-use crate::left_out::{IssuedDays, is_among};
 use crate::place::Place;
 use crate::row::Row;
 use crate::run::Run;
-use crate::statement::{Charge, Money, Statement};
+use crate::statement::{Charge, Issued, Money, Statement};
 use crate::tariff_choice::Tariffs;
 use crate::tariffs::{TaxRate, money};
 use crate::taxes::taxes;
 use crate::term_charges::Sums;
 use crate::term_ledger::TermLedger;
 use crate::units::{Counter, Unit};
-
-/// A statement of a run in force.
-#[derive(Debug, Clone)]
-pub struct Issued {
-    pub run: u64,
-    /// The period of the run.
-    pub period: Days,
-    pub statement: Statement,
-}
 
 /// How one statement of an issued run differs from what would be calculated now, beyond what others have carried.
 #[derive(Debug, Clone, PartialEq)]

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, HashMap};
 use protocol::coded;
 use protocol::codes::Message;
 
-use crate::classes::{CLASS, checked_class};
+use crate::class_names::{CLASS, checked_class};
 use crate::input;
 
 pub type Facts = BTreeMap<String, String>;

@@ -8,7 +8,7 @@ use protocol::coded;
 use protocol::codes::Message;
 use rust_decimal::Decimal;
 
-use crate::classes::CLASS;
+use crate::class_names::CLASS;
 use crate::days::Days;
 use crate::facts::{CLIMATE_FACTOR, Facts, checked_facts};
 use crate::input;

@@ -1,20 +1,9 @@
 //! The days of a period that other runs have issued for a place, as a final bill does. A run leaves them out.
 
-use jiff::civil::Date;
-use protocol::api::admin as api;
-use protocol::coded;
-
 use crate::days::Days;
+use crate::issued_days::{IssuedDays, open_parts};
 use crate::place::Place;
-use crate::slice::{Slice, Terms};
 use crate::statement::Statement;
-
-/// The days of a period that another run has billed.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub struct IssuedDays {
-    pub days: Days,
-    pub run: u64,
-}
 
 /// The days that a run leaves out in one building.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -23,28 +12,6 @@ pub struct LeftOut {
     of_places: Vec<(Place, IssuedDays)>,
     /// Those of all its places: a building whose heat or costs are shared is billed whole.
     of_building: Vec<IssuedDays>,
-}
-
-impl IssuedDays {
-    pub fn message(self) -> api::IssuedDays {
-        let Self { days: Days { from, to }, run } = self;
-        api::IssuedDays { run, from: from.to_string(), to: to.to_string(), path: String::new() }
-    }
-
-    pub(crate) fn read(it: &api::IssuedDays) -> Option<Self> {
-        Some(Self { days: Days::parse(&it.from, &it.to).ok()?, run: it.run })
-    }
-}
-
-pub(crate) fn is_among(issued: &[IssuedDays], day: Date) -> bool {
-    issued.iter().any(|it| it.days.contains(day))
-}
-
-/// Returns the parts of `days` that are not `issued`.
-fn open_parts(days: Days, issued: &[IssuedDays]) -> Vec<Days> {
-    let mut parts = days.cut(issued.iter().flat_map(|it| [it.days.from, it.days.to]));
-    parts.retain(|part| !is_among(issued, part.from));
-    parts
 }
 
 impl LeftOut {
@@ -89,16 +56,6 @@ impl LeftOut {
     /// Returns `period` without the days at its ends for which the whole building is billed; `None` if that leaves nothing.
     pub fn remaining(&self, period: Days) -> Option<Days> {
         open_parts(period, &self.of_building).into_iter().reduce(Days::spanning)
-    }
-}
-
-/// Gives a problem to the homes that take a share, if days are left out within their building: its shares would not add up.
-pub(crate) fn check_shared(terms: Terms<'_>, slices: &mut [Slice<'_>]) {
-    let mut issued = terms.left_out.places().iter().map(|(_, issued)| *issued);
-    let Some(IssuedDays { days, run }) = issued.find(|it| it.days.meets(terms.period)) else { return };
-    for slice in slices.iter_mut().filter(|slice| slice.is_shared && slice.place.is_home()) {
-        slice.problems = vec![coded!(remark::SharedDaysIssued { run, from: days.from, to: days.to })];
-        slice.charges.clear();
     }
 }
 

@@ -9,8 +9,8 @@ use vee::Status;
 
 use crate::days::Days;
 use crate::devices::rating_factor;
+use crate::issued_days::IssuedDays;
 use crate::item::Item;
-use crate::left_out::IssuedDays;
 use crate::place::Place;
 use crate::row::{Row, RunRow};
 use crate::run::Run;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use protocol::api::admin as api;
 
-use crate::advances::Advance;
+use crate::advance_entry::Advance;
 use crate::costs::Cost;
 use crate::households::{HouseholdEntry, Households};
 

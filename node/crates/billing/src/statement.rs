@@ -9,8 +9,8 @@ use vee::Status;
 
 use crate::costs::CostPart;
 use crate::days::Days;
+use crate::issued_days::IssuedDays;
 use crate::item::Item;
-use crate::left_out::IssuedDays;
 use crate::place::Place;
 use crate::row::Row;
 use crate::tariffs::{Allocation, TaxRate, money};
@@ -125,6 +125,15 @@ pub struct Balance {
     pub not_billed: Decimal,
     pub repeated: Decimal,
     pub unbilled_meters: BTreeSet<String>,
+}
+
+/// A statement of a run in force.
+#[derive(Debug, Clone)]
+pub struct Issued {
+    pub run: u64,
+    /// The period of the run.
+    pub period: Days,
+    pub statement: Statement,
 }
 
 impl Money {

@@ -6,7 +6,8 @@ use jiff::ToSpan as _;
 use jiff::civil::Date;
 use rust_decimal::Decimal;
 
-use crate::classes::{Classes, DWELLING};
+use crate::class_names::DWELLING;
+use crate::classes::Classes;
 use crate::days::Days;
 use crate::households::Household;
 use crate::place::{BUILDING, Place, UNIT};

@@ -11,8 +11,8 @@ use crate::allocation::allocate;
 use crate::days::Days;
 use crate::facts::HOT_WATER_AREA;
 use crate::households::Households;
+use crate::issued_days::IssuedDays;
 use crate::item::Item;
-use crate::left_out;
 use crate::place::{BUILDING, Place, UNIT};
 use crate::price_list::ListedCharge;
 use crate::reconciliation;
@@ -57,7 +57,7 @@ pub(crate) fn usage<'a>(
         }
     }
     sharing::share(terms, households, &mut slices);
-    left_out::check_shared(terms, &mut slices);
+    refuse_shares_of_issued_days(terms, &mut slices);
     reconciliation::check_payers(terms, &mut slices);
     for slice in slices.iter_mut().filter(|slice| slice.is_charged()) {
         let missing = slice.missing_meter();
@@ -219,5 +219,15 @@ fn share_amount(tariff: &Tariff, (counter, days): (Counter, Days), amount: Decim
             all_weights: all,
             share_kwh: Unit::KWH.amount(unit.exact(share)),
         }));
+    }
+}
+
+/// Gives a problem to the homes that take a share, if days are left out within their building: its shares would not add up.
+fn refuse_shares_of_issued_days(terms: Terms<'_>, slices: &mut [Slice<'_>]) {
+    let mut issued = terms.left_out.places().iter().map(|(_, issued)| *issued);
+    let Some(IssuedDays { days, run }) = issued.find(|it| it.days.meets(terms.period)) else { return };
+    for slice in slices.iter_mut().filter(|slice| slice.is_shared && slice.place.is_home()) {
+        slice.problems = vec![coded!(remark::SharedDaysIssued { run, from: days.from, to: days.to })];
+        slice.charges.clear();
     }
 }

@@ -4,7 +4,7 @@ use protocol::coded;
 use protocol::codes::Message;
 
 use super::last_class;
-use crate::classes::DWELLING;
+use crate::class_names::DWELLING;
 use crate::statement::Statement;
 use crate::tariff_choice::Tariffs;
 

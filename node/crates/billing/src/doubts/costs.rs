@@ -6,12 +6,11 @@ use protocol::codes::Message;
 use rust_decimal::Decimal;
 
 use super::{differ, invoices};
-use crate::continuity::Issued;
 use crate::costs::{Cost, CostKind};
 use crate::days::Days;
 use crate::place::BUILDING;
 use crate::slice::Terms;
-use crate::statement::Statement;
+use crate::statement::{Issued, Statement};
 use crate::tariffs::money;
 
 const CHANGE: Decimal = Decimal::TWO;

@@ -16,10 +16,10 @@ use protocol::codes::Message;
 use rust_decimal::Decimal;
 pub use shares::{earlier_meters, main_rows};
 
-use crate::continuity::{Issued, unbilled_days};
+use crate::continuity::unbilled_days;
 use crate::row::{EXPECTED_BY_WATER, Row};
 use crate::slice::Terms;
-use crate::statement::{Charge, Share, Statement};
+use crate::statement::{Charge, Issued, Share, Statement};
 use crate::tariff_choice::Tariffs;
 
 /// The limits of a floor area: its change in per cent, and its multiple of the building's median.

@@ -9,12 +9,11 @@ use rust_decimal::Decimal;
 
 use super::groups::Group;
 use super::parts::Building;
-use crate::continuity::Issued;
 use crate::costs::CostPart;
 use crate::facts::KWH_PER_UNIT;
 use crate::item::Item;
 use crate::row::Row;
-use crate::statement::Statement;
+use crate::statement::{Issued, Statement};
 use crate::units::Counter;
 
 #[derive(Debug, Clone, Copy)]
