@@ -324,6 +324,18 @@ pub enum ValveIs {
     Moving,
 }
 
+impl ValveIs {
+    /// Its number in the column `valve`.
+    pub const fn column(self) -> Option<u8> {
+        match self {
+            Self::Open => Some(1),
+            Self::Closed => Some(2),
+            Self::Fault => Some(3),
+            Self::Moving => None,
+        }
+    }
+}
+
 #[allow(clippy::trivially_copy_pass_by_ref)]
 fn is_false(flag: &bool) -> bool {
     !*flag

@@ -103,7 +103,7 @@ pub struct Common {
 
 #[derive(Debug, Args)]
 pub struct Output {
-    /// Do not judge the promises that a slow machine can break
+    /// A promise that misses a limit on time, as on a slow machine, is "not judged" instead of broken
     #[arg(long)]
     safety_only: bool,
     /// The result as JSON

@@ -2,7 +2,7 @@
 
 use std::net::TcpListener;
 
-use chaos::judge::database::{Missed, Row, read};
+use chaos::judge::database::{Details, Missed, Row, read};
 use chaos::judge::schedules::Slot;
 use chaos::ledger::Values;
 use mysql_async::Conn;
@@ -17,7 +17,7 @@ const TABLES: [&str; 9] = [
      volume_millilitre BIGINT NULL, power_milliwatt BIGINT NULL, flow_millilitre_per_hour BIGINT NULL, \
      supply_milli_celsius BIGINT NULL, return_milli_celsius BIGINT NULL, difference_millikelvin BIGINT NULL, \
      operating_seconds BIGINT NULL, on_seconds BIGINT NULL, error_flags BIGINT NULL, meter_time DATETIME NULL, \
-     valve TINYINT NULL, quality INT UNSIGNED, identity VARCHAR(32), raw VARBINARY(1024), extra JSON, \
+     valve TINYINT NULL, quality INT UNSIGNED, identity VARCHAR(32), raw VARBINARY(1024), extra JSON, attempts INT, command_id BIGINT NULL, \
      PRIMARY KEY (meter_id, slot, kind))",
     "CREATE TABLE hearth.missed (meter_id BIGINT, slot DATETIME(3), kind TINYINT, reason VARCHAR(32), detail TEXT, \
      attempts INT, at DATETIME(3), node_id BIGINT, PRIMARY KEY (meter_id, slot, kind))",
@@ -40,8 +40,8 @@ async fn rows_and_marks_are_read_exactly_whatever_the_zone() {
     }
     conn.query_drop(
         "INSERT INTO hearth.reading (meter_id, slot, kind, read_at, node_id, epoch, energy_joule, volume_millilitre, \
-         valve, quality) VALUES (7, '2026-01-01 00:00:10.000', 1, '2026-01-01 00:00:10.250', 3, 2, \
-         9000000000000000000, NULL, 2, 4294967295)",
+         valve, quality, line_id, attempts, meter_time, identity, raw) VALUES (7, '2026-01-01 00:00:10.000', 1, '2026-01-01 00:00:10.250', 3, 2, \
+         9000000000000000000, NULL, 2, 4294967295, 1, 2, '2026-01-01 01:00:10', '11110059', 0x68AB)",
     )
     .await
     .unwrap();
@@ -63,7 +63,16 @@ async fn rows_and_marks_are_read_exactly_whatever_the_zone() {
         epoch: 2,
         values,
         valve: Some(2),
-        is_incomplete: true,
+        details: Details {
+            meter_id: 7,
+            line_id: 1,
+            attempts: 2,
+            quality: u32::MAX,
+            meter_time: "2026-01-01T01:00:10".into(),
+            identity: "11110059".into(),
+            raw: "68AB".into(),
+            ..Details::default()
+        },
         extra: Default::default(),
     };
     assert_eq!(tables.rows, [row]);

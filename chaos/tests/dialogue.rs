@@ -105,7 +105,7 @@ fn row(meter: &str, reading: &Reading) -> Row {
         epoch: 1,
         values,
         valve,
-        is_incomplete: false,
+        details: Default::default(),
         extra: Default::default(),
     }
 }

@@ -396,7 +396,7 @@ async fn the_judge_asks_for_no_row_of_a_spoiled_answer_and_keeps_one_that_holds_
             let values = chaos::ledger::Values { valve: None, ..values(&reading) };
             let valve = reading.valve.map(|_| 1);
             tables.rows.push(Row {
-                is_incomplete: false,
+                details: Default::default(),
                 extra: Default::default(),
                 meter: meter.clone(),
                 slot_ms: read_at_ms,

@@ -1,11 +1,11 @@
-//! The chaos suite on real processes. Only safety is judged here; `make chaos` is the long form.
+//! The chaos suite on real processes. A missed limit on time is not judged here; `make chaos` is the long form.
 
 use std::path::Path;
 use std::process::{Command, Output};
 
 use chaos::programs::{find, has_faketime};
 use chaos::suite::bugs::BUGS;
-use chaos::suite::check::PROMISES;
+use chaos::suite::check::{Excuse, PROMISES};
 use chaos::suite::schedule::Schedule;
 use serde_json::Value;
 
@@ -43,7 +43,10 @@ fn a_minute_of_faults_breaks_no_promise_and_exercises_every_one() {
         None,
     );
     assert_eq!((with_outcome(&summary, "broken"), code), (vec![], Some(0)), "see {}", dir.display());
-    assert_eq!(with_outcome(&summary, "not-exercised"), [&Value::Null; 0]);
+    let mut idle = with_outcome(&summary, "not-exercised");
+    idle.retain(|verdict| verdict["is_timed"] == false);
+    assert_eq!(idle, [&Value::Null; 0]);
+    assert_eq!(summary["excuses"].as_object().unwrap().len(), Excuse::all().len());
     if !summary["not_injected"].as_object().unwrap().is_empty() {
         crate::skip::not_applicable("partitions and power loss need root");
     }
@@ -76,5 +79,16 @@ fn every_promise_has_a_planted_bug_and_is_in_the_manual() {
     for promise in PROMISES {
         assert!(BUGS.iter().any(|bug| bug.promise == promise.name), "{} has no planted bug", promise.name);
         assert!(manual.contains(&format!("| `{}` |", promise.name)), "{} is not in the manual", promise.name);
+    }
+}
+
+#[test]
+fn there_are_at_most_ten_excuses_and_each_is_a_residual_risk_of_the_guarantees() {
+    let guarantees = include_str!("../../docs/reference/guarantees.md");
+    let manual = include_str!("../../docs/develop/chaos.md");
+    assert!(Excuse::all().len() <= 10);
+    for excuse in Excuse::all() {
+        assert!(guarantees.contains(&format!("**Residual risk** (`{excuse}`)")), "{excuse} is no residual risk");
+        assert!(manual.contains(&format!("| `{excuse}` |")), "{excuse} is not in the manual");
     }
 }

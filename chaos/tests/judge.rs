@@ -126,7 +126,7 @@ impl Run {
             epoch: 1,
             values,
             valve: None,
-            is_incomplete: false,
+            details: Default::default(),
             extra: Default::default(),
         };
         self.tables.rows.push(row);

@@ -10,6 +10,7 @@
 //! the made-up past of a town, and are left out.
 
 use std::collections::BTreeMap;
+use std::fmt;
 use std::time::Duration;
 
 use anyhow::{Context, Result};
@@ -33,7 +34,8 @@ const READINGS: &str = "SELECT COALESCE(m.name, CONCAT('#', r.meter_id)) AS mete
      TIMESTAMPDIFF(MICROSECOND, '1970-01-01', r.read_at) DIV 1000 AS read_at_ms, r.node_id AS node, r.epoch AS epoch, \
      r.energy_joule, r.cooling_energy_joule, r.volume_millilitre, r.power_milliwatt, r.flow_millilitre_per_hour, \
      r.supply_milli_celsius, r.return_milli_celsius, r.difference_millikelvin, r.operating_seconds, r.on_seconds, \
-     r.valve AS valve, r.quality, r.extra \
+     r.valve AS valve, r.quality, r.extra, r.meter_id, r.line_id, COALESCE(r.command_id, 0) AS command_id, r.attempts, \
+     r.error_flags, COALESCE(DATE_FORMAT(r.meter_time, '%Y-%m-%dT%T'), '') AS meter_time, r.identity, HEX(r.raw) AS raw \
      FROM reading r LEFT JOIN meter m ON m.meter_id = r.meter_id WHERE r.node_id <> 0 \
      ORDER BY r.meter_id, r.slot, r.kind";
 const MISSED: &str = "SELECT COALESCE(m.name, CONCAT('#', x.meter_id)) AS meter, \
@@ -66,11 +68,54 @@ pub struct Row {
     pub values: Values,
     /// 1 open, 2 closed, 3 fault.
     pub valve: Option<u8>,
-    /// Whether it is flagged as lacking a later telegram.
-    pub is_incomplete: bool,
+    pub details: Details,
     /// The column `extra`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub extra: BTreeMap<String, Value>,
+}
+
+/// The columns of `reading` that say where a row comes from.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Details {
+    pub meter_id: u64,
+    pub line_id: u64,
+    /// 0 unless it was read on demand.
+    pub command_id: u64,
+    pub attempts: u32,
+    pub quality: u32,
+    pub error_flags: Option<i64>,
+    /// ISO 8601; empty if the meter does not tell it.
+    pub meter_time: String,
+    pub identity: String,
+    /// The telegram, in hex.
+    pub raw: String,
+}
+
+impl Row {
+    /// The primary key.
+    pub const fn key(&self) -> (u64, i64, u8) {
+        (self.details.meter_id, self.slot_ms, self.kind)
+    }
+
+    /// Whether it is flagged as lacking a later telegram.
+    pub fn is_incomplete(&self) -> bool {
+        Quality(self.details.quality).has(Quality::INCOMPLETE)
+    }
+
+    /// The row without what the leader adds: the flags of a change, and `extra`.
+    #[must_use]
+    pub fn as_spooled(&self) -> Self {
+        let mut row = Self { extra: BTreeMap::new(), ..self.clone() };
+        row.details.quality &= !Quality::CHANGES.0;
+        row
+    }
+}
+
+impl fmt::Display for Row {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { meter, slot_ms, kind, read_at_ms, .. } = self;
+        write!(f, "meter {meter}, slot {slot_ms} ms, kind {kind}, read at {read_at_ms} ms")
+    }
 }
 
 /// One row of `missed`.
@@ -136,7 +181,17 @@ fn row(row: &mysql_async::Row) -> Result<Row> {
         node: number("node")?.unwrap_or(0),
         epoch: number("epoch")?.unwrap_or(0),
         valve: column(row, "valve")?,
-        is_incomplete: Quality(column(row, "quality")?).has(Quality::INCOMPLETE),
+        details: Details {
+            meter_id: column(row, "meter_id")?,
+            line_id: column(row, "line_id")?,
+            command_id: column(row, "command_id")?,
+            attempts: column(row, "attempts")?,
+            quality: column(row, "quality")?,
+            error_flags: number("error_flags")?,
+            meter_time: column(row, "meter_time")?,
+            identity: column(row, "identity")?,
+            raw: column(row, "raw")?,
+        },
         extra: extra.context("column extra")?.unwrap_or_default(),
         values: Values {
             energy_joule: number("energy_joule")?,

@@ -15,15 +15,6 @@ const MOST_SLOTS: usize = 1_000_000;
 /// How long after a stall the simulator still reads what has arrived during it.
 const CATCH_UP: Duration = Duration::from_millis(200);
 
-/// A time in which a meter may have had a schedule that the tables no longer know.
-#[derive(Debug, Clone)]
-pub struct RevertedSchedule {
-    pub meter: String,
-    /// When its slots began, Unix ms.
-    pub slots: Range<i64>,
-    pub longest_slot_ms: i64,
-}
-
 /// The field.
 #[derive(Debug, Clone, Default)]
 pub struct Facts {
@@ -39,8 +30,6 @@ pub struct Facts {
     pub end: Stamp,
     /// When meters were due by the plant's schedules. Where these say nothing, the ledger's intervals count.
     pub schedules: Schedules,
-    /// The schedules that a restore may have removed from the tables.
-    pub reverted_schedules: Vec<RevertedSchedule>,
 }
 
 impl Facts {
@@ -63,18 +52,9 @@ impl Facts {
         })
     }
 
-    /// When the slot that begins at `begin_ms` ends, at the latest.
+    /// When the slot that begins at `begin_ms` ends.
     pub fn slot_end(&self, meter: &str, begin_ms: i64) -> i64 {
-        let known = self.schedules.end_of(meter, begin_ms).unwrap_or_else(|| begin_ms + self.interval_ms(meter));
-        let reverted = self.reverted_schedules.iter().filter(|it| it.meter == meter && it.slots.contains(&begin_ms));
-        reverted.map(|schedule| begin_ms + schedule.longest_slot_ms).fold(known, i64::max)
-    }
-
-    /// Whether a restore took the meter's schedule back between `begin_ms` and `asked_ms`, and the two can lie in one slot.
-    pub fn may_span_restore(&self, meter: &str, begin_ms: i64, asked_ms: i64) -> bool {
-        let mut reverted =
-            self.reverted_schedules.iter().filter(|it| it.meter == meter && it.slots.contains(&begin_ms));
-        reverted.any(|schedule| (schedule.slots.end..begin_ms + schedule.longest_slot_ms).contains(&asked_ms))
+        self.schedules.end_of(meter, begin_ms).unwrap_or_else(|| begin_ms + self.interval_ms(meter))
     }
 
     /// The slots of a meter from `first` on that were over when the field ended.
@@ -117,21 +97,5 @@ impl Facts {
             Event::Request(request) => self.end = self.end.max(request.at),
             Event::Answer(answer) => self.end = self.end.max(answer.at),
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_the_slot_that_was_open_at_a_restore_spans_it() {
-        let reverted = RevertedSchedule { meter: "a".to_owned(), slots: 0..13_300, longest_slot_ms: 4_000 };
-        let facts = Facts { reverted_schedules: vec![reverted], ..Facts::default() };
-        assert!(facts.may_span_restore("a", 12_000, 15_400));
-        assert!(!facts.may_span_restore("a", 12_000, 13_000), "asked before the restore");
-        assert!(!facts.may_span_restore("a", 12_000, 16_000), "asked after the longest slot");
-        assert!(!facts.may_span_restore("a", 14_000, 15_400), "begun after the restore");
-        assert!(!facts.may_span_restore("b", 12_000, 15_400), "its schedule was not taken back");
     }
 }

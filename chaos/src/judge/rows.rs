@@ -38,8 +38,6 @@ pub struct Matched {
     pub doubled: Vec<Finding>,
     /// Rows no meter said, or not then.
     pub wrong: Vec<Finding>,
-    /// Scheduled rows that hold the late answer to a request from before their slot. Not all meters allow to tell.
-    pub stale: Vec<Finding>,
     /// Rows of meters the ledger does not know.
     pub foreign: usize,
     matched: usize,
@@ -83,10 +81,6 @@ impl Matched {
                 } else if !candidates.iter().any(|place| was_sent(&place)) {
                     let sent = given.get(*place).map(|one| one.sent_ms.clone()).unwrap_or_default();
                     self.wrong.push(finding("wrong", row, &format!("the answer was given at {sent:?} ms")));
-                } else if row.kind == SCHEDULED {
-                    let asked = given.get(*place).and_then(|one| one.asked_ms.last()).filter(|asked| **asked < from);
-                    let why = asked.map(|asked| format!("it answers a request of {asked} ms"));
-                    self.stale.extend(why.map(|why| finding("stale", row, &why)));
                 }
             }
         }
@@ -138,7 +132,7 @@ impl<'a> Index<'a> {
         let places = places.map(Vec::as_slice).unwrap_or_default().iter().copied();
         places
             .filter(|place| {
-                given.get(*place).is_some_and(|one| (!one.is_part || row.is_incomplete) && matches(&one.values, row))
+                given.get(*place).is_some_and(|one| (!one.is_part || row.is_incomplete()) && matches(&one.values, row))
             })
             .collect()
     }
@@ -161,16 +155,7 @@ fn matches(said: &Values, row: &Row) -> bool {
         ]
     };
     let values_agree = columns(said).iter().zip(columns(&row.values)).all(|(said, row)| said.is_none() || *said == row);
-    values_agree && (said.valve.is_none() || said.valve.and_then(valve_column) == row.valve)
-}
-
-fn valve_column(valve: ValveIs) -> Option<u8> {
-    match valve {
-        ValveIs::Open => Some(1),
-        ValveIs::Closed => Some(2),
-        ValveIs::Fault => Some(3),
-        ValveIs::Moving => None,
-    }
+    values_agree && (said.valve.is_none() || said.valve.and_then(ValveIs::column) == row.valve)
 }
 
 /// Marks by which a node says that it heard nothing it could use.
@@ -215,12 +200,7 @@ pub fn unstored(given: &[Given], rows: &Matched, tables: &Tables, facts: &Facts)
         let is_held = rows.held.contains(&place) || was_repeated(one, &held, facts);
         // The node may have given up on the request before the simulator saw it.
         let may_be_late = one.asked_ms.iter().any(|asked| facts.is_in_stall(*asked));
-        if one.fate != Fate::Accepted
-            || is_held
-            || has_row
-            || may_be_late
-            || is_stored_before_restore(one, tables, facts)
-        {
+        if one.fate != Fate::Accepted || is_held || has_row || may_be_late {
             continue;
         }
         let asked = one.asked_ms.iter().map(|asked| facts.slot(&one.meter, *asked).begin);
@@ -235,13 +215,6 @@ pub fn unstored(given: &[Given], rows: &Matched, tables: &Tables, facts: &Facts)
         }
     }
     unstored
-}
-
-/// A restored node polls the open slot of the schedule that it knows. The tables have another schedule for that time, and the first
-/// row of a slot wins.
-fn is_stored_before_restore(one: &Given, tables: &Tables, facts: &Facts) -> bool {
-    let mut rows = tables.rows.iter().filter(|row| row.meter == one.meter);
-    rows.any(|row| one.asked_ms.iter().any(|asked| facts.may_span_restore(&one.meter, row.slot_ms, *asked)))
 }
 
 fn slots(one: &Given, facts: &Facts) -> BTreeSet<i64> {

@@ -1,4 +1,4 @@
-//! Scenarios that are schedules of the chaos suite. They are played on the loopback, and judged by all its checkers of safety.
+//! Scenarios that are schedules of the chaos suite. They are played on the loopback, and judged by all its checkers, but not by limits on time.
 
 use anyhow::Result;
 

@@ -184,6 +184,11 @@ impl Fault {
         matches!(self, Self::DatabaseReplica | Self::DatabaseDump | Self::RestorePlant)
     }
 
+    /// Whether it damages a node's spool.
+    pub const fn damages_spool(self) -> bool {
+        matches!(self, Self::FlipSpool | Self::EmptySpool)
+    }
+
     /// Whether bytes between a node and the meters can be lost or held up.
     pub const fn impairs_gateways(self) -> bool {
         matches!(self, Self::Isolate | Self::CutMeters | Self::SlowLink | Self::PowerLoss | Self::PowerLossAll)

@@ -10,12 +10,16 @@ use serde::{Deserialize, Serialize};
 
 use super::fault::Fault;
 use crate::clock::Stamp;
-use crate::judge::database::Tables;
+use crate::judge::database::{Row, Tables};
 use crate::radio::Record;
 
 pub type Ms = i64;
 
 pub const DAY: Ms = 86_400_000;
+/// A fault lasts at most a minute, so no node is held up for longer than this.
+pub const LONGEST_PAUSE: Ms = 90_000;
+/// From the answer to a command's submission until it has ended and is in the database.
+pub const COMMAND_LIFE: Ms = 20_000;
 /// Of each day that is archived.
 pub const READINGS_A_DAY: u32 = 10;
 /// The register that is a user. Its area is `station=vVALUE`, which the audit log shows.
@@ -98,10 +102,12 @@ pub struct History {
     /// When a node whose spool was not carried over was removed with `--accept-loss`, and which.
     #[serde(default)]
     pub accepted_losses: Vec<(Ms, String)>,
-    /// The records that the status has reported as lost after each episode that emptied a spool.
+    /// The records that the status has reported as lost after each episode that damaged a spool.
     #[serde(default)]
     pub spool_losses: BTreeMap<usize, u64>,
 
+    /// What the nodes have offered to their spools. One of the last release records nothing.
+    pub spooled: Vec<SpoolEntry>,
     pub tables: Tables,
     /// The slots that ended by then are closed.
     pub horizon: Ms,
@@ -123,6 +129,26 @@ pub struct History {
     /// The alarms of rules that are open at the end; `None` with mixed versions.
     #[serde(default)]
     pub rule_alarms: Option<Vec<RuleAlarm>>,
+}
+
+/// A record that a node has offered to its spool.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct SpoolEntry {
+    pub node: String,
+    /// When it was made, by cluster time.
+    pub at: Ms,
+    /// Whether the spool had synced it. Otherwise the node ended first, and it may be stored or not.
+    pub is_accepted: bool,
+    pub origin: Origin,
+    /// The row that it has to become. That of a missed slot has no values.
+    pub row: Row,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Origin {
+    Polled,
+    Pushed,
+    Missed,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -219,6 +245,8 @@ pub struct Injected {
     pub target: String,
     pub amount: Option<i64>,
     pub span: Span,
+    /// When its backup, dump or replica was begun. That has all that was answered before.
+    pub copied_at: Option<Ms>,
     /// When the nodes were killed for each restore or recovery.
     pub reversions: Vec<Ms>,
     /// Why it could not be carried to its end.
@@ -312,6 +340,9 @@ pub struct Import {
     pub meter: String,
     /// From the first attempt to the answer.
     pub span: Span,
+    pub interval_s: u32,
+    /// An attempt got no answer, and so may take effect later.
+    pub was_retried: bool,
     /// As the cluster told it afterwards.
     pub id: Option<u64>,
 }
@@ -345,9 +376,19 @@ pub struct Bills {
     pub drafted: Vec<(u64, Ms)>,
     /// Each run as it was first seen issued, and all issued runs at the end.
     pub issued: Vec<BillingRun>,
+    /// When that was, by the run's number.
+    pub seen_at: BTreeMap<u64, Ms>,
     pub issued_at_end: Option<Vec<BillingRun>>,
     /// The bill of the run's own days, taken the morning after.
     pub of_the_run: Vec<BillAmount>,
+}
+
+impl Bills {
+    /// Notes a run that has just been seen issued.
+    pub fn note_issued(&mut self, run: BillingRun) {
+        self.seen_at.insert(run.id, now());
+        self.issued.push(run);
+    }
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -387,8 +428,14 @@ impl History {
         })
     }
 
-    pub fn has_stalled(&self, span: Span) -> bool {
-        self.stalls.iter().any(|stall| stall.meets(span))
+    /// The readings that a spool has synced.
+    pub fn accepted_readings(&self) -> impl Iterator<Item = &SpoolEntry> {
+        self.spooled.iter().filter(|entry| entry.is_accepted && entry.origin != Origin::Missed)
+    }
+
+    /// The database had all older records when this episode began: the one before has healed.
+    pub fn unconfirmed_since(&self, episode: usize) -> Ms {
+        episode.checked_sub(1).and_then(|before| self.episodes.get(before)).map_or(0, |before| before.span.to)
     }
 
     /// The moments at which the replicated state was taken back.

@@ -9,6 +9,7 @@
 //! A schedule is played by a second process, which lives in namespaces of its own where the machine allows that. The history and the
 //! ledger are files, so a run can be checked again. `docs/develop/chaos.md` is the manual.
 
+mod acceptance_log;
 mod alarm_rules;
 pub mod bugs;
 pub mod check;
@@ -96,7 +97,7 @@ pub fn judge(dir: &Path, is_safety_only: bool) -> Result<Summary> {
     let evidence = Evidence::new(&history, &ledger);
     let released = if schedule.mixed_versions { " --released HEARTH" } else { "" };
     let replay = format!("chaos replay {}{released}", dir.join(SCHEDULE).display());
-    // The last release gave reasons and showed problems by its own rules.
+    // The last release kept other limits on time.
     let summary = Summary::of(&evidence, schedule.seed, is_safety_only || schedule.mixed_versions, replay);
     let path: PathBuf = dir.join(REPORT);
     std::fs::write(&path, report::page(&summary, &evidence, &schedule)).with_context(|| path.display().to_string())?;

@@ -12,13 +12,13 @@ use futures::future::join_all;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
-use super::fault::{Fault, Need};
+use super::fault::Need;
 use super::history::{History, Ms, PlayedEpisode, Span, now};
 use super::radio_plant::{self, BACKLOG_METER, EAST, MAST, SOURCE};
 use super::retry::retry;
 use super::schedule::{Schedule, Step};
 use super::testbed::{PATIENCE, Programs, Testbed};
-use super::{bugs, inject, observe, plant, workload};
+use super::{acceptance_log, bugs, inject, observe, plant, workload};
 use crate::field::Field;
 use crate::judge;
 use crate::programs::Disk;
@@ -78,6 +78,7 @@ async fn play_on(bed: &Testbed, field: Field, schedule: &Schedule) -> Result<()>
         note(workload::until_all_archived(bed).await);
     }
     read_tables(bed).await?;
+    read_acceptance_logs(bed)?;
     if let Some(prepared) = &prepared {
         note(workload::compare_counts(bed, prepared.past).await);
         note(workload::note_alarms(bed).await);
@@ -113,7 +114,7 @@ async fn play_episodes(bed: &Testbed, field: &Field, schedule: &Schedule) {
         let healed = healed.ok();
         bed.recorder.with(|history| history.episodes.push(PlayedEpisode { span, healed, remaining }));
         if healed.is_some()
-            && episode.steps.iter().any(|step| step.fault == Fault::EmptySpool)
+            && episode.steps.iter().any(|step| step.fault.damages_spool())
             && let Err(error) = inject::acknowledge_spool_losses(bed, place).await
         {
             bed.recorder.with(|history| history.unfinished.push(format!("{error:#}")));
@@ -188,6 +189,16 @@ async fn until_closed(bed: &Testbed, ended: Ms) -> Result<()> {
         Ok(())
     })
     .await
+}
+
+fn read_acceptance_logs(bed: &Testbed) -> Result<()> {
+    let names = bed.recorder.with(|history| history.meter_rows.iter().cloned().collect());
+    for server in &bed.servers {
+        let entries = acceptance_log::read(&bed.dir, server.number, &names)?;
+        let entries = entries.into_iter().filter(|entry| entry.row.meter != BACKLOG_METER);
+        bed.recorder.with(|history| history.spooled.extend(entries));
+    }
+    Ok(())
 }
 
 async fn read_tables(bed: &Testbed) -> Result<()> {

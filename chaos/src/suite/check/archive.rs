@@ -1,6 +1,6 @@
 //! Exports of archived days.
 
-use super::{Evidence, Findings};
+use super::{Evidence, Excuse, Findings, Leeway};
 use crate::suite::history::{Ms, READINGS_A_DAY, Span};
 
 /// A server that lacks no more than this has the last checkpoint, and answers queries until the leader has looked at it.
@@ -15,12 +15,13 @@ pub fn whole(evidence: &Evidence, findings: &mut Findings) {
         })
     };
     // The suite stores these days moments before they are archived, so the dump of a whole plant may lack them. Real ones are a week old.
-    let is_kept = |archived: Ms| !evidence.may_be_lost_with_journal(Span::at(archived));
+    let is_kept = |archived: Ms| !evidence.may_be_lost_with_plant(Span::at(archived));
     for export in &archive.exports {
         for (day, archived) in archive.days.iter().filter(|(_, at)| **at < export.span.from && is_kept(**at)) {
             let rows = export.rows.get(day).copied().unwrap_or(0);
-            let is_right = rows == READINGS_A_DAY || rows == 0 && is_unnoticed(*archived, export.span);
-            findings.expect(is_right, export.span.from, || {
+            let is_excused = rows == 0 && is_unnoticed(*archived, export.span);
+            let leeway = is_excused.then_some(Leeway::Excused(Excuse::UnnoticedRollback));
+            findings.expect_or(rows == READINGS_A_DAY, leeway, export.span.from, || {
                 format!("an export has {rows} of the {READINGS_A_DAY} readings of day {day}, archived by {archived}")
             });
         }

@@ -4,12 +4,14 @@ use std::collections::BTreeSet;
 
 use super::{Evidence, Findings};
 use crate::ledger::Values;
-use crate::suite::history::{BillAmount, Span};
+use crate::suite::history::{BillAmount, BillingRun, Span};
 
 pub fn issued(evidence: &Evidence, findings: &mut Findings) {
     let bills = &evidence.history.bills;
     let Some(at_end) = &bills.issued_at_end else { return };
-    for run in bills.issued.iter().filter(|run| !evidence.may_be_lost_with_journal(Span::at(run.issued_at))) {
+    let issuing =
+        |run: &BillingRun| Span::new(run.issued_at, bills.seen_at.get(&run.id).copied().unwrap_or(run.issued_at));
+    for run in bills.issued.iter().filter(|run| !evidence.may_be_lost_with_plant(issuing(run))) {
         findings.expect(at_end.contains(run), run.issued_at, || {
             format!("{run:?} was issued; now it is {:?}", at_end.iter().find(|now| now.id == run.id))
         });
@@ -51,8 +53,8 @@ pub fn amounts(evidence: &Evidence, findings: &mut Findings) {
     }
 }
 
-/// A meter's amount is at least what it counted between its first and its last slot, and at most what it counted between its
-/// first and its last answer or telegram. That the readings are true and complete is for other checkers to say.
+/// A meter's amount is what it counted from its first row to its last. The two orders of rows, by slot and by value, differ only
+/// by reads on demand. That the rows are true and complete is for other checkers to say.
 fn check_counter(
     evidence: &Evidence,
     findings: &mut Findings,
@@ -65,9 +67,7 @@ fn check_counter(
     let rows = history.tables.rows.iter().filter(|row| row.meter == meter);
     let in_order: Vec<_> = midnight.into_iter().chain(rows.filter_map(|row| of(&row.values))).collect();
     let least = in_order.last().zip(in_order.first()).map(|(last, first)| last - first);
-    let answers = evidence.given.iter().filter(|given| given.meter == meter).map(|given| &given.values);
-    let telegrams = history.radio.telegrams.iter().filter(|sent| sent.meter == meter).map(|sent| &sent.values);
-    let most = rise(answers.chain(telegrams).filter_map(&of).chain(midnight));
+    let most = rise(in_order.iter().copied());
     let (Some(least), Some(most)) = (least, most) else { return };
     let billed = sum(&history.bills.of_the_run, meter, counter);
     findings.expect(billed.is_some_and(|billed| (least..=most).contains(&billed)), history.span.to, || {

@@ -1,8 +1,8 @@
 //! The outcome of each command, against what went over the line.
 
 use super::evidence::{CLOCK_TOLERANCE, Exchange};
-use super::{Evidence, Findings};
-use crate::ledger::{AnswerKind, ValveIs};
+use super::{Evidence, Excuse, Findings, Leeway};
+use crate::ledger::ValveIs;
 use crate::suite::fault::Fault;
 use crate::suite::history::{CommandCall, CommandEnd, Ms, Span};
 
@@ -18,6 +18,14 @@ pub fn outcomes(evidence: &Evidence, findings: &mut Findings) {
                 untruth.unwrap_or_default()
             )
         });
+        let is_repeated = evidence.history.reversions().any(|at| call.span.has(at));
+        let sent = sendings(evidence, call).filter(|_| !is_repeated).unwrap_or_default();
+        for at in sent.into_iter().filter(|at| *at > end.deadline + 2 * CLOCK_TOLERANCE) {
+            let is_buffered = evidence.is_under(Span::at(at), Fault::impairs_gateways);
+            let excuse = is_buffered.then_some(Leeway::Excused(Excuse::BufferedRequest));
+            let text = format!("command {} was sent after its deadline at {}", call.key, evidence.time(end.deadline));
+            findings.failure(excuse.or(evidence.stall(Span::new(end.deadline, at))), at, text);
+        }
     }
 }
 
@@ -54,19 +62,10 @@ fn untruth(evidence: &Evidence, call: &CommandCall, end: &CommandEnd) -> Option<
 
 fn of_raw(evidence: &Evidence, end: &CommandEnd, sent: &[Ms]) -> Option<String> {
     let times: Vec<_> = sent.iter().map(|at| evidence.time(*at)).collect();
-    // Between a command's start and the line, its bytes wait for as long as their node or its link does.
-    let is_late = |at: Ms| {
-        let is_held_up = evidence.is_under(Span::at(at), Fault::impairs_gateways)
-            || evidence.history.has_stalled(Span::new(end.deadline, at));
-        at > end.deadline + 2 * CLOCK_TOLERANCE && !is_held_up
-    };
     match (end.state.as_str(), sent) {
         (_, [_, _, ..]) => Some(format!("it was sent more than once, at {times:?}")),
         ("expired" | "cancelled" | "failed" | "refused", [_]) => Some(format!("it was sent at {times:?}")),
         ("answered", []) => Some("it was never on the line".to_owned()),
-        (_, [at]) if is_late(*at) => {
-            Some(format!("it was sent at {times:?}, and its deadline was at {}", evidence.time(end.deadline)))
-        }
         _ => None,
     }
 }
@@ -79,12 +78,7 @@ fn of_idempotent(evidence: &Evidence, call: &CommandCall, end: &CommandEnd) -> O
         "valve-close" => Some(ValveIs::Closed),
         _ => None,
     };
-    let shows_effect = |exchange: &Exchange| {
-        let reading = exchange.answer.filter(|answer| answer.kind == AnswerKind::Reading && !answer.damaged);
-        reading
-            .and_then(|answer| answer.values.as_ref())
-            .is_some_and(|values| wanted.is_none() || values.valve == wanted)
-    };
+    let shows_effect = |exchange: &Exchange| exchange.values().is_some_and(|it| wanted.is_none() || it.valve == wanted);
     match end.state.as_str() {
         "verified" if !exchanges.any(shows_effect) => Some("the meter never showed the effect".to_owned()),
         "expired" | "cancelled" if wanted.is_some() => {

@@ -2,17 +2,15 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use crate::judge::Options;
-use crate::judge::answers::{self, Given};
-use crate::judge::facts::{Facts, RevertedSchedule};
+use super::Leeway;
+use super::losses::{self, Loss};
+use crate::judge::facts::Facts;
 use crate::judge::pushed::Pushed;
-use crate::judge::rows::Matched;
 use crate::judge::schedules::Slot;
-use crate::ledger::{Answer, AnswerKind, Event, Request, Speaker};
-use crate::radio::Delivery;
+use crate::ledger::{Answer, AnswerKind, Event, Request, Speaker, Values};
+use crate::radio::{Delivery, Telegram};
 use crate::suite::fault::Fault;
-use crate::suite::history::{History, Ms, Span};
-use crate::suite::plant::INTERVAL_MAX_S;
+use crate::suite::history::{COMMAND_LIFE, History, Injected, Ms, Span};
 use crate::suite::radio_plant::{self, RadioMeter};
 
 /// What a node knows of a line can be this old.
@@ -21,16 +19,17 @@ pub(super) const MEMORY: Ms = 3_000;
 pub(super) const AFTER_STALL: Ms = 8_000;
 
 /// How far cluster time may be from the machine's clock, with the time from a node's look at it to the wire.
-pub const CLOCK_TOLERANCE: Ms = 1_000;
+pub(super) const CLOCK_TOLERANCE: Ms = 1_000;
+/// The same without a fault, on a machine that keeps up.
+pub(super) const PRECISION: Ms = 100;
 
 pub struct Evidence<'a> {
     pub history: &'a History,
     pub ledger: &'a [Event],
     pub(super) facts: Facts,
-    /// The readings that meters gave.
-    pub(super) given: Vec<Given>,
-    /// The rows, put to those.
-    pub(super) matched: Matched,
+    /// The undamaged answers with a reading, by their volume, which few of them share.
+    pub(super) answers: HashMap<Option<i64>, Vec<Exchange<'a>>>,
+    pub(super) losses: Vec<Loss<'a>>,
     /// By name; none if the run had no radio.
     pub(super) radio_meters: BTreeMap<String, RadioMeter>,
     /// Their rows, and what they sent.
@@ -52,6 +51,16 @@ pub struct Exchange<'a> {
 }
 
 impl Exchange<'_> {
+    /// From the request's first byte to the answer's last.
+    pub(super) fn span(&self) -> Span {
+        Span::new(self.at, self.answer.map_or(self.at, |answer| answer.at.wall / 1_000))
+    }
+
+    /// The reading in the answer, unless that is damaged.
+    pub(super) fn values(&self) -> Option<&Values> {
+        self.answer.filter(|answer| answer.kind == AnswerKind::Reading && !answer.damaged)?.values.as_ref()
+    }
+
     /// Whether the meter's answer left it whole and in time.
     pub fn is_sound(&self) -> bool {
         self.answer.is_some_and(|answer| !(answer.late || answer.damaged || answer.disturbed || answer.undelivered))
@@ -60,12 +69,13 @@ impl Exchange<'_> {
 
 impl<'a> Evidence<'a> {
     pub fn new(history: &'a History, ledger: &'a [Event]) -> Self {
-        let schedules = history.tables.schedules.clone();
-        let mut facts = Facts { schedules, reverted_schedules: reverted_schedules(history), ..Facts::of(ledger) };
-        let (mut answers, mut exchanges) = (HashMap::new(), BTreeMap::<_, Vec<_>>::new());
+        let mut facts = Facts { schedules: history.tables.schedules.clone(), ..Facts::of(ledger) };
+        let mut by_request = HashMap::<_, Vec<_>>::new();
+        let mut answers = HashMap::<_, Vec<_>>::new();
+        let mut exchanges = BTreeMap::<_, Vec<_>>::new();
         for event in ledger {
             match event {
-                Event::Answer(answer) => drop(answers.insert(answer.request, answer.as_ref())),
+                Event::Answer(answer) => by_request.entry(answer.request).or_default().push(answer.as_ref()),
                 // A connection that is still open proves nothing here: its server may have lost power.
                 Event::Open { speaker, .. } => speaker.connections().into_iter().for_each(|number| {
                     facts.closed.entry(number).or_insert(facts.end);
@@ -79,19 +89,23 @@ impl<'a> Evidence<'a> {
                 Speaker::Tcp { peer, .. } => history.nodes.get(&peer.ip().to_string()).map_or("", String::as_str),
                 Speaker::Pty { .. } => "",
             };
-            let exchange =
-                Exchange { at: request.first.wall / 1_000, node, request, answer: answers.get(&request.id).copied() };
+            let given = by_request.remove(&request.id).unwrap_or_default();
+            let exchange = Exchange { at: request.first.wall / 1_000, node, request, answer: given.last().copied() };
+            for copy in given.into_iter().map(|answer| Exchange { answer: Some(answer), ..exchange }) {
+                if let Some(values) = copy.values() {
+                    answers.entry(values.volume_millilitre).or_default().push(copy);
+                }
+            }
             exchanges.entry(request.line.as_str()).or_default().push(exchange);
         }
         exchanges.values_mut().for_each(|line| line.sort_by_key(|exchange| exchange.request.first));
-        let given = answers::collect(ledger, &facts, AnswerKind::Reading);
-        let matched = Matched::of(&history.tables, &given, &facts, Options { clock_tolerance_ms: CLOCK_TOLERANCE });
         let radio_meters = radio_plant::meters().into_iter().filter(|_| !history.radio.telegrams.is_empty());
         let radio_meters: BTreeMap<_, _> = radio_meters.map(|meter| (meter.name.clone(), meter)).collect();
         let pushed = Pushed::new(&history.radio, &history.tables.rows, |meter| radio_meters.contains_key(meter));
         let mut deliveries = Vec::from_iter(&history.radio.deliveries);
         deliveries.sort_by_key(|delivery| delivery.began);
-        Self { history, ledger, facts, given, matched, radio_meters, pushed, deliveries, exchanges }
+        let losses = losses::find(history);
+        Self { history, ledger, facts, answers, losses, radio_meters, pushed, deliveries, exchanges }
     }
 
     /// The names of all simulated meters, polled or not.
@@ -112,9 +126,12 @@ impl<'a> Evidence<'a> {
         all.get(first..end).unwrap_or_default()
     }
 
-    /// When the records were made that can still wait at a moment of an episode: all earlier ones were stored when it began.
-    pub(super) fn waiting_at(&self, episode: usize, moment: Ms) -> Option<Span> {
-        Some(Span::new(self.history.episodes.get(episode)?.span.from - 2 * CLOCK_TOLERANCE, moment))
+    /// The lost reading that would have given the slot of `telegram` its row.
+    pub(super) fn loss_of(&self, telegram: &Telegram) -> Option<&Loss<'a>> {
+        let slot = self.radio_slot(&telegram.meter, telegram.at)?;
+        self.losses.iter().find(|Loss { entry, .. }| {
+            entry.row.meter == telegram.meter && entry.row.slot_ms == slot.begin && entry.row.read_at_ms <= telegram.at
+        })
     }
 
     /// Each line with all its exchanges.
@@ -145,58 +162,51 @@ impl<'a> Evidence<'a> {
         self.history.influences(span).any(|injected| is_such(injected.fault))
     }
 
-    /// Whether something that only the database had from some time of `span` on was lost with a primary. The leader may write
-    /// it up to a minute late.
-    pub(super) fn may_be_lost_with_primary(&self, span: Span) -> bool {
-        let mut replacements = self.history.faults.iter().filter(|injected| injected.fault.reverts_database());
-        replacements.any(|injected| self.episode_until(injected.episode, injected.span.to).meets(span))
+    /// [`Leeway::Stalled`] if the suite or the simulator did not run at some time of `span`, or just before or after it.
+    pub(super) fn stall(&self, span: Span) -> Option<Leeway> {
+        let of_simulator = self.facts.stalls.iter().map(|it| Span::new(it.start.wall / 1_000, it.end.wall / 1_000));
+        let mut stalls = self.history.stalls.iter().copied().chain(of_simulator);
+        stalls.any(|stall| stall.meets(span.widened(CLOCK_TOLERANCE, CLOCK_TOLERANCE))).then_some(Leeway::Stalled)
     }
 
-    /// The same for what the nodes also keep: only if they went back too, or some are of an earlier release.
-    pub(super) fn may_be_lost_with_journal(&self, span: Span) -> bool {
-        let faults = &self.history.faults;
-        let reverts_state =
-            |episode| faults.iter().any(|other| other.episode == episode && other.fault.reverts_state());
-        let mut replacements = faults.iter().filter(|injected| {
-            injected.fault.reverts_database() && (self.history.has_mixed_versions || reverts_state(injected.episode))
-        });
-        replacements.any(|injected| self.episode_until(injected.episode, injected.span.to).meets(span))
+    /// The leeway of a check that a slow machine can fail in `span`.
+    pub(super) fn time_limit(&self, span: Span) -> Option<Leeway> {
+        self.stall(span).or(Some(Leeway::TimeLimit))
+    }
+
+    /// Whether something that only the database had from some time of `span` on was lost with a primary. The leader may write it
+    /// only when the episode's faults allow that.
+    pub(super) fn may_be_lost_with_primary(&self, span: Span) -> bool {
+        let mut faults =
+            self.history.faults.iter().filter(|it| it.fault.reverts_database() && !it.fault.reverts_state());
+        faults.any(|injected| Span::new(self.before_episode(injected), injected.span.to).meets(span))
+    }
+
+    /// Whether a change from some time of `span` was made after the backup of a whole plant that was then restored.
+    pub(super) fn may_be_lost_with_plant(&self, span: Span) -> bool {
+        let mut faults = self.history.faults.iter().filter(|injected| injected.fault == Fault::RestorePlant);
+        faults.any(|injected| Span::new(self.saved_until(injected), injected.span.to).meets(span))
     }
 
     /// Whether a change from some time of `span` can have been taken back by a restore or a recovery.
     pub(super) fn may_be_reverted(&self, span: Span) -> bool {
-        let mut faults = self.history.faults.iter();
-        faults.any(|injected| {
-            injected.reversions.last().is_some_and(|at| self.episode_until(injected.episode, *at).meets(span))
+        self.history.faults.iter().any(|injected| {
+            injected.reversions.last().is_some_and(|at| Span::new(self.saved_until(injected), *at).meets(span))
         })
     }
 
-    /// From the last time that the cluster was known to be well before an episode, and the commands that were open then.
-    fn episode_until(&self, episode: usize, until: Ms) -> Span {
-        const COMMAND_LIFE: Ms = 20_000;
-        let began = self.history.episodes.get(episode).map_or(until, |episode| episode.span.from);
-        Span::new(began - COMMAND_LIFE, until)
+    /// A restore keeps what was answered before this moment. A recovery has no backup, and its survivor may lag.
+    pub(super) fn saved_until(&self, restore: &Injected) -> Ms {
+        restore.copied_at.unwrap_or_else(|| self.before_episode(restore))
+    }
+
+    /// When the commands were submitted that were open at the beginning of a fault's episode.
+    fn before_episode(&self, injected: &Injected) -> Ms {
+        self.history.episodes.get(injected.episode).map_or(injected.span, |episode| episode.span).from - COMMAND_LIFE
     }
 
     /// A moment for people: seconds since the first episode.
     pub fn time(&self, moment: Ms) -> String {
         format!("{:.3} s", (moment - self.history.span.from) as f64 / 1e3)
     }
-}
-
-/// A restore takes back the changes of schedule since its backup, but the rows of their slots stay.
-fn reverted_schedules(history: &History) -> Vec<RevertedSchedule> {
-    let longest_slot_ms = Ms::from(INTERVAL_MAX_S) * 1_000;
-    let mut lost = Vec::new();
-    let reversions =
-        history.faults.iter().flat_map(|injected| injected.reversions.iter().map(move |at| (injected, *at)));
-    for (injected, reverted_at) in reversions {
-        let reverted = Span::new(injected.span.from, reverted_at);
-        for import in history.imports.iter().filter(|import| import.span.meets(reverted)) {
-            // The meter is also read for the slot that is open when its schedule changes.
-            let slots = import.span.from - longest_slot_ms..reverted_at;
-            lost.push(RevertedSchedule { meter: import.meter.clone(), slots, longest_slot_ms });
-        }
-    }
-    lost
 }

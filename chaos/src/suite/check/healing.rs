@@ -1,6 +1,6 @@
 //! The cluster survives its faults, and comes back from them.
 
-use super::{Evidence, Findings};
+use super::{Evidence, Findings, Leeway};
 use crate::suite::fault::{Fault, Group};
 use crate::suite::history::{Ms, Span};
 
@@ -13,17 +13,15 @@ const EXIT_LIMIT: Ms = 10_000;
 pub fn no_crash(evidence: &Evidence, findings: &mut Findings) {
     let history = evidence.history;
     findings.checked = history.faults.len();
+    let disk_faults = || history.faults.iter().filter(|injected| injected.fault.group() == Group::Disk);
+    // A damaged record is found when it is read, so each fault that flips bits may cause one exit at any later time.
+    let mut flips = Vec::from_iter(disk_faults().filter(|it| matches!(it.fault, Fault::FlipSpool | Fault::FlipLog)));
     for exit in &history.exits {
-        let mut faults = history
-            .faults
-            .iter()
-            .filter(|injected| injected.target == exit.node && injected.fault.group() == Group::Disk);
-        let has_cause = faults.any(|injected| {
-            // A damaged record is found when it is read, and a node that had no room may need a moment to exit.
-            let is_damage =
-                matches!(injected.fault, Fault::FlipSpool | Fault::FlipLog) && exit.text.contains("damaged");
-            injected.span.widened(0, if is_damage { Ms::MAX } else { EXIT_LIMIT }).has(exit.at)
-        });
+        let is_under_fault =
+            disk_faults().any(|it| it.target == exit.node && it.span.widened(0, EXIT_LIMIT).has(exit.at));
+        let flip = flips.iter().position(|it| it.target == exit.node && it.span.from <= exit.at);
+        let has_cause =
+            is_under_fault || exit.text.contains("damaged") && flip.map(|flip| flips.remove(flip)).is_some();
         let is_orderly = exit.text.contains("exit status") && !exit.text.contains("panicked");
         if !has_cause || !is_orderly {
             findings.violation(exit.at, exit.text.clone());
@@ -50,7 +48,7 @@ pub fn in_time(evidence: &Evidence, findings: &mut Findings) {
     for (number, episode) in (1..).zip(&evidence.history.episodes) {
         let Some(healing) = episode.healed.map(|healed| Span::new(episode.span.to, healed)) else { continue };
         let took = healing.to - healing.from;
-        findings.expect(took <= HEAL_LIMIT, healing.from, || {
+        findings.expect_or(took <= HEAL_LIMIT, Some(Leeway::TimeLimit), healing.from, || {
             format!("episode {number} took {:.1} s to heal", took as f64 / 1e3)
         });
     }

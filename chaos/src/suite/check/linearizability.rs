@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Evidence, Findings};
-use crate::suite::history::{Ms, RegisterCall};
+use crate::suite::history::{Ms, RegisterCall, Span};
 
 pub fn check(evidence: &Evidence, findings: &mut Findings) {
     let history = evidence.history;
@@ -23,12 +23,35 @@ pub fn check(evidence: &Evidence, findings: &mut Findings) {
             findings.violation(at, format!("register {register}: {conflict}"));
         }
     }
+    restores_keep_their_backups(evidence, findings);
     for call in history.commands.iter().filter(|call| !history.reversions().any(|at| call.span.has(at))) {
         let stored = history.command_rows.iter().filter(|(_, key)| *key == call.key).map(|(id, _)| id);
         let ids: BTreeSet<_> = call.ids.iter().chain(stored).collect();
         findings.expect(ids.len() <= 1, call.span.from, || {
             format!("the key {} was queued as the commands {ids:?}", call.key)
         });
+    }
+}
+
+/// No read after a restore has a value that was overwritten before the backup began.
+fn restores_keep_their_backups(evidence: &Evidence, findings: &mut Findings) {
+    let calls = &evidence.history.registers;
+    let answered = |call: &RegisterCall| call.returned.filter(|_| call.is_write).map(|at| Span::new(call.called, at));
+    let written = calls.iter().filter_map(|call| Some((call.value, answered(call)?.to)));
+    let written: BTreeMap<_, _> = written.chain([(0, Ms::MIN)]).collect();
+    for restored in evidence.history.reversions() {
+        let is_saved =
+            |call: &&RegisterCall| answered(call).is_some_and(|it| it.to < restored && !evidence.may_be_reverted(it));
+        let newest: BTreeMap<_, _> = calls.iter().filter(is_saved).map(|write| (&write.register, write)).collect();
+        for read in calls.iter().filter(|call| !call.is_write && call.called > restored) {
+            if let Some((saved, written)) = newest.get(&read.register).zip(written.get(&read.value))
+                && *written < saved.called
+            {
+                let text =
+                    format!("register {}: {} is back, and the backup had {}", read.register, read.value, saved.value);
+                findings.violation(read.called, text);
+            }
+        }
     }
 }
 

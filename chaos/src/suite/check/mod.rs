@@ -5,37 +5,45 @@ mod archive;
 mod bills;
 mod commands;
 mod counts;
+#[cfg(test)]
+mod doctored_tests;
 mod evidence;
+mod excuse;
 mod feed;
+mod findings;
 mod healing;
+mod intervals;
 mod linearizability;
+mod losses;
 mod pushed;
 #[cfg(test)]
 mod radio_tests;
-mod readings;
 mod reasons;
 mod records;
 mod residents;
 mod sender;
-mod spool_losses;
+mod slots;
 mod state;
 mod status;
+mod stored;
 #[cfg(test)]
 mod tests;
 mod unheard;
+mod values;
 
 use serde::Serialize;
 
 pub use evidence::Evidence;
-
-use super::history::Ms;
+pub use excuse::Excuse;
+use findings::Leeway;
+pub use findings::{Findings, Violation};
 
 /// One promise, and how it is checked.
 #[derive(Debug, Clone, Copy, Serialize)]
 pub struct Promise {
     pub name: &'static str,
     pub claim: &'static str,
-    /// Whether a slow machine can break it.
+    /// Whether it is mainly a limit on time, which a slow machine can miss.
     pub is_timed: bool,
     #[serde(skip)]
     check: fn(&Evidence, &mut Findings),
@@ -52,10 +60,10 @@ const fn timed(name: &'static str, claim: &'static str, check: fn(&Evidence, &mu
 /// Those of the guarantees page, in its order, and then the others.
 pub const PROMISES: [Promise; 23] = [
     safety("one-sender", "Only one node transmits on a line at a time", sender::check),
-    safety("stored-once", "Every accepted reading is stored exactly once", readings::stored_once),
+    safety("stored-once", "Every accepted reading is stored exactly once", stored::check),
     safety("pushed-once", "The slot of an acknowledged message has one reading, and no later one", pushed::check),
-    safety("true-values", "Every stored value is what that meter said in that slot", readings::true_values),
-    safety("slots-accounted", "Every due slot has a reading, or is missed with a reason", readings::slots_accounted),
+    safety("true-values", "Every stored value is what that meter said in that slot", values::check),
+    safety("slots-accounted", "Every due slot has a reading, or is missed with a reason", slots::check),
     safety("true-counts", "Every stored count equals its source, or is marked as outdated", counts::check),
     safety(
         "whole-feed",
@@ -88,42 +96,13 @@ pub const PROMISES: [Promise; 23] = [
     timed("heal-time", "It does so within 30 s", healing::in_time),
 ];
 
-/// What one checker found.
-#[derive(Debug, Clone, Default, Serialize)]
-pub struct Findings {
-    /// How many things it had to look at. With none, the run says nothing about the promise.
-    pub checked: usize,
-    /// The earliest first.
-    pub violations: Vec<Violation>,
-}
-
-#[derive(Debug, Clone, Serialize)]
-pub struct Violation {
-    pub at: Ms,
-    pub evidence: String,
-}
-
-impl Findings {
-    /// Counts one thing that was looked at.
-    fn expect(&mut self, holds: bool, at: Ms, evidence: impl FnOnce() -> String) {
-        self.checked += 1;
-        if !holds {
-            self.violation(at, evidence());
-        }
-    }
-
-    fn violation(&mut self, at: Ms, evidence: String) {
-        self.violations.push(Violation { at, evidence });
-    }
-}
-
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Outcome {
     Kept,
     Broken,
     NotExercised,
-    /// It depends on the machine's speed, and only safety was asked for.
+    /// A case has failed, and the machine may be to blame.
     NotJudged,
 }
 
@@ -136,16 +115,15 @@ pub struct Verdict {
     pub findings: Findings,
 }
 
+/// Judges every promise. With `is_safety_only`, one that misses a limit on time is not judged, instead of broken.
 pub fn check(evidence: &Evidence, is_safety_only: bool) -> Vec<Verdict> {
     let verdict = |promise: Promise| {
-        let (mut findings, is_judged) = (Findings::default(), !(is_safety_only && promise.is_timed));
-        if is_judged {
-            (promise.check)(evidence, &mut findings);
-        }
-        findings.violations.sort_by_key(|violation| violation.at);
+        let mut findings = Findings::new(is_safety_only);
+        (promise.check)(evidence, &mut findings);
+        findings.finish(evidence.history.span.to);
         let outcome = match findings.checked {
-            _ if !is_judged => Outcome::NotJudged,
             _ if !findings.violations.is_empty() => Outcome::Broken,
+            _ if !findings.not_judged.is_empty() => Outcome::NotJudged,
             0 => Outcome::NotExercised,
             _ => Outcome::Kept,
         };

@@ -2,33 +2,31 @@
 
 use std::collections::BTreeSet;
 
-use super::{Evidence, Findings, spool_losses};
+use super::evidence::CLOCK_TOLERANCE;
+use super::{Evidence, Excuse, Findings, Leeway};
 use crate::radio::{Delivery, LATENCY_MS};
 use crate::suite::fault::Fault;
 use crate::suite::history::Span;
 
 pub fn check(evidence: &Evidence, findings: &mut Findings) {
-    let (history, mut seen) = (evidence.history, BTreeSet::new());
+    let history = evidence.history;
+    let mut seen = BTreeSet::new();
     for delivery in &history.radio.deliveries {
         let Some(node) = &delivery.acknowledged_by else {
-            findings.expect(may_be_lost_with_broker(evidence, delivery), delivery.began, || {
+            let leeway = was_in_killed_broker(evidence, delivery).then_some(Leeway::Excused(Excuse::UnrepeatedMessage));
+            findings.expect_or(false, leeway, delivery.began, || {
                 format!("telegrams {:?} of {} were never acknowledged", delivery.telegrams, delivery.gateway)
             });
             continue;
         };
-        if may_be_lost_with_spool(evidence, delivery) {
-            continue;
-        }
         for telegram in history.radio.contents(delivery).filter(|it| seen.insert((&it.meter, it.at))) {
             let slot = evidence.radio_slot(&telegram.meter, telegram.at);
             let missing = slot.and_then(|slot| evidence.pushed.missing(telegram, slot)).map(|found| found.text);
-            findings.expect(missing.is_none(), delivery.ended, || {
-                format!(
-                    "meter {}, from {} to {node}: {}",
-                    telegram.meter,
-                    delivery.gateway,
-                    missing.unwrap_or_default()
-                )
+            let loss = evidence.loss_of(telegram);
+            let holds = missing.is_none() || loss.is_some_and(|loss| loss.is_reported);
+            findings.expect_or(holds, loss.and_then(|loss| loss.leeway), delivery.ended, || {
+                let text = missing.unwrap_or_default();
+                format!("meter {}, from {} to {node}: {text}", telegram.meter, delivery.gateway)
             });
         }
     }
@@ -36,32 +34,12 @@ pub fn check(evidence: &Evidence, findings: &mut Findings) {
     history.not_taken.iter().for_each(|(at, receipt)| findings.violation(*at, receipt.clone()));
 }
 
-/// The node that acknowledged it had bits flipped in its spool, or was removed with `--accept-loss`, in that episode. Or its spool was
-/// emptied: what that has cost is judged by its number.
-pub(super) fn may_be_lost_with_spool(evidence: &Evidence, delivery: &Delivery) -> bool {
-    if spool_losses::of_delivery(evidence, delivery).is_some() {
-        return true;
-    }
+/// Whether the broker was killed while this may have been in its queue. Hearth has emptied that whenever the cluster has healed.
+fn was_in_killed_broker(evidence: &Evidence, delivery: &Delivery) -> bool {
     let history = evidence.history;
-    let is_its_node = |node: &str| delivery.acknowledged_by.as_ref().is_some_and(|own| own == node || own.is_empty());
-    history.faults.iter().filter(|injected| is_its_node(&injected.target)).any(|injected| {
-        let mut given_up = history.accepted_losses.iter().filter(|(_, node)| *node == injected.target);
-        let until = match injected.fault {
-            Fault::FlipSpool => Some(injected.span.to),
-            Fault::Remove | Fault::Join => given_up.find(|(at, _)| injected.span.has(*at)).map(|(at, _)| *at),
-            _ => None,
-        };
-        let spooled = until.and_then(|until| evidence.waiting_at(injected.episode, until));
-        spooled.is_some_and(|spooled| spooled.meets(Span::new(delivery.began, delivery.ended)))
-    })
-}
-
-/// The broker forgets its queue when it is killed. Hearth has emptied that whenever the cluster has healed.
-fn may_be_lost_with_broker(evidence: &Evidence, delivery: &Delivery) -> bool {
-    let mut kills = evidence.history.faults.iter().filter(|injected| injected.fault == Fault::BrokerKill);
+    let mut kills = history.faults.iter().filter(|injected| injected.fault == Fault::BrokerKill);
     kills.any(|kill| {
-        evidence
-            .waiting_at(kill.episode, kill.span.from)
-            .is_some_and(|span| span.widened(LATENCY_MS, 0).has(delivery.began))
+        let began = history.episodes.get(kill.episode).map_or(kill.span.from, |episode| episode.span.from);
+        Span::new(began - LATENCY_MS - 2 * CLOCK_TOLERANCE, kill.span.from).has(delivery.began)
     })
 }

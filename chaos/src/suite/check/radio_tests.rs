@@ -1,11 +1,12 @@
 //! The same for meters that push.
 
-use super::tests::{history, violations};
+use super::tests::{accept, history, violations};
+use super::{Evidence, Excuse, check};
 use crate::judge::database::{Missed, Row, SCHEDULED};
 use crate::judge::schedules::Duty;
 use crate::radio::Delivery;
 use crate::suite::fault::Fault;
-use crate::suite::history::{History, Ms};
+use crate::suite::history::{History, Ms, Origin};
 use crate::suite::radio_plant::{self, EAST, MAST, RadioMeter, WEST};
 
 /// Of [`meter`].
@@ -57,51 +58,55 @@ fn the_slot_of_an_acknowledged_telegram_has_one_true_row_that_is_no_later() {
         (1, &[], [1, 0, 0]),
         (1, &[(1, 2)], [1, 1, 0]),
         (1, &[(0, 0)], [0, 1, 0]),
-        (2, &[(1, 1), (2, 2)], [1, 0, 1]),
+        (2, &[(2, 2), (1, 1)], [1, 0, 1]),
     ] {
         let mut history = with_telegrams(history(Fault::Kill, 39_000, 45_000));
         deliver(&mut history, EAST, acknowledged, Some("node-1"));
         history.tables.rows = rows.iter().map(|(time, values)| row(&history, *time, *values)).collect();
+        history.tables.rows.clone().iter().for_each(|row| accept(&mut history, "node-1", Origin::Pushed, row));
         let found = ["pushed-once", "true-values", "stored-once"].map(|promise| violations(promise, &history, &[]));
         assert_eq!(found, broken, "telegram {acknowledged}, rows {rows:?}");
     }
 }
 
 #[test]
-fn only_a_damaged_or_abandoned_spool_and_a_killed_broker_may_lose_a_telegram_and_only_from_that_episode() {
-    for (fault, from, node, accepts_loss, may_lose) in [
-        (Fault::FlipSpool, 42_000, Some("node-1"), false, true),
-        (Fault::FlipSpool, 42_000, Some("node-2"), false, false),
-        (Fault::FlipSpool, 50_000, Some("node-1"), false, false),
-        (Fault::Remove, 42_000, Some("node-1"), true, true),
-        (Fault::Remove, 42_000, Some("node-1"), false, false),
-        (Fault::Restore, 42_000, Some("node-1"), false, false),
-        (Fault::BrokerKill, 42_000, Some("node-1"), false, false),
-        (Fault::BrokerKill, 42_000, None, false, true),
-        (Fault::BrokerKill, 50_000, None, false, false),
-        (Fault::Kill, 42_000, None, false, false),
+fn only_an_abandoned_spool_and_a_killed_broker_excuse_a_lost_telegram() {
+    for (fault, from, node, accepts_loss, excuse) in [
+        (Fault::FlipSpool, 42_000, Some("node-1"), false, None),
+        (Fault::Remove, 42_000, Some("node-1"), true, Some(Excuse::LostNode)),
+        (Fault::Remove, 42_000, Some("node-2"), true, None),
+        (Fault::Remove, 42_000, Some("node-1"), false, None),
+        (Fault::Restore, 42_000, Some("node-1"), false, None),
+        (Fault::BrokerKill, 42_000, Some("node-1"), false, None),
+        (Fault::BrokerKill, 42_000, None, false, Some(Excuse::UnrepeatedMessage)),
+        (Fault::BrokerKill, 50_000, None, false, None),
+        (Fault::Kill, 42_000, None, false, None),
     ] {
         let mut history = with_telegrams(history(fault, from, 60_000));
         history.accepted_losses.extend(accepts_loss.then(|| (from, "node-1".to_owned())));
         deliver(&mut history, MAST, 1, node);
-        assert_eq!(violations("pushed-once", &history, &[]), usize::from(!may_lose), "{fault} at {from}, {node:?}");
+        let lost = row(&history, 1, 1);
+        node.into_iter().for_each(|node| accept(&mut history, node, Origin::Pushed, &lost));
+        let verdicts = check(&Evidence::new(&history, &[]), true);
+        let findings =
+            &verdicts.iter().find(|verdict| verdict.promise.name == "pushed-once").expect("a promise").findings;
+        assert_eq!(findings.excused.keys().next(), excuse.as_ref(), "{fault} at {from}, {node:?}");
+        assert_eq!(findings.violations.len(), usize::from(excuse.is_none()), "{fault} at {from}, {node:?}");
     }
 }
 
 #[test]
-fn an_emptied_spool_may_lose_only_as_many_slots_as_the_status_has_reported() {
-    for (from, node, reported, broken) in [
-        (42_000, "node-1", 2, [0, 0]),
-        (42_000, "node-1", 1, [1, 0]),
-        (42_000, "node-2", 2, [0, 3]),
-        (55_000, "node-1", 2, [0, 3]),
-    ] {
-        let mut history = with_telegrams(history(Fault::EmptySpool, from, 60_000));
+fn an_emptied_spool_may_lose_a_telegram_only_if_it_had_accepted_it_and_the_status_has_reported_it() {
+    for (node, reported, broken) in
+        [(Some("node-1"), 1, [0, 0]), (Some("node-1"), 0, [1, 1]), (Some("node-2"), 1, [1, 1]), (None, 1, [0, 1])]
+    {
+        let mut history = with_telegrams(history(Fault::EmptySpool, 42_000, 60_000));
         history.spool_losses.insert(0, reported);
-        // Two of them share a slot.
-        (1..=3).for_each(|telegram| deliver(&mut history, EAST, telegram, Some(node)));
+        deliver(&mut history, EAST, 1, Some("node-1"));
+        let lost = row(&history, 1, 1);
+        node.into_iter().for_each(|node| accept(&mut history, node, Origin::Pushed, &lost));
         let found = ["stored-once", "pushed-once"].map(|promise| violations(promise, &history, &[]));
-        assert_eq!(found, broken, "{node} at {from}, {reported} reported");
+        assert_eq!(found, broken, "{node:?}, {reported} reported");
     }
 }
 

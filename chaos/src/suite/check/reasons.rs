@@ -2,7 +2,7 @@
 
 use super::evidence::{AFTER_STALL, Exchange, MEMORY};
 use super::unheard::Unheard;
-use super::{Evidence, Findings};
+use super::{Evidence, Findings, Leeway, losses};
 use crate::judge::database::{Missed, SCHEDULED};
 use crate::ledger::Event;
 use crate::suite::fault::{Fault, Group};
@@ -20,17 +20,14 @@ pub fn check(evidence: &Evidence, findings: &mut Findings) {
         let is_of_the_run = history.span.has(span.from) && history.span.has(span.to + MEMORY);
         let slot = Slot { evidence, mark, span };
         if let Some(meter) = evidence.radio_meters.get(&mark.meter).filter(|_| is_of_the_run) {
-            findings.expect(slot.is_true_of_radio(meter), span.from, || {
+            findings.expect_or(slot.is_true_of_radio(meter), slot.leeway(), span.from, || {
                 format!("meter {}, which {:?} hear: missed as {}", mark.meter, meter.gateways, mark.reason)
             });
         }
-        if !is_of_the_run
-            || evidence.line_of(&mark.meter).is_empty()
-            || history.has_stalled(span.widened(AFTER_STALL, 0))
-        {
+        if !is_of_the_run || evidence.line_of(&mark.meter).is_empty() {
             continue;
         }
-        findings.expect(slot.is_reason_true(), span.from, || {
+        findings.expect_or(slot.is_reason_true(), slot.leeway(), span.from, || {
             let faults: Vec<_> = history.influences(span).map(|injected| format!("{} {}", injected.fault, injected.target)).collect();
             let (asked, on_line) = (evidence.with_meter(&mark.meter, span).count(), evidence.on_line_of(&mark.meter, span).len());
             format!(
@@ -48,6 +45,19 @@ struct Slot<'a> {
 }
 
 impl Slot<'_> {
+    /// A slow machine can give most reasons without a fault. It damages no spool, and no meter fails to answer that was not asked.
+    fn leeway(&self) -> Option<Leeway> {
+        let around = self.span.widened(AFTER_STALL, MEMORY);
+        let is_unasked = self.evidence.with_meter(&self.mark.meter, self.span.widened(0, MEMORY)).next().is_none();
+        match self.mark.reason.as_str() {
+            // The last release gave reasons by its own rules.
+            _ if self.evidence.history.has_mixed_versions => Some(Leeway::TimeLimit),
+            "spool-damaged" => None,
+            "no-answer" if is_unasked && !self.evidence.is_under(around, |_| true) => self.evidence.stall(around),
+            _ => self.evidence.time_limit(self.span.widened(AFTER_STALL, 0)),
+        }
+    }
+
     fn is_reason_true(&self) -> bool {
         let (evidence, meter) = (self.evidence, self.mark.meter.as_str());
         let is_cut_off = self.is_under(Fault::impairs_gateways) || self.is_dtu_moving();
@@ -78,11 +88,11 @@ impl Slot<'_> {
                     || self.has_changed_hands() && !self.is_line_unused()
             }
             "node-stalled" => self.is_under(|fault| fault == Fault::Freeze),
-            // An owner reads such a slot, so the line has to have lost its owner, too, or an emptied spool held its reading.
+            // An owner reads such a slot, so the line has to have lost its owner, too, or a damaged spool held its reading.
             "duty-ended" => {
                 let mut imports = evidence.history.imports.iter();
                 let is_changed = imports.any(|import| import.meter == meter && import.span.meets(self.span));
-                is_changed && (is_shaken || self.has_changed_hands() || self.is_in_emptied_spool())
+                is_changed && (is_shaken || self.has_changed_hands() || self.is_lost_from_spool())
                     || self.is_under(Fault::reverts_state)
             }
             "spool-damaged" => self.is_lost_from_spool(),
@@ -203,15 +213,11 @@ impl Slot<'_> {
         })
     }
 
-    /// Its record can have been in a spool whose bits flipped, or that was emptied.
+    /// A node has made a record of the slot, and its spool was damaged afterwards.
     fn is_lost_from_spool(&self) -> bool {
-        let mut faults = self.evidence.history.faults.iter();
-        faults.any(|injected| injected.fault == Fault::FlipSpool && injected.span.widened(60_000, 0).meets(self.span))
-            || self.is_in_emptied_spool()
-    }
-
-    /// Whether its record can have been in a spool that was emptied.
-    fn is_in_emptied_spool(&self) -> bool {
-        super::spool_losses::episode(self.evidence, self.span, |_| true).is_some()
+        let history = self.evidence.history;
+        let mut own =
+            history.spooled.iter().filter(|it| it.row.slot_ms == self.span.from && it.row.meter == self.mark.meter);
+        own.any(|entry| losses::damage(history, entry).is_some())
     }
 }

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::commands::sendings;
-use super::evidence::CLOCK_TOLERANCE;
+use super::evidence::{CLOCK_TOLERANCE, MEMORY};
 use super::{Evidence, Findings};
 use crate::suite::fault::Fault;
-use crate::suite::history::{Ms, Span, USER_REGISTER};
+use crate::suite::history::{Injected, Ms, Span, USER_REGISTER};
 
 pub fn restore(evidence: &Evidence, findings: &mut Findings) {
     let history = evidence.history;
@@ -68,7 +68,11 @@ fn unique<'a>(findings: &mut Findings, noun: &str, uses: impl Iterator<Item = (u
 
 pub fn nothing_deleted(evidence: &Evidence, findings: &mut Findings) {
     let history = evidence.history;
-    let is_safe = |span: Span| !evidence.may_be_lost_with_primary(span) && !evidence.may_be_reverted(span);
+    let is_safe = |span: Span| {
+        !evidence.may_be_lost_with_primary(span)
+            && !evidence.may_be_lost_with_plant(span)
+            && !evidence.may_be_reverted(span)
+    };
     for call in history.commands.iter().filter(|call| !call.ids.is_empty() && is_safe(call.span)) {
         // The cluster also answers from its memory for a while. The table has to have the command for good.
         // The last release moves it there only after ten minutes.
@@ -114,12 +118,21 @@ fn written_value(what: &str) -> Option<u32> {
     digits.parse().ok()
 }
 
-/// Only a node that is connected to the cluster has to refuse a token.
+/// Only a node that is connected to the cluster has to refuse a token. A fault of one follower leaves the others connected.
 pub fn revocation(evidence: &Evidence, findings: &mut Findings) {
-    for shown in &evidence.history.token_uses {
-        let span = Span::new(shown.revoked, shown.at);
-        if !evidence.is_under(span.widened(0, 1_000), Fault::shakes_cluster) && !evidence.history.has_stalled(span) {
-            findings.expect(!shown.is_accepted, shown.at, || {
+    let history = evidence.history;
+    for shown in &history.token_uses {
+        let span = Span::new(shown.revoked, shown.at + CLOCK_TOLERANCE);
+        let is_of_other_follower = |injected: &Injected| {
+            let mut statuses = history.statuses.iter().filter(|it| injected.span.widened(MEMORY, 0).has(it.at));
+            injected.fault.has_node()
+                && !injected.fault.reverts_state()
+                && injected.fault != Fault::CutPair
+                && injected.target != shown.node
+                && statuses.all(|status| !status.leader.is_empty() && status.leader != injected.target)
+        };
+        if history.influences(span).all(|injected| !injected.fault.shakes_cluster() || is_of_other_follower(injected)) {
+            findings.expect_or(!shown.is_accepted, evidence.time_limit(span), shown.at, || {
                 format!("{} accepted a token that was revoked at {}", shown.node, evidence.time(shown.revoked))
             });
         }

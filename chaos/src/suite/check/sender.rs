@@ -3,7 +3,8 @@
 use std::collections::HashSet;
 
 use super::evidence::Exchange;
-use super::{Evidence, Findings};
+use super::{Evidence, Excuse, Findings, Leeway};
+use crate::judge::facts::Facts;
 use crate::judge::overlap;
 use crate::suite::fault::Fault;
 use crate::suite::history::{Ms, Span};
@@ -12,8 +13,11 @@ use crate::suite::history::{Ms, Span};
 const LEASE_LEFT: Ms = 3_300;
 
 pub fn check(evidence: &Evidence, findings: &mut Findings) {
-    for found in overlap::check(evidence.ledger, &evidence.facts) {
-        findings.violation(found.at_ms, format!("line {}: {}", found.subject, found.text));
+    let outside_stalls = overlap::check(evidence.ledger, &evidence.facts);
+    let overlaps = overlap::check(evidence.ledger, &Facts { stalls: Vec::new(), ..evidence.facts.clone() });
+    for found in &overlaps {
+        let leeway = (!outside_stalls.contains(found)).then_some(Leeway::Stalled);
+        findings.failure(leeway, found.at_ms, format!("line {}: {}", found.subject, found.text));
     }
     for (line, exchanges) in evidence.lines() {
         // A node that gets a line back opens it anew, so a connection is over once another node has sent.
@@ -33,7 +37,11 @@ pub fn check(evidence: &Evidence, findings: &mut Findings) {
                     "line {line}: {} sent while {} still had its lease and its connection",
                     next.node, before.node
                 );
-                findings.violation(next.at, text);
+                findings.failure(evidence.stall(Span::at(next.at).widened(2 * LEASE_LEFT, 0)), next.at, text);
+            }
+            // The rule of overlaps lets an exchange end before a response that is this late.
+            if is_change && before.span().to > next.at && overlaps.iter().all(|found| found.at_ms != next.at) {
+                findings.failure(Some(Leeway::Excused(Excuse::LateResponse)), next.at, String::new());
             }
             if is_change && !is_stale {
                 superseded.insert(before.request.speaker.connections());
@@ -63,11 +71,6 @@ fn has_lease(evidence: &Evidence, last: &Exchange, at: Ms) -> bool {
         let is_cut = matches!(injected.fault, Fault::Freeze | Fault::CutPeers | Fault::CutInbound | Fault::CutOutbound);
         is_first && is_cut && injected.target == last.node && at < injected.span.from + LEASE_LEFT
     });
-    let around = Span::at(at).widened(2 * LEASE_LEFT, 0);
     // A node that is cut off from the meters cannot be seen to close its connection.
-    is_gateway
-        && is_open
-        && is_just_cut
-        && !history.has_stalled(around)
-        && !evidence.is_under(Span::at(at), Fault::impairs_gateways)
+    is_gateway && is_open && is_just_cut && !evidence.is_under(Span::at(at), Fault::impairs_gateways)
 }

@@ -16,7 +16,7 @@ pub fn check(evidence: &Evidence, findings: &mut Findings) {
     for injected in &history.faults {
         let is_alone = history.faults.iter().filter(|other| other.episode == injected.episode).count() == 1;
         let Injected { fault, target, span, .. } = injected;
-        if !is_alone || span.to - span.from < LASTING || history.has_stalled(*span) {
+        if !is_alone || span.to - span.from < LASTING {
             continue;
         }
         // A replica or a dump shows only once it has taken over.
@@ -27,7 +27,8 @@ pub fn check(evidence: &Evidence, findings: &mut Findings) {
         let names = |(code, named): &(String, String)| {
             codes.contains(&code.as_str()) && subject.is_none_or(|subject| subject == named)
         };
-        findings.expect(statuses.iter().any(|status| status.problems.iter().any(names)), span.from, || {
+        let is_named = statuses.iter().any(|status| status.problems.iter().any(names));
+        findings.expect_or(is_named, evidence.time_limit(*span), span.from, || {
             let last = statuses.last().map(|status| &status.problems);
             format!(
                 "{fault} {target} lasted {} s, and no status had any of {codes:?}; the last had {last:?}",

@@ -4,11 +4,12 @@ use std::net::SocketAddr;
 
 use super::*;
 use crate::clock::Stamp;
-use crate::judge::database::{Missed, SCHEDULED};
+use crate::judge::database::{Missed, Row, SCHEDULED};
 use crate::ledger::{Event, MeterFacts, Request, Speaker};
 use crate::suite::fault::Fault;
 use crate::suite::history::{
-    CommandCall, CommandEnd, FeedGap, FeedRow, History, Import, Injected, PlayedEpisode, Received, RegisterCall, Span,
+    CommandCall, CommandEnd, Exit, FeedGap, FeedRow, History, Import, Injected, Ms, Origin, PlayedEpisode, Received,
+    RegisterCall, Span, SpoolEntry,
 };
 
 pub(super) fn history(fault: Fault, from: Ms, to: Ms) -> History {
@@ -24,11 +25,18 @@ pub(super) fn history(fault: Fault, from: Ms, to: Ms) -> History {
             target: "node-1".to_owned(),
             amount: None,
             span,
+            copied_at: (fault.reverts_state() || fault.reverts_database()).then_some(from),
             reversions,
             error: None,
         }],
         ..History::default()
     }
+}
+
+/// Notes that a node has accepted the reading of `row`.
+pub(super) fn accept(history: &mut History, node: &str, origin: Origin, row: &Row) {
+    let entry = SpoolEntry { node: node.to_owned(), at: row.read_at_ms, is_accepted: true, origin, row: row.clone() };
+    history.spooled.push(entry);
 }
 
 /// Requests to the meter `m` that get no answer: when, by which node, on which connection.
@@ -112,7 +120,7 @@ fn a_raw_command_is_on_the_line_as_often_as_its_outcome_says() {
 }
 
 #[test]
-fn only_a_restore_may_bring_an_old_value_back() {
+fn only_a_restore_may_bring_an_old_value_back_and_only_that_of_its_backup() {
     let call = |is_write, value, called| RegisterCall {
         register: "r".to_owned(),
         node: "node-1".to_owned(),
@@ -121,11 +129,13 @@ fn only_a_restore_may_bring_an_old_value_back() {
         called,
         returned: Some(called + 10),
     };
-    let after = |fault| {
+    let after = |fault, from| {
         let registers = vec![call(true, 1, 100), call(true, 2, 200), call(false, 1, 3_000)];
-        violations("linearizable", &History { registers, ..history(fault, 150, 2_000) }, &[])
+        violations("linearizable", &History { registers, ..history(fault, from, 2_000) }, &[])
     };
-    assert_eq!([Fault::Restore, Fault::PowerLossAll].map(after), [0, 1]);
+    assert_eq!(after(Fault::Restore, 150), 0);
+    assert_eq!(after(Fault::Restore, 250), 1, "the backup has the newer value");
+    assert_eq!(after(Fault::PowerLossAll, 150), 1);
 }
 
 #[test]
@@ -139,17 +149,31 @@ fn a_run_after_a_restore_has_a_higher_number_than_every_run_before_it() {
 }
 
 #[test]
-fn a_slot_may_be_longer_than_the_tables_say_only_after_a_change_that_a_restore_took_back() {
-    let slot_ends = |fault, changed_at| {
-        let mut history = history(fault, 10_000, 30_000);
-        history.imports = vec![Import { meter: "m".to_owned(), span: Span::at(changed_at), id: Some(1) }];
+fn a_slot_is_as_long_as_the_last_import_says_that_no_restore_took_back() {
+    let slot_lengths = |fault, imports: &[(Ms, u32)]| {
+        let mut history = history(fault, 40_000, 60_000);
+        for (at, interval_s) in imports.iter().copied() {
+            let import =
+                Import { meter: "m".to_owned(), span: Span::at(at), interval_s, was_retried: false, id: Some(1) };
+            history.imports.push(import);
+        }
         let ledger = ledger(&[]);
         let evidence = Evidence::new(&history, &ledger);
-        [12_000, 20_000, 32_000].map(|begin| evidence.facts.slot_end("m", begin))
+        [0, 24_000, 72_000].map(|begin| intervals::Intervals::of(&evidence).slot_end("m", begin) - begin)
     };
-    assert_eq!(slot_ends(Fault::RestorePlant, 22_000), [14_000, 24_000, 34_000]);
-    assert_eq!(slot_ends(Fault::RestorePlant, 5_000), [14_000, 22_000, 34_000]);
-    assert_eq!(slot_ends(Fault::Kill, 22_000), [14_000, 22_000, 34_000]);
+    assert_eq!(slot_lengths(Fault::Kill, &[]), [2_000; 3]);
+    assert_eq!(slot_lengths(Fault::Kill, &[(10_000, 4), (50_000, 3)]), [2_000, 4_000, 3_000]);
+    assert_eq!(slot_lengths(Fault::Restore, &[(10_000, 4), (50_000, 3)]), [2_000, 4_000, 4_000]);
+    assert_eq!(slot_lengths(Fault::Restore, &[(10_000, 4), (35_000, 3)]), [2_000, 4_000, 3_000]);
+}
+
+#[test]
+fn flipped_bits_explain_one_later_exit() {
+    let with_exits = |count| {
+        let exit = Exit { at: 50_000, node: "node-1".to_owned(), text: "exit status: 1, damaged".to_owned() };
+        violations("no-crash", &History { exits: vec![exit; count], ..history(Fault::FlipSpool, 1_000, 2_000) }, &[])
+    };
+    assert_eq!([1, 2].map(with_exits), [0, 1]);
 }
 
 #[test]

@@ -8,7 +8,6 @@ use std::collections::BTreeSet;
 use super::Evidence;
 use super::evidence::CLOCK_TOLERANCE;
 use super::evidence::{AFTER_STALL, MEMORY};
-use super::pushed::may_be_lost_with_spool;
 use crate::radio::Delivery;
 use crate::suite::fault::Group;
 use crate::suite::history::{Ms, Span};
@@ -44,14 +43,14 @@ impl<'a> Unheard<'a> {
         self.evidence.deliveries(Span::new(self.slot.from - LOOK_BACK, until)).iter().copied()
     }
 
-    /// A telegram of the slot was acknowledged, and cannot have been lost since.
+    /// A telegram of the slot was acknowledged, and was not lost with a spool.
     fn has_arrived(&self) -> bool {
         let record = &self.evidence.history.radio;
         let is_of_slot = |at| self.slot.widened(0, -1).has(at);
         let mut acknowledged = self.deliveries(self.closed + LOOK_BACK).filter(|it| it.acknowledged_by.is_some());
         acknowledged.any(|delivery| {
-            record.contents(delivery).any(|sent| is_of_slot(sent.at) && sent.meter == self.meter.name)
-                && !may_be_lost_with_spool(self.evidence, delivery)
+            let mut own = record.contents(delivery).filter(|sent| is_of_slot(sent.at) && sent.meter == self.meter.name);
+            own.any(|sent| self.evidence.loss_of(sent).is_none())
         })
     }
 

@@ -27,6 +27,7 @@ struct Injection<'a> {
     step: &'a Step,
     server: Option<&'a Server>,
     began: Cell<Ms>,
+    copied_at: Cell<Option<Ms>>,
     reversions: RefCell<Vec<Ms>>,
 }
 
@@ -34,7 +35,14 @@ struct Injection<'a> {
 pub async fn play(bed: &Testbed, field: &Field, episode: usize, step: &Step) {
     sleep(step.after).await;
     let server = step.node.and_then(|role| bed.server(role).ok());
-    let injection = Injection { bed, step, server, began: Cell::new(now()), reversions: RefCell::default() };
+    let injection = Injection {
+        bed,
+        step,
+        server,
+        began: Cell::new(now()),
+        copied_at: Cell::default(),
+        reversions: RefCell::default(),
+    };
     let done = match step.fault.group() {
         Group::Process | Group::Disk | Group::Clock => machine::inject(&injection).await,
         Group::Network => network::inject(&injection).await,
@@ -53,6 +61,7 @@ pub async fn play(bed: &Testbed, field: &Field, episode: usize, step: &Step) {
         target: server.or(joiner).map(|server| server.name.clone()).or_else(|| step.line.clone()).unwrap_or_default(),
         amount: step.amount,
         span: Span::since(injection.began.get()),
+        copied_at: injection.copied_at.get(),
         reversions: injection.reversions.take(),
         error: done.err().map(|error| format!("{error:#}")),
     };
@@ -63,6 +72,11 @@ impl Injection<'_> {
     /// The step has what it had to wait for, and strikes now.
     fn begin(&self) {
         self.began.set(now());
+    }
+
+    /// The step begins the backup, dump or replica to which it will go back.
+    fn begin_copy(&self) {
+        self.copied_at.set(Some(now()));
     }
 
     /// All nodes have been killed, and their state goes back.

@@ -76,6 +76,7 @@ async fn save(injection: &Injection<'_>) -> Result<Saved> {
     let backup = bed.dir.join(format!("{}.backup", now())).display().to_string();
     let passphrase = bed.dir.join("passphrase").display().to_string();
     std::fs::write(&passphrase, secret()?).with_context(|| passphrase.clone())?;
+    injection.begin_copy();
     hearth(bed, &["backup", "create", &backup, "--passphrase-file", &passphrase]).await?;
     let dump =
         (injection.step.fault == Fault::RestorePlant).then(|| Dump { file: format!("{backup}.dump"), began: now() });

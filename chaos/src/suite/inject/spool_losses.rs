@@ -1,4 +1,4 @@
-//! What an operator does once the cluster has healed from an emptied spool: note the loss, and acknowledge it.
+//! What an operator does once the cluster has healed from a damaged spool: note the loss, and acknowledge it.
 
 use anyhow::{Context as _, Result, ensure};
 use protocol::api::admin::cluster_client::ClusterClient;
@@ -41,6 +41,7 @@ async fn status(bed: &Testbed) -> Result<StatusReply> {
 }
 
 fn lost_records(status: &StatusReply) -> u64 {
-    let losses = status.problems.iter().filter(|problem| problem.code == "spool-damaged");
+    let losses =
+        status.problems.iter().filter(|problem| matches!(problem.code.as_str(), "spool-damaged" | "spool-lost"));
     losses.filter_map(|problem| problem.parameters.get("records")?.parse::<u64>().ok()).sum()
 }

@@ -10,7 +10,7 @@ use serde::Serialize;
 
 pub use page::page;
 
-use super::check::{Evidence, Outcome, Verdict, check};
+use super::check::{Evidence, Excuse, Findings, Outcome, Promise, Verdict, Violation, check};
 use super::fault::Fault;
 use super::history::Ms;
 
@@ -33,6 +33,8 @@ pub struct Summary {
     pub heal_ms: Vec<Ms>,
     /// For how long the machine did not let the suite run.
     pub stalled_ms: Ms,
+    /// How often each excuse was used.
+    pub excuses: BTreeMap<Excuse, usize>,
     pub verdicts: Vec<Verdict>,
     /// The command that plays the same schedule.
     pub replay: String,
@@ -52,6 +54,8 @@ impl Summary {
             history.episodes.iter().filter_map(|episode| Some(episode.healed? - episode.span.to)).collect();
         heal_ms.sort_unstable();
         let missed = history.tables.missed.iter().filter(|mark| history.span.widened(0, -5_000).has(mark.slot_ms));
+        let verdicts = check(evidence, is_safety_only);
+        let uses = |excuse| verdicts.iter().filter_map(|verdict| verdict.findings.excused.get(excuse)).sum();
         Self {
             seed,
             from: history.span.from,
@@ -62,7 +66,8 @@ impl Summary {
             missed: count(missed.map(|mark| mark.reason.clone())),
             heal_ms,
             stalled_ms: history.stalls.iter().map(|stall| stall.to - stall.from).sum(),
-            verdicts: check(evidence, is_safety_only),
+            excuses: Excuse::all().iter().map(|excuse| (*excuse, uses(excuse))).collect(),
+            verdicts,
             replay,
         }
     }
@@ -72,10 +77,14 @@ impl Summary {
     }
 
     fn headline(&self) -> String {
-        match self.broken().count() {
+        let broken = match self.broken().count() {
             0 => "No promise was broken".to_owned(),
             1 => "1 promise was broken".to_owned(),
             broken => format!("{broken} promises were broken"),
+        };
+        match self.verdicts.iter().filter(|verdict| verdict.outcome == Outcome::NotJudged).count() {
+            0 => broken,
+            open => format!("{broken}, and {open} could not be judged"),
         }
     }
 
@@ -84,6 +93,7 @@ impl Summary {
         let (faults, seconds) = (self.faults.values().sum::<usize>(), (self.to - self.from) / 1_000);
         let missed: Vec<_> = self.missed.iter().map(|(reason, slots)| format!("{slots} {reason}")).collect();
         let missed = if missed.is_empty() { "none".to_owned() } else { missed.join(", ") };
+        let excuses: Vec<_> = self.excuses.iter().map(|(excuse, uses)| format!("{uses} {excuse}")).collect();
         let mut facts = vec![
             format!(
                 "Seed {}: {faults} faults of {} kinds in {seconds} s, {} readings.",
@@ -92,6 +102,7 @@ impl Summary {
                 self.readings
             ),
             format!("Missed slots: {missed}."),
+            format!("Excuses: {}.", excuses.join(", ")),
         ];
         if let Some((median, most)) = self.heal_ms.get(self.heal_ms.len() / 2).zip(self.heal_ms.last()) {
             facts.push(format!(
@@ -102,7 +113,7 @@ impl Summary {
         }
         if self.stalled_ms > 0 {
             facts.push(format!(
-                "The machine stalled for {:.1} s; reasons, status and revocations are not judged there.",
+                "The machine stalled for {:.1} s; a promise that missed a limit on time there is not judged.",
                 self.stalled_ms as f64 / 1e3
             ));
         }
@@ -115,24 +126,25 @@ impl Summary {
     pub fn table(&self) -> String {
         let mut text = self.facts().join("\n") + "\n\n";
         for Verdict { promise, outcome, findings } in &self.verdicts {
-            let _ = writeln!(
-                text,
-                "  {:<14}{:<18}{:>7}  {}",
-                word(*outcome),
-                promise.name,
-                findings.checked,
-                promise.claim
-            );
-            for violation in findings.violations.iter().take(SHOWN) {
-                let _ =
-                    writeln!(text, "      at {:.1} s: {}", (violation.at - self.from) as f64 / 1e3, violation.evidence);
+            let excused = Some(findings.excused_cases()).filter(|cases| *cases > 0);
+            let excused = excused.map(|cases| format!(" ({cases} excused)")).unwrap_or_default();
+            let Promise { name, claim, .. } = promise;
+            let _ = writeln!(text, "  {:<14}{name:<18}{:>7}  {claim}{excused}", word(*outcome), findings.checked);
+            let failures = failures(findings);
+            for failure in failures.iter().take(SHOWN) {
+                let _ = writeln!(text, "      at {:.1} s: {}", (failure.at - self.from) as f64 / 1e3, failure.evidence);
             }
-            if findings.violations.len() > SHOWN {
-                let _ = writeln!(text, "      and {} more", findings.violations.len() - SHOWN);
+            if failures.len() > SHOWN {
+                let _ = writeln!(text, "      and {} more", failures.len() - SHOWN);
             }
         }
         text + &format!("\n{}. Replay: {}\n", self.headline(), self.replay)
     }
+}
+
+/// The cases that have decided a promise's outcome.
+fn failures(findings: &Findings) -> &[Violation] {
+    if findings.violations.is_empty() { &findings.not_judged } else { &findings.violations }
 }
 
 const fn word(outcome: Outcome) -> &'static str {

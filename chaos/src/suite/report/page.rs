@@ -1,6 +1,6 @@
 //! The HTML page. It has no script, and loads nothing.
 
-use super::{Summary, escape, timeline, word};
+use super::{Summary, escape, failures, timeline, word};
 use crate::suite::check::{Evidence, Outcome, Verdict};
 use crate::suite::schedule::Schedule;
 
@@ -23,7 +23,7 @@ pub fn page(summary: &Summary, evidence: &Evidence, schedule: &Schedule) -> Stri
 <h2>Timeline</h2>
 {timeline}
 <h2>Promises</h2>
-<table><tr><th>Verdict<th>Promise<th>Claim<th class="number">Checked</tr>{verdicts}</table>
+<table><tr><th>Verdict<th>Promise<th>Claim<th class="number">Checked<th class="number">Excused</tr>{verdicts}</table>
 <details><summary>The schedule</summary><pre>{schedule}</pre></details>
 </html>
 "#,
@@ -43,17 +43,19 @@ fn row(Verdict { promise, outcome, findings }: &Verdict, evidence: &Evidence) ->
         Outcome::Broken => "broken",
         Outcome::NotExercised | Outcome::NotJudged => "open",
     };
-    let items = findings.violations.iter().take(SHOWN);
+    let failures = failures(findings);
+    let items = failures.iter().take(SHOWN);
     let mut list: String =
         items.map(|one| format!("<li>At {}: {}</li>", evidence.time(one.at), escape(&one.evidence))).collect();
-    if findings.violations.len() > SHOWN {
-        list += &format!("<li>And {} more</li>", findings.violations.len() - SHOWN);
+    if failures.len() > SHOWN {
+        list += &format!("<li>And {} more</li>", failures.len() - SHOWN);
     }
     format!(
-        r#"<tr><td class="{class}">{}<td><code>{}</code><td>{}<ul class="evidence">{list}</ul><td class="number">{}</tr>"#,
+        r#"<tr><td class="{class}">{}<td><code>{}</code><td>{}<ul class="evidence">{list}</ul><td class="number">{}<td class="number">{}</tr>"#,
         word(*outcome),
         promise.name,
         promise.claim,
-        findings.checked
+        findings.checked,
+        findings.excused_cases()
     )
 }

@@ -19,8 +19,8 @@ pub use server::{Machine, Server};
 
 use super::fault::{Fault, Need};
 use super::history::Recorder;
-use super::plant;
 use super::schedule::{Role, Schedule};
+use super::{acceptance_log, plant};
 use crate::field::config::Config;
 use crate::field::{Field, import};
 use crate::programs::network::{self, Network};
@@ -130,6 +130,7 @@ impl Testbed {
             disks.push(if programs.can_meet(Need::Disks) { Some(Disk::new(&image, &data).await?) } else { None });
             let clock = has_clocks.then(|| WallClock::new(volatile.join(format!("clock-{number}")))).transpose()?;
             host.enter.extend(clock.iter().flat_map(WallClock::enter));
+            host.enter.extend(acceptance_log::enter(dir, number));
             clocks.push(clock);
         }
         let (spare_host, spare_settings) = hosts.pop().zip(settings.last()).context("a server that is free")?;

@@ -85,7 +85,7 @@ async fn bill_day(bed: &Testbed, midnight: Ms) -> Result<()> {
         Ok(api.call(&node, async |console| with_amounts(console, &run).await).await?)
     });
     let run = run.await?;
-    bed.recorder.with(|history| history.bills.issued.push(run));
+    bed.recorder.with(|history| history.bills.note_issued(run));
     Ok(())
 }
 
@@ -114,7 +114,7 @@ async fn bill(client: &mut Client<'_>, period: Span) -> Result<(), Status> {
     let request = RunRequest { run, ..Default::default() };
     let run = api.call(&client.any_node(), async |console| issue(console, run).await).await?;
     let run = api.call(&client.any_node(), async |console| with_amounts(console, &run).await).await?;
-    client.bed.recorder.with(|history| history.bills.issued.push(run));
+    client.bed.recorder.with(|history| history.bills.note_issued(run));
     // Neither may change an issued run.
     let again = DraftRunRequest { run: request.run, ..Default::default() };
     let _ = api.call(&client.any_node(), async |console| draft(console, again).await).await;

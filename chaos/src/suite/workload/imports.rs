@@ -37,8 +37,8 @@ pub async fn import_between_restores(bed: &Testbed) -> Result<()> {
     let meter = disabled(began.cast_unsigned());
     let mut random = Random::new(bed.seed);
     let id = retry("an import", async || Ok(import_once(bed, &bed.api.any_node(&mut random), &meter).await?)).await?;
-    bed.recorder
-        .with(|history| history.imports.push(Import { meter: meter.name, span: Span::since(began), id: Some(id) }));
+    let import = Import { meter: meter.name, span: Span::since(began), id: Some(id), ..Import::default() };
+    bed.recorder.with(|history| history.imports.push(import));
     Ok(())
 }
 
@@ -65,17 +65,16 @@ pub async fn change_schedules(mut client: Client<'_>) {
 
 async fn import(client: &mut Client<'_>, meter: MeterSpec) {
     let began = now();
+    let mut was_retried = false;
     let id = loop {
         match import_once(client.bed, &client.any_node(), &meter).await {
             Ok(id) => break Some(id),
-            Err(_) if client.pause(RETRY_PAUSE).await => {}
+            Err(_) if client.pause(RETRY_PAUSE).await => was_retried = true,
             Err(_) => break None,
         }
     };
-    client
-        .bed
-        .recorder
-        .with(|history| history.imports.push(Import { meter: meter.name, span: Span::since(began), id }));
+    let import = Import { meter: meter.name, span: Span::since(began), interval_s: meter.interval_s, was_retried, id };
+    client.bed.recorder.with(|history| history.imports.push(import));
 }
 
 /// Returns the meter's id.

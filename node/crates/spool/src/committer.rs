@@ -13,6 +13,7 @@ use base::metrics::Metrics;
 use raft_store::state::spools::SpoolTally;
 use tokio::sync::{mpsc, oneshot, watch};
 
+use super::acceptance_log::AcceptanceLog;
 use super::error::{catch_panic, is_damage};
 use super::mark::{Mark, MarkFile};
 use super::store::{ChangeResult, CursorChange, RecordKind, SpoolContents, Store, StoreChange};
@@ -55,6 +56,7 @@ pub(super) enum CommitJob {
 pub(super) struct Committer {
     store: Store,
     mark: MarkFile,
+    log: AcceptanceLog,
     queue: mpsc::Receiver<CommitJob>,
     batch_records: usize,
     metrics: Metrics,
@@ -85,7 +87,8 @@ impl Committer {
         let tally = watch::Sender::new(mark.mark().tally);
         let failure = watch::Sender::new(None);
         let counted = BTreeSet::new();
-        let committer = Self { store, mark, queue, batch_records, metrics, counted, contents, tally, failure };
+        let log = AcceptanceLog::from_environment();
+        let committer = Self { store, mark, log, queue, batch_records, metrics, counted, contents, tally, failure };
         committer.publish_contents();
         committer
     }
@@ -157,10 +160,13 @@ impl Committer {
             return Err(self.fail(&redb::Error::Corrupted(cause)));
         }
         let changes: Vec<_> = batch.iter().filter_map(CommitJob::change).collect();
+        self.log.offered(changes.iter().filter_map(StoreChange::record));
         let begun = Moment::now();
         let results = catch_panic(|| self.store.commit(&changes)).map_err(|error| self.fail(&error))?;
         self.move_mark(batch).map_err(|error| self.fail(&redb::Error::Io(error)))?;
         self.metrics.spool_written(Moment::now().since(begun));
+        let appended = changes.iter().zip(&results).filter(|(_, result)| matches!(result, ChangeResult::Appended(_)));
+        self.log.accepted(appended.filter_map(|(change, _)| change.record()));
         self.publish_contents();
         Ok(results)
     }

@@ -13,6 +13,7 @@
 //! still accepts; `window` moves acknowledged records on into `segments`; `recovery` takes over what is intact in a damaged file,
 //! and `opening` counts the rest by the high-water `mark`.
 
+mod acceptance_log;
 mod committer;
 mod error;
 mod file_format;

@@ -70,6 +70,13 @@ pub(super) enum StoreChange<'a> {
     Cursor(CursorChange),
 }
 
+impl StoreChange<'_> {
+    /// The record that it appends.
+    pub(super) const fn record(&self) -> Option<&[u8]> {
+        if let Self::Append(record, _) = self { Some(record) } else { None }
+    }
+}
+
 /// Moves the border between the records that the database has and those that wait for it.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum CursorChange {
