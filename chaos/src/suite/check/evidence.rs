@@ -196,7 +196,7 @@ impl<'a> Evidence<'a> {
     }
 
     /// A restore keeps what was answered before this moment. A recovery has no backup, and its survivor may lag.
-    pub(super) fn saved_until(&self, restore: &Injected) -> Ms {
+    fn saved_until(&self, restore: &Injected) -> Ms {
         restore.copied_at.unwrap_or_else(|| self.before_episode(restore))
     }
 

@@ -1,6 +1,6 @@
 //! How long the slots of the polled meters are, by the schedules that the suite itself has imported.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::HashMap;
 
 use super::Evidence;
 use super::evidence::AFTER_STALL;
@@ -31,14 +31,10 @@ impl<'a> Intervals<'a> {
         Self(evidence.facts.meters.keys().map(of_meter).collect())
     }
 
-    /// Those that the meter may have had at some time of `span`, ms.
-    pub fn possible(&self, meter: &str, span: Span) -> BTreeSet<Ms> {
-        let periods = self.0.get(meter).into_iter().flatten().filter(|(_, period)| period.meets(span));
-        periods.map(|(seconds, _)| Ms::from(*seconds) * 1_000).collect()
-    }
-
     /// When the slot that begins at `begin` ends at the latest. A new schedule also makes the slot due that is open at its import.
     pub fn slot_end(&self, meter: &str, begin: Ms) -> Ms {
-        begin + self.possible(meter, Span::new(begin, begin + LONGEST)).last().unwrap_or(&LONGEST)
+        let periods = self.0.get(meter).into_iter().flatten();
+        let possible = periods.filter(|(_, period)| period.meets(Span::new(begin, begin + LONGEST)));
+        begin + possible.map(|(seconds, _)| Ms::from(*seconds) * 1_000).max().unwrap_or(LONGEST)
     }
 }

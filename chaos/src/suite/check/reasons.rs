@@ -1,6 +1,6 @@
 //! The reason of each missed slot, against what happened on its line and the faults that were active.
 
-use super::evidence::{AFTER_STALL, Exchange, MEMORY};
+use super::evidence::{AFTER_STALL, CLOCK_TOLERANCE, Exchange, MEMORY};
 use super::unheard::Unheard;
 use super::{Evidence, Findings, Leeway, losses};
 use crate::judge::database::{Missed, SCHEDULED};
@@ -48,7 +48,10 @@ impl Slot<'_> {
     /// A slow machine can give most reasons without a fault. It damages no spool, and no meter fails to answer that was not asked.
     fn leeway(&self) -> Option<Leeway> {
         let around = self.span.widened(AFTER_STALL, MEMORY);
-        let is_unasked = self.evidence.with_meter(&self.mark.meter, self.span.widened(0, MEMORY)).next().is_none();
+        // A request that the simulator could not read names no meter.
+        let mut requests =
+            self.evidence.on_line_of(&self.mark.meter, self.span.widened(CLOCK_TOLERANCE, MEMORY)).iter();
+        let is_unasked = requests.all(|it| it.request.meter.as_ref().is_some_and(|meter| *meter != self.mark.meter));
         match self.mark.reason.as_str() {
             // The last release gave reasons by its own rules.
             _ if self.evidence.history.has_mixed_versions => Some(Leeway::TimeLimit),

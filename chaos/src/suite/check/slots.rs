@@ -46,14 +46,13 @@ pub fn check(evidence: &Evidence, findings: &mut Findings) {
     }
 }
 
-/// One interval, unless the schedule may have changed. The leader may store a change long after it was made.
+/// One interval, unless the duty may have changed. The leader may store an import long after it was made.
 fn longest_gap(evidence: &Evidence, intervals: &Intervals, meter: &str, gap: Span) -> Ms {
-    if evidence.is_under(gap, Fault::reverts_state) {
+    let history = evidence.history;
+    let around = gap.widened(LONGEST_PAUSE, LONGEST_PAUSE);
+    let is_imported = history.imports.iter().any(|import| import.span.meets(around) && import.meter == meter);
+    if is_imported || gap.from < history.span.from || evidence.is_under(gap, Fault::reverts_state) {
         return GAP_MAX;
     }
-    if let Some(slot) = evidence.radio_slot(meter, gap.from) {
-        return slot.end - slot.begin;
-    }
-    let intervals = intervals.possible(meter, gap.widened(LONGEST_PAUSE, LONGEST_PAUSE));
-    intervals.first().copied().filter(|_| intervals.len() == 1).unwrap_or(GAP_MAX)
+    evidence.radio_slot(meter, gap.from).map_or_else(|| intervals.slot_end(meter, gap.from), |slot| slot.end) - gap.from
 }

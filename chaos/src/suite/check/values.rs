@@ -11,6 +11,20 @@ use crate::ledger::{Values, ValveIs};
 use crate::suite::fault::Fault;
 use crate::suite::history::{LONGEST_PAUSE, Ms, Span};
 
+/// How far the times of a row may be from those of its answer, ms.
+struct Tolerance {
+    /// The request, outside the slot.
+    asked: Ms,
+    /// `read_at`, before and after the answer.
+    early: Ms,
+    late: Ms,
+}
+
+/// Cluster time lags by the delay of heartbeats, and a paused node stamps its reading when it goes on.
+const ALWAYS: Tolerance = Tolerance { asked: CLOCK_TOLERANCE, early: 5_000, late: LONGEST_PAUSE };
+/// Without a fault of a node, on a machine that keeps up.
+const IN_TIME: Tolerance = Tolerance { asked: PRECISION, early: PRECISION, late: CLOCK_TOLERANCE };
+
 pub fn check(evidence: &Evidence, findings: &mut Findings) {
     let history = evidence.history;
     let intervals = Intervals::of(evidence);
@@ -46,16 +60,16 @@ fn check_polled(evidence: &Evidence, findings: &mut Findings, intervals: &Interv
     };
     let slot_end = intervals.slot_end(&row.meter, row.slot_ms);
     let slot = Span::new(row.slot_ms, if row.kind == SCHEDULED { slot_end } else { Ms::MAX });
-    let fits = |tolerance: Ms, delay: Ms| {
+    let fits = |Tolerance { asked, early, late }| {
         answers.iter().map(|it| it.span()).any(|exchange| {
-            slot.widened(tolerance, tolerance).has(exchange.from)
-                && Span::at(exchange.to).widened(tolerance, delay).has(row.read_at_ms)
+            slot.widened(asked, asked).has(exchange.from)
+                && Span::at(exchange.to).widened(early, late).has(row.read_at_ms)
         })
     };
     let span = first.span();
-    let leeway = if !fits(CLOCK_TOLERANCE, LONGEST_PAUSE) {
+    let leeway = if !fits(ALWAYS) {
         evidence.stall(span)
-    } else if !fits(PRECISION, CLOCK_TOLERANCE) && !evidence.is_under(span, Fault::shakes_cluster) {
+    } else if !fits(IN_TIME) && !evidence.is_under(span, Fault::shakes_cluster) {
         evidence.time_limit(span)
     } else {
         return;
