@@ -405,6 +405,8 @@ pub struct BillAmount {
     pub meter: String,
     /// `energy` or `volume`.
     pub counter: String,
+    /// From midnight to midnight. A run leaves out the days that an earlier one has billed.
+    pub days: Span,
     /// J or mL.
     pub used: Option<i64>,
     pub status: String,

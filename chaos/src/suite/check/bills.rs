@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::{Evidence, Findings};
 use crate::ledger::Values;
-use crate::suite::history::{BillAmount, BillingRun, Span};
+use crate::suite::history::{BillAmount, BillingRun, DAY, Span};
 
 pub fn issued(evidence: &Evidence, findings: &mut Findings) {
     let bills = &evidence.history.bills;
@@ -17,28 +17,32 @@ pub fn issued(evidence: &Evidence, findings: &mut Findings) {
         });
     }
     for run in at_end {
-        let shared = at_end
-            .iter()
-            .find(|other| other.id < run.id && other.period.widened(0, -1).meets(run.period.widened(0, -1)));
-        findings.expect(shared.is_none(), run.issued_at, || {
-            format!(
-                "the issued runs {} and {} bill the same homes for the same day",
-                shared.map_or(0, |other| other.id),
-                run.id
-            )
-        });
+        for home in bills.midnights.keys() {
+            for noon in (run.period.from + DAY / 2..run.period.to).step_by(DAY as usize) {
+                let is_billed = |row: &BillAmount| row.meter == *home && row.counter == "energy" && row.days.has(noon);
+                let runs =
+                    at_end.iter().flat_map(|run| run.amounts.iter().filter(|row| is_billed(row)).map(|_| run.id));
+                let runs = Vec::from_iter(runs);
+                findings.expect(runs.len() == 1, run.issued_at, || {
+                    format!(
+                        "day {} is in the period of run {}, and {home} is billed for it by {runs:?}",
+                        noon / DAY,
+                        run.id
+                    )
+                });
+            }
+        }
     }
 }
 
 pub fn amounts(evidence: &Evidence, findings: &mut Findings) {
     let (history, bills) = (evidence.history, &evidence.history.bills);
     for run in bills.issued.iter().chain(bills.issued_at_end.iter().flatten()) {
-        for (home, midnights) in &bills.midnights {
-            let used =
-                midnights.get(&run.period.to).zip(midnights.get(&run.period.from)).map(|(end, begin)| end - begin);
-            let billed = sum(&run.amounts, home, "energy");
-            findings.expect(billed == used, run.issued_at, || {
-                format!("run {} bills {home} for {billed:?} J; it used {used:?} J", run.id)
+        for BillAmount { meter, days, used: billed, .. } in run.amounts.iter().filter(|row| row.counter == "energy") {
+            let Some(midnights) = bills.midnights.get(meter) else { continue };
+            let used = midnights.get(&days.to).zip(midnights.get(&days.from)).map(|(end, begin)| end - begin);
+            findings.expect(used.is_some() && *billed == used, run.issued_at, || {
+                format!("run {} bills {meter} for {billed:?} J; it used {used:?} J", run.id)
             });
         }
     }

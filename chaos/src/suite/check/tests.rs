@@ -8,8 +8,8 @@ use crate::judge::database::{Missed, Row, SCHEDULED};
 use crate::ledger::{Event, MeterFacts, Request, Speaker};
 use crate::suite::fault::Fault;
 use crate::suite::history::{
-    CommandCall, CommandEnd, Exit, FeedGap, FeedRow, History, Import, Injected, Ms, Origin, PlayedEpisode, Received,
-    RegisterCall, Span, SpoolEntry,
+    BillAmount, BillingRun, CommandCall, CommandEnd, DAY, Exit, FeedGap, FeedRow, History, Import, Injected, Ms,
+    Origin, PlayedEpisode, Received, RegisterCall, Span, SpoolEntry,
 };
 
 pub(super) fn history(fault: Fault, from: Ms, to: Ms) -> History {
@@ -198,4 +198,26 @@ fn a_follower_of_the_feed_may_differ_only_in_what_a_true_gap_has_named_since() {
     assert_eq!(with_gap(Fault::DatabaseDump, 1, 501), 1, "the slot is not named");
     assert_eq!(with_gap(Fault::DatabaseDump, 0, 500), 1, "the row came after the gap");
     assert_eq!(with_gap(Fault::Restore, 1, 500), 1, "the database did not go back");
+}
+
+#[test]
+fn each_day_of_an_issued_run_is_billed_once_by_it_or_by_another() {
+    let run = |id, period: Span, days: Span| {
+        let counter = "energy".to_owned();
+        let amount = BillAmount { meter: "m".to_owned(), counter, days, used: Some(10), ..BillAmount::default() };
+        BillingRun { id, issued_at: 0, period, amounts: vec![amount] }
+    };
+    let first_day = Span::new(0, DAY);
+    let second_day = Span::new(DAY, 2 * DAY);
+    let both = Span::new(0, 2 * DAY);
+    for (runs, broken) in [
+        (vec![run(1, first_day, first_day), run(2, both, second_day)], [0, 0]),
+        (vec![run(1, first_day, first_day), run(2, both, both)], [2, 1]),
+        (vec![run(2, both, second_day)], [1, 0]),
+    ] {
+        let mut history = History::default();
+        history.bills.midnights.insert("m".to_owned(), [(0, 0), (DAY, 10), (2 * DAY, 20)].into());
+        history.bills.issued_at_end = Some(runs);
+        assert_eq!(["issued-bills", "true-bill"].map(|promise| violations(promise, &history, &[])), broken);
+    }
 }

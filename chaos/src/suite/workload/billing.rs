@@ -173,7 +173,8 @@ async fn with_amounts(console: Console, run: &Run) -> Result<Response<BillingRun
 }
 
 fn amount(row: BillRow) -> BillAmount {
-    BillAmount { meter: row.meter, counter: row.counter, used: row.used, status: row.status }
+    let days = Span::new(midnight(&row.from), midnight(&row.to));
+    BillAmount { meter: row.meter, counter: row.counter, days, used: row.used, status: row.status }
 }
 
 /// If the last so many statuses name one. What is given up is missing from the list of issued runs, and so is judged.
