@@ -2,7 +2,7 @@
 
 use super::evidence::{CLOCK_TOLERANCE, Exchange};
 use super::{Evidence, Excuse, Findings, Leeway};
-use crate::ledger::ValveIs;
+use crate::ledger::{Event, ValveIs};
 use crate::suite::fault::Fault;
 use crate::suite::history::{CommandCall, CommandEnd, Ms, Span};
 
@@ -18,6 +18,13 @@ pub fn outcomes(evidence: &Evidence, findings: &mut Findings) {
                 untruth.unwrap_or_default()
             )
         });
+        if matches!(end.state.as_str(), "failed" | "refused")
+            && let Some(at) = moved_valve(evidence, call, end)
+        {
+            // A slow node can miss the valve's arrival.
+            let text = format!("command {} has moved its valve, and is {} ({})", call.key, end.state, end.detail);
+            findings.failure(evidence.time_limit(Span::new(call.span.from, end.at)), at, text);
+        }
         let is_repeated = evidence.history.reversions().any(|at| call.span.has(at));
         let sent = sendings(evidence, call).filter(|_| !is_repeated).unwrap_or_default();
         for at in sent.into_iter().filter(|at| *at > end.deadline + 2 * CLOCK_TOLERANCE) {
@@ -70,26 +77,47 @@ fn of_raw(evidence: &Evidence, end: &CommandEnd, sent: &[Ms]) -> Option<String> 
     }
 }
 
-fn of_idempotent(evidence: &Evidence, call: &CommandCall, end: &CommandEnd) -> Option<String> {
-    let life = Span::new(call.span.from, end.at + CLOCK_TOLERANCE);
-    let mut exchanges = evidence.with_meter(&call.meter, life.widened(CLOCK_TOLERANCE, 0));
-    let wanted = match call.action.as_str() {
+fn wanted_valve(call: &CommandCall) -> Option<ValveIs> {
+    match call.action.as_str() {
         "valve-open" => Some(ValveIs::Open),
         "valve-close" => Some(ValveIs::Closed),
         _ => None,
+    }
+}
+
+/// When the command sent the request by which its valve reached the wanted position.
+fn moved_valve(evidence: &Evidence, call: &CommandCall, end: &CommandEnd) -> Option<Ms> {
+    let wanted = wanted_valve(call)?;
+    let has_moved = |request: u64| {
+        let mut events = evidence.ledger.iter();
+        events.any(|event| matches!(event, Event::Valve { state, cause, .. } if *state == wanted && *cause == request))
     };
+    let mut sent =
+        evidence.with_meter(&call.meter, Span::new(call.span.from, end.at)).filter(|it| it.request.kind == call.action);
+    sent.find(|it| !may_be_of_another(evidence, call, it.at) && has_moved(it.request.id)).map(|it| it.at)
+}
+
+/// Whether another command with the same action was open at a moment.
+fn may_be_of_another(evidence: &Evidence, call: &CommandCall, at: Ms) -> bool {
+    evidence.history.commands.iter().any(|other| {
+        let until = other.end.as_ref().map_or(Ms::MAX, |end| end.at + CLOCK_TOLERANCE);
+        (&other.meter, &other.action) == (&call.meter, &call.action)
+            && other.key != call.key
+            && Span::new(other.span.from, until).has(at)
+    })
+}
+
+fn of_idempotent(evidence: &Evidence, call: &CommandCall, end: &CommandEnd) -> Option<String> {
+    let life = Span::new(call.span.from, end.at + CLOCK_TOLERANCE);
+    let mut exchanges = evidence.with_meter(&call.meter, life.widened(CLOCK_TOLERANCE, 0));
+    let wanted = wanted_valve(call);
     let shows_effect = |exchange: &Exchange| exchange.values().is_some_and(|it| wanted.is_none() || it.valve == wanted);
     match end.state.as_str() {
         "verified" if !exchanges.any(shows_effect) => Some("the meter never showed the effect".to_owned()),
         "expired" | "cancelled" if wanted.is_some() => {
             let sent = exchanges.find(|exchange| exchange.request.kind == call.action && life.has(exchange.at))?;
-            let is_of_another = evidence.history.commands.iter().any(|other| {
-                let until = other.end.as_ref().map_or(Ms::MAX, |end| end.at + CLOCK_TOLERANCE);
-                (&other.meter, &other.action) == (&call.meter, &call.action)
-                    && other.key != call.key
-                    && Span::new(other.span.from, until).has(sent.at)
-            });
-            (!is_of_another).then(|| format!("{} sent it at {}", sent.node, evidence.time(sent.at)))
+            (!may_be_of_another(evidence, call, sent.at))
+                .then(|| format!("{} sent it at {}", sent.node, evidence.time(sent.at)))
         }
         _ => None,
     }

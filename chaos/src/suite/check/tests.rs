@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use super::*;
 use crate::clock::Stamp;
 use crate::judge::database::{Missed, Row, SCHEDULED};
-use crate::ledger::{Event, MeterFacts, Request, Speaker};
+use crate::ledger::{Event, MeterFacts, Request, Speaker, ValveIs};
 use crate::suite::fault::Fault;
 use crate::suite::history::{
     BillAmount, BillingRun, CommandCall, CommandEnd, DAY, Exit, FeedGap, FeedRow, History, Import, Injected, Ms,
@@ -116,6 +116,30 @@ fn a_raw_command_is_on_the_line_as_often_as_its_outcome_says() {
             usize::from(!is_true),
             "{state}, sent {sendings} times"
         );
+    }
+}
+
+#[test]
+fn a_command_that_has_moved_its_valve_has_not_failed() {
+    for (outcome, state, is_true) in
+        [("failed", ValveIs::Closed, false), ("failed", ValveIs::Fault, true), ("unknown", ValveIs::Closed, true)]
+    {
+        let mut history = history(Fault::Kill, 1_000, 2_000);
+        let end = Some(CommandEnd { state: outcome.to_owned(), at: 5_000, deadline: 9_000, ..CommandEnd::default() });
+        let action = "valve-close".to_owned();
+        let mut ledger = ledger(&[(1_000, 1, 1)]);
+        if let Some(Event::Request(request)) = ledger.last_mut() {
+            request.kind.clone_from(&action);
+        }
+        ledger.push(Event::Valve {
+            at: Stamp::default(),
+            meter: "m".to_owned(),
+            line: "line".to_owned(),
+            state,
+            cause: 1,
+        });
+        history.commands = vec![CommandCall { meter: "m".to_owned(), action, end, ..CommandCall::default() }];
+        assert_eq!(violations("command-outcomes", &history, &ledger), usize::from(!is_true), "{outcome}, {state:?}");
     }
 }
 

@@ -97,8 +97,8 @@ pub(super) struct RunningCommand {
     deadline: UnixMillis,
     requested_at: UnixMillis,
     attempts: u32,
-    /// An earlier owner may have sent the action, which must not be sent twice: it is only read back.
-    was_sent: bool,
+    /// An earlier owner may have sent the action.
+    was_taken_over: bool,
     /// A new address: whether the meter is looked for at its old one next.
     looks_at_old_address: bool,
 }
@@ -108,7 +108,7 @@ impl RunningCommand {
         let action = command.request.action.clone();
         Self {
             meter: command.request.meter,
-            was_sent: !command.starts.is_empty() && !action.is_safe_to_repeat(),
+            was_taken_over: !command.starts.is_empty(),
             action,
             stage: CommandStage::ToStart { not_before: Instant::now() },
             is_patient,
@@ -142,7 +142,7 @@ impl RunningCommand {
 
     /// Its start was accepted.
     pub(super) fn started(&mut self, settings: &config::Commands) {
-        if self.was_sent {
+        if self.was_taken_over && !self.action.is_safe_to_repeat() {
             self.read_back(settings);
         } else {
             self.stage = CommandStage::Ready { not_before: Instant::now() };
@@ -160,7 +160,8 @@ impl RunningCommand {
     /// Ends the command if its deadline comes before `earliest`, when an exchange begun now would be over.
     pub(super) fn give_up_if_late(&mut self, now: Instant, earliest: UnixMillis) {
         let outcome = match &self.stage {
-            CommandStage::Ready { .. } if earliest > self.deadline => Outcome::Failed(match self.attempts {
+            CommandStage::Ready { .. } if earliest > self.deadline => self.unanswered(match self.attempts {
+                0 if self.was_taken_over => "its deadline came before the line's next owner could use it".to_owned(),
                 0 => "its deadline came before the line could be used".to_owned(),
                 n => format!("no answer before its deadline, {n} attempts"),
             }),
@@ -170,6 +171,12 @@ impl RunningCommand {
             _ => return,
         };
         self.stage = CommandStage::ToFinish { outcome, not_before: now };
+    }
+
+    /// The outcome of an action that got no answer. One that may have reached the meter may have taken effect, unless it only reads.
+    fn unanswered(&self, why: String) -> Outcome {
+        let may_be_sent = self.attempts > 0 || self.was_taken_over;
+        if may_be_sent && self.action != Action::ReadNow { Outcome::Unknown(why) } else { Outcome::Failed(why) }
     }
 
     /// The entry that is to be proposed now, if any.
@@ -236,7 +243,7 @@ impl RunningCommand {
                 self.end(Outcome::Unknown(format!("{}; it is not safe to repeat", fault.name())));
             }
         } else if self.attempts >= self.attempts_max(settings) {
-            self.end(Outcome::Failed(format!("{} after {} attempts", fault.name(), self.attempts)));
+            self.end(self.unanswered(format!("{} after {} attempts", fault.name(), self.attempts)));
         } else {
             self.stage = CommandStage::Ready { not_before: Instant::now() + settings.attempt_pause };
         }
@@ -345,6 +352,7 @@ impl RunningCommand {
                 Outcome::Unknown(format!("nobody answers at {address}, nor at the old address"))
             }
             (Action::SetAddress(_), seen) => Outcome::Failed(seen.in_words()),
+            (_, seen @ ReadBackResult::Nothing(_)) => Outcome::Unknown(format!("sent; {}", seen.in_words())),
             (_, seen) => Outcome::Failed(format!("{} after {} s", seen.in_words(), self.takes(settings).as_secs())),
         }
     }

@@ -104,6 +104,27 @@ fn what_an_earlier_owner_may_have_sent_is_only_read_back() {
 }
 
 #[test]
+fn a_valve_that_may_have_moved_unseen_has_not_failed() {
+    let settings = config::Commands { attempts: 1, valve_travel: Duration::ZERO, ..config::Commands::default() };
+    let is_unknown = |running: &RunningCommand| matches!(outcome(running).expect("an end"), Outcome::Unknown(_));
+    for (action, starts, may_have_acted) in
+        [(Action::ValveClose, 0, false), (Action::ValveClose, 1, true), (Action::ReadNow, 1, false)]
+    {
+        let mut late = command(action, starts);
+        late.deadline = UnixMillis(2);
+        late.give_up_if_late(Instant::now(), UnixMillis(3));
+        assert_eq!(is_unknown(&late), may_have_acted, "{late:?}");
+    }
+    let mut unanswered = command(Action::ValveClose, 0);
+    unanswered.action_answered(Answer::Lost(LineFault::Silent), &settings);
+    assert!(is_unknown(&unanswered), "{unanswered:?}");
+    let mut unseen = command(Action::ValveClose, 0);
+    unseen.action_answered(ACCEPTED, &settings);
+    unseen.read_back_answered(Some(Answer::Lost(LineFault::Silent)), None, &settings);
+    assert!(is_unknown(&unseen), "{unseen:?}");
+}
+
+#[test]
 fn a_telegram_ends_with_what_came_back_or_unknown() {
     let settings = config::Commands::default();
     let mut running = command(Action::Raw(vec![0x10]), 0);
