@@ -4,7 +4,6 @@
 //! of thousands are left out. Nor does it lose its unit: 0.7 with `0%` is 70, and is displayed as `70%`.
 
 use super::grid::{Content, Kind};
-use super::unit::beside_digits;
 
 /// Longer codes are not valid in Excel.
 const CODE_CHARACTERS_MAX: usize = 255;
@@ -116,6 +115,18 @@ impl NumberFormat {
 pub fn with_unit(plain: String, displayed: &str) -> String {
     let unit = beside_digits(displayed);
     if unit.is_empty() { plain } else { format!("{plain} {unit}") }
+}
+
+/// Returns what a formatted number shows beside its digits, such as `kW`, `€` or `%`; empty if that is only punctuation.
+pub(super) fn beside_digits(displayed: &str) -> String {
+    let (before, rest) = displayed.split_at(displayed.find(|c: char| c.is_ascii_digit()).unwrap_or(displayed.len()));
+    let is_of_number = |c: char| c.is_ascii_digit() || c.is_whitespace() || ".,'’".contains(c);
+    let rest = rest.trim_start_matches(is_of_number);
+    let exponent = rest.strip_prefix("E+").or_else(|| rest.strip_prefix("E-"));
+    let after = exponent.map_or(rest, |power| power.trim_start_matches(is_of_number));
+    let is_sign = |c: char| c.is_whitespace() || "+-−–()".contains(c);
+    let unit = [before, after].map(|part| part.trim_matches(is_sign)).concat();
+    if unit.contains(|c: char| c.is_alphabetic() || !c.is_ascii() || "%$".contains(c)) { unit } else { String::new() }
 }
 
 /// Spreadsheets keep 15 digits: the rest is the noise of binary fractions.

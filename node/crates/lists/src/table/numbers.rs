@@ -8,8 +8,8 @@ use protocol::codes::Message;
 
 use super::decimal::{self, Mark, Written};
 use super::grid::Kind;
+use super::number_format::beside_digits;
 use super::text::{Damage, fold_all, shortened};
-use super::unit::beside_digits;
 use super::{Cell, Table, Unread, unanimous};
 
 /// What programs and people write for a value that is not there, in lower case.

@@ -82,18 +82,6 @@ fn named_unit<'a>(heading: &'a str, is_unit: &dyn Fn(&str) -> bool) -> Option<&'
     at_end.or_else(among_words).or_else(in_chinese).or_else(after_in)
 }
 
-/// Returns what a formatted number shows beside its digits, such as `kW`, `€` or `%`; empty if that is only punctuation.
-pub(super) fn beside_digits(displayed: &str) -> String {
-    let (before, rest) = displayed.split_at(displayed.find(|c: char| c.is_ascii_digit()).unwrap_or(displayed.len()));
-    let is_of_number = |c: char| c.is_ascii_digit() || c.is_whitespace() || ".,'’".contains(c);
-    let rest = rest.trim_start_matches(is_of_number);
-    let exponent = rest.strip_prefix("E+").or_else(|| rest.strip_prefix("E-"));
-    let after = exponent.map_or(rest, |power| power.trim_start_matches(is_of_number));
-    let is_sign = |c: char| c.is_whitespace() || "+-−–()".contains(c);
-    let unit = [before, after].map(|part| part.trim_matches(is_sign)).concat();
-    if unit.contains(|c: char| c.is_alphabetic() || !c.is_ascii() || "%$".contains(c)) { unit } else { String::new() }
-}
-
 /// Returns the unit that all of `units` are, or `None` if there is none.
 pub fn agreed_unit<U: PartialEq, N: std::fmt::Display>(
     units: impl IntoIterator<Item = Option<U>>,
