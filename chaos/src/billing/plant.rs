@@ -27,7 +27,7 @@ const END_DAY: u32 = 45;
 const LAST_DAY: u32 = 60;
 /// Before day 0, so that the high/low check has a year to compare with.
 const EARLIER_MONTHS: u32 = 13;
-/// Of 30 days each, up to the first day. The silent meters lack the reading at the end of every other one.
+/// The number of runs, of 30 days each, before the timed one. The silent meters lack the reading at the end of every other one.
 const EARLIER_RUNS: u32 = 12;
 /// The register on day 0.
 const FIRST_KWH: u32 = 50_000;

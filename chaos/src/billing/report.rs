@@ -26,12 +26,12 @@ pub struct Report {
 pub(super) struct Row {
     pub(super) meters: u32,
     pub(super) seconds: f64,
-    /// Of the node during the run, and how much more that is than before it.
+    /// The node's peak memory during the run, and its rise above the memory before the run.
     pub(super) peak_mb: u64,
     pub(super) rise_mb: u64,
     pub(super) progress_messages: u64,
     pub(super) totals: RunTotals,
-    /// Of the first statements.
+    /// The PDF files of the first statements.
     pub(super) pdf: Option<Files>,
     /// The list of runs, and the search and the page of a home, after the run.
     pub(super) calls: Times,

@@ -32,7 +32,7 @@ pub struct Report {
     drain_s: f64,
     /// During the load.
     cpu_s: BTreeMap<String, f64>,
-    /// Of all nodes, for one copy of a telegram.
+    /// The CPU time of all nodes for one copy of a telegram.
     cpu_us_per_message: f64,
     /// Since each node started, so with the import.
     peak_mb: BTreeMap<String, u64>,

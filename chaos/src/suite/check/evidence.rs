@@ -20,7 +20,7 @@ pub(super) const AFTER_STALL: Ms = 8_000;
 
 /// How far cluster time may be from the machine's clock, with the time from a node's look at it to the wire.
 pub(super) const CLOCK_TOLERANCE: Ms = 1_000;
-/// The same without a fault, on a machine that keeps up.
+/// How far cluster time may be from the machine's clock without a fault, on a machine that keeps up.
 pub(super) const PRECISION: Ms = 100;
 
 pub struct Evidence<'a> {

@@ -20,9 +20,9 @@ struct Tolerance {
     late: Ms,
 }
 
-/// Cluster time lags by the delay of heartbeats, and a paused node stamps its reading when it goes on.
+/// The tolerance under any fault. Cluster time lags by the delay of heartbeats, and a paused node stamps its reading when it goes on.
 const ALWAYS: Tolerance = Tolerance { asked: CLOCK_TOLERANCE, early: 5_000, late: LONGEST_PAUSE };
-/// Without a fault of a node, on a machine that keeps up.
+/// The tolerance without a fault of a node, on a machine that keeps up.
 const IN_TIME: Tolerance = Tolerance { asked: PRECISION, early: PRECISION, late: CLOCK_TOLERANCE };
 
 pub fn check(evidence: &Evidence, findings: &mut Findings) {

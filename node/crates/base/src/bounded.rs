@@ -6,7 +6,7 @@ use std::path::Path;
 
 use bytesize::ByteSize;
 
-/// Of settings, certificates and other texts that have no limit of their own.
+/// The largest size of settings, certificates and other texts that have no limit of their own.
 pub const TEXT_BYTES_MAX: u64 = 16 << 20;
 
 /// The whole file. One of more than `most` bytes gives [`ErrorKind::FileTooLarge`], unread if its size is known.
