@@ -206,6 +206,9 @@ pub struct ComparedTables {
     pub tables: Vec<String>,
     pub entries: usize,
     pub wrong: usize,
+    /// Entries that differ from their source, and wait for the leader to rebuild them.
+    #[serde(default)]
+    pub outdated: usize,
 }
 
 /// Days are counted from 1970.

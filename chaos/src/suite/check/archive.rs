@@ -1,6 +1,6 @@
 //! Exports of archived days.
 
-use super::{Evidence, Excuse, Findings, Leeway};
+use super::{Evidence, Excuse, Exemption, Findings};
 use crate::suite::history::{Ms, READINGS_A_DAY, Span};
 
 /// A server that lacks no more than this has the last checkpoint, and answers queries until the leader has looked at it.
@@ -20,8 +20,8 @@ pub fn whole(evidence: &Evidence, findings: &mut Findings) {
         for (day, archived) in archive.days.iter().filter(|(_, at)| **at < export.span.from && is_kept(**at)) {
             let rows = export.rows.get(day).copied().unwrap_or(0);
             let is_excused = rows == 0 && is_unnoticed(*archived, export.span);
-            let leeway = is_excused.then_some(Leeway::Excused(Excuse::UnnoticedRollback));
-            findings.expect_or(rows == READINGS_A_DAY, leeway, export.span.from, || {
+            let exemption = is_excused.then_some(Exemption::Excused(Excuse::UnnoticedRollback));
+            findings.expect_or(rows == READINGS_A_DAY, exemption, export.span.from, || {
                 format!("an export has {rows} of the {READINGS_A_DAY} readings of day {day}, archived by {archived}")
             });
         }

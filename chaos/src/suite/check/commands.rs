@@ -1,7 +1,7 @@
 //! The outcome of each command, against what went over the line.
 
 use super::evidence::{CLOCK_TOLERANCE, Exchange};
-use super::{Evidence, Excuse, Findings, Leeway};
+use super::{Evidence, Excuse, Exemption, Findings};
 use crate::ledger::{Event, ValveIs};
 use crate::suite::fault::Fault;
 use crate::suite::history::{CommandCall, CommandEnd, Ms, Span};
@@ -29,7 +29,7 @@ pub fn outcomes(evidence: &Evidence, findings: &mut Findings) {
         let sent = sendings(evidence, call).filter(|_| !is_repeated).unwrap_or_default();
         for at in sent.into_iter().filter(|at| *at > end.deadline + 2 * CLOCK_TOLERANCE) {
             let is_buffered = evidence.is_under(Span::at(at), Fault::impairs_gateways);
-            let excuse = is_buffered.then_some(Leeway::Excused(Excuse::BufferedRequest));
+            let excuse = is_buffered.then_some(Exemption::Excused(Excuse::BufferedRequest));
             let text = format!("command {} was sent after its deadline at {}", call.key, evidence.time(end.deadline));
             findings.failure(excuse.or(evidence.stall(Span::new(end.deadline, at))), at, text);
         }

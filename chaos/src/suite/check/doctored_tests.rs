@@ -8,7 +8,9 @@ use crate::clock::Stamp;
 use crate::judge::database::{Details, Missed, Row, SCHEDULED};
 use crate::ledger::{Answer, AnswerKind, Event, MeterFacts, Request, Speaker, Values};
 use crate::suite::fault::Fault;
-use crate::suite::history::{DAY, FeedGap, FeedRow, History, Ms, Origin, Received, Span};
+use crate::suite::history::{
+    ComparedTables, DAY, FeedGap, FeedRow, History, Ms, Origin, Received, RegisterCall, Span, USER_REGISTER,
+};
 
 const METERS: u64 = 12;
 const SLOTS: Ms = 29;
@@ -238,9 +240,10 @@ fn rows_under_an_id_that_no_meter_has_are_untrue() {
 }
 
 #[test]
-fn a_notice_of_a_gap_excuses_no_wrong_value_in_the_feed_without_a_restore() {
-    for gaps in [vec![], vec![FeedGap { at: 90_000, rows_before: 348, from: 0 }]] {
-        let mut run = Run::healthy();
+fn a_notice_of_a_gap_excuses_no_wrong_value_in_the_feed() {
+    let gap = || vec![FeedGap { at: 90_000, rows_before: 348, from: 0 }];
+    for (mut run, gaps) in [(Run::healthy(), vec![]), (Run::healthy(), gap()), (Run::with(Fault::DatabaseDump), gap())]
+    {
         let feed = |added: i64| {
             let rows = run.history.tables.rows.iter().map(|row| FeedRow {
                 meter_id: row.details.meter_id,
@@ -281,6 +284,42 @@ fn a_node_that_drops_sound_answers_keeps_no_promise_on_any_machine() {
     assert_eq!(run.outcomes("stored-once"), [Outcome::Broken, Outcome::NotJudged]);
     run.history.stalls.push(Span::new(30_000, 30_400));
     assert_eq!(run.outcomes("stored-once"), [Outcome::NotJudged; 2]);
+}
+
+#[test]
+fn a_node_of_the_last_release_loses_no_reading_at_a_kill() {
+    let mut run = Run::with(Fault::Kill);
+    run.history.has_mixed_versions = true;
+    run.history.spooled.clear();
+    assert_eq!(run.outcomes("stored-once"), [Outcome::Kept; 2]);
+    run.lose("no-owner", |row| row.slot_ms == FAULT.from - SLOT).assert_breaks("stored-once");
+}
+
+#[test]
+fn an_outdated_count_is_rebuilt_in_time() {
+    let mut run = Run::healthy();
+    run.history.derived = vec![ComparedTables { tables: Vec::new(), entries: 100, wrong: 0, outdated: 1 }];
+    assert_eq!(run.outcomes("true-counts"), [Outcome::Broken, Outcome::NotJudged]);
+}
+
+#[test]
+fn an_audit_record_that_a_rollback_loses_from_before_its_dump_is_counted() {
+    let lose_write = |called: Ms| {
+        let mut run = Run::with(Fault::DatabaseDump);
+        run.history.horizon = run.history.span.to;
+        run.history.registers.push(RegisterCall {
+            register: USER_REGISTER.to_owned(),
+            node: "node-1".to_owned(),
+            is_write: true,
+            value: 1,
+            called,
+            returned: Some(called + 10),
+        });
+        run.verdict("nothing-deleted", true).findings
+    };
+    assert_eq!(lose_write(10_000).violations.len(), 1);
+    assert_eq!(lose_write(FAULT.from - 1_000).excused, [(Excuse::UnsavedRecord, 1)].into());
+    assert_eq!(lose_write(FAULT.from + 100).checked, 0);
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use super::Leeway;
+use super::Exemption;
 use super::losses::{self, Loss};
 use crate::judge::facts::Facts;
 use crate::judge::pushed::Pushed;
@@ -162,24 +162,16 @@ impl<'a> Evidence<'a> {
         self.history.influences(span).any(|injected| is_such(injected.fault))
     }
 
-    /// [`Leeway::Stalled`] if the suite or the simulator did not run at some time of `span`, or just before or after it.
-    pub(super) fn stall(&self, span: Span) -> Option<Leeway> {
+    /// [`Exemption::Stalled`] if the suite or the simulator did not run at some time of `span`, or just before or after it.
+    pub(super) fn stall(&self, span: Span) -> Option<Exemption> {
         let of_simulator = self.facts.stalls.iter().map(|it| Span::new(it.start.wall / 1_000, it.end.wall / 1_000));
         let mut stalls = self.history.stalls.iter().copied().chain(of_simulator);
-        stalls.any(|stall| stall.meets(span.widened(CLOCK_TOLERANCE, CLOCK_TOLERANCE))).then_some(Leeway::Stalled)
+        stalls.any(|stall| stall.meets(span.widened(CLOCK_TOLERANCE, CLOCK_TOLERANCE))).then_some(Exemption::Stalled)
     }
 
-    /// The leeway of a check that a slow machine can fail in `span`.
-    pub(super) fn time_limit(&self, span: Span) -> Option<Leeway> {
-        self.stall(span).or(Some(Leeway::TimeLimit))
-    }
-
-    /// Whether something that only the database had from some time of `span` on was lost with a primary. The leader may write it
-    /// only when the episode's faults allow that.
-    pub(super) fn may_be_lost_with_primary(&self, span: Span) -> bool {
-        let mut faults =
-            self.history.faults.iter().filter(|it| it.fault.reverts_database() && !it.fault.reverts_state());
-        faults.any(|injected| Span::new(self.before_episode(injected), injected.span.to).meets(span))
+    /// The exemption of a check that a slow machine can fail in `span`.
+    pub(super) fn time_limit(&self, span: Span) -> Option<Exemption> {
+        self.stall(span).or(Some(Exemption::TimeLimit))
     }
 
     /// Whether a change from some time of `span` was made after the backup of a whole plant that was then restored.
@@ -201,7 +193,7 @@ impl<'a> Evidence<'a> {
     }
 
     /// When the commands were submitted that were open at the beginning of a fault's episode.
-    fn before_episode(&self, injected: &Injected) -> Ms {
+    pub(super) fn before_episode(&self, injected: &Injected) -> Ms {
         self.history.episodes.get(injected.episode).map_or(injected.span, |episode| episode.span).from - COMMAND_LIFE
     }
 

@@ -27,6 +27,8 @@ pub enum Excuse {
     ForgottenMeter,
     /// An export lacks a day just after a rollback of the database.
     UnnoticedRollback,
+    /// A command or an audit record had not reached the database when that was copied, or the survivor of a recovery.
+    UnsavedRecord,
 }
 
 impl Excuse {

@@ -12,7 +12,7 @@ const EXCUSED_PERCENT_MAX: usize = 2;
 
 /// Why a check that fails is no violation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Leeway {
+pub enum Exemption {
     Excused(Excuse),
     /// The machine stalled, so the times that the suite has recorded are wrong.
     Stalled,
@@ -51,11 +51,17 @@ impl Findings {
         self.expect_or(holds, None, at, evidence);
     }
 
-    /// Counts a case that has to hold unless it has `leeway`.
-    pub(super) fn expect_or(&mut self, holds: bool, leeway: Option<Leeway>, at: Ms, evidence: impl FnOnce() -> String) {
+    /// Counts a case that has to hold unless it has an `exemption`.
+    pub(super) fn expect_or(
+        &mut self,
+        holds: bool,
+        exemption: Option<Exemption>,
+        at: Ms,
+        evidence: impl FnOnce() -> String,
+    ) {
         self.checked += 1;
         if !holds {
-            self.failure(leeway, at, evidence());
+            self.failure(exemption, at, evidence());
         }
     }
 
@@ -64,14 +70,14 @@ impl Findings {
     }
 
     /// Notes a check that has failed.
-    pub(super) fn failure(&mut self, leeway: Option<Leeway>, at: Ms, evidence: String) {
-        match leeway {
-            Some(Leeway::Excused(excuse)) => *self.excused.entry(excuse).or_default() += 1,
-            Some(Leeway::Stalled) => {
+    pub(super) fn failure(&mut self, exemption: Option<Exemption>, at: Ms, evidence: String) {
+        match exemption {
+            Some(Exemption::Excused(excuse)) => *self.excused.entry(excuse).or_default() += 1,
+            Some(Exemption::Stalled) => {
                 self.not_judged.push(Violation { at, evidence: format!("in a stall, {evidence}") });
             }
-            Some(Leeway::TimeLimit) if self.is_safety_only => self.not_judged.push(Violation { at, evidence }),
-            Some(Leeway::TimeLimit) | None => self.violation(at, evidence),
+            Some(Exemption::TimeLimit) if self.is_safety_only => self.not_judged.push(Violation { at, evidence }),
+            Some(Exemption::TimeLimit) | None => self.violation(at, evidence),
         }
     }
 
@@ -84,7 +90,7 @@ impl Findings {
         let excused = self.excused_cases();
         if excused * 100 > self.checked * EXCUSED_PERCENT_MAX {
             let text = format!("{excused} of {} cases are excused, over {EXCUSED_PERCENT_MAX} %", self.checked);
-            self.failure(Some(Leeway::TimeLimit), end, text);
+            self.failure(Some(Exemption::TimeLimit), end, text);
         }
         self.violations.sort_by_key(|violation| violation.at);
         self.not_judged.sort_by_key(|violation| violation.at);

@@ -1,6 +1,6 @@
 //! The cluster survives its faults, and comes back from them.
 
-use super::{Evidence, Findings, Leeway};
+use super::{Evidence, Exemption, Findings};
 use crate::suite::fault::{Fault, Group};
 use crate::suite::history::{Ms, Span};
 
@@ -48,7 +48,7 @@ pub fn in_time(evidence: &Evidence, findings: &mut Findings) {
     for (number, episode) in (1..).zip(&evidence.history.episodes) {
         let Some(healing) = episode.healed.map(|healed| Span::new(episode.span.to, healed)) else { continue };
         let took = healing.to - healing.from;
-        findings.expect_or(took <= HEAL_LIMIT, Some(Leeway::TimeLimit), healing.from, || {
+        findings.expect_or(took <= HEAL_LIMIT, Some(Exemption::TimeLimit), healing.from, || {
             format!("episode {number} took {:.1} s to heal", took as f64 / 1e3)
         });
     }

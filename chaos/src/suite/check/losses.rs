@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use super::{Excuse, Leeway};
+use super::{Excuse, Exemption};
 use crate::judge::database::Row;
 use crate::suite::fault::Fault;
 use crate::suite::history::{History, Injected, Origin, SpoolEntry};
@@ -12,7 +12,7 @@ pub struct Loss<'a> {
     pub entry: &'a SpoolEntry,
     /// Its spool was damaged, and the number in the status covers it.
     pub is_reported: bool,
-    pub leeway: Option<Leeway>,
+    pub exemption: Option<Exemption>,
 }
 
 /// Finds them all. Of the pushed readings of a slot, the table has to keep only the earliest.
@@ -29,13 +29,13 @@ pub fn find(history: &History) -> Vec<Loss<'_>> {
             (Some(row), Origin::Polled) if is_row_of(row, entry) => {}
             (Some(row), Origin::Polled) => {
                 let is_other_poll = history.spooled.iter().any(|other| is_row_of(row, other));
-                let leeway = (is_other_poll || history.has_mixed_versions).then_some(Excuse::PolledTwice);
-                losses.push(Loss { entry, is_reported: false, leeway: leeway.map(Leeway::Excused) });
+                let exemption = (is_other_poll || history.has_mixed_versions).then_some(Excuse::PolledTwice);
+                losses.push(Loss { entry, is_reported: false, exemption: exemption.map(Exemption::Excused) });
             }
             _ => {
                 let left = damage(history, entry).and_then(|damage| reported.get_mut(&damage.episode));
                 let is_reported = left.filter(|left| **left > 0).map(|left| *left -= 1).is_some();
-                losses.push(Loss { entry, is_reported, leeway: excuse(history, entry).map(Leeway::Excused) });
+                losses.push(Loss { entry, is_reported, exemption: excuse(history, entry).map(Exemption::Excused) });
             }
         }
     }

@@ -35,7 +35,7 @@ use serde::Serialize;
 
 pub use evidence::Evidence;
 pub use excuse::Excuse;
-use findings::Leeway;
+use findings::Exemption;
 pub use findings::{Findings, Violation};
 
 /// One promise, and how it is checked.

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::evidence::CLOCK_TOLERANCE;
-use super::{Evidence, Excuse, Findings, Leeway};
+use super::{Evidence, Excuse, Exemption, Findings};
 use crate::radio::{Delivery, LATENCY_MS};
 use crate::suite::fault::Fault;
 use crate::suite::history::Span;
@@ -13,8 +13,9 @@ pub fn check(evidence: &Evidence, findings: &mut Findings) {
     let mut seen = BTreeSet::new();
     for delivery in &history.radio.deliveries {
         let Some(node) = &delivery.acknowledged_by else {
-            let leeway = was_in_killed_broker(evidence, delivery).then_some(Leeway::Excused(Excuse::UnrepeatedMessage));
-            findings.expect_or(false, leeway, delivery.began, || {
+            let exemption =
+                was_in_killed_broker(evidence, delivery).then_some(Exemption::Excused(Excuse::UnrepeatedMessage));
+            findings.expect_or(false, exemption, delivery.began, || {
                 format!("telegrams {:?} of {} were never acknowledged", delivery.telegrams, delivery.gateway)
             });
             continue;
@@ -24,7 +25,7 @@ pub fn check(evidence: &Evidence, findings: &mut Findings) {
             let missing = slot.and_then(|slot| evidence.pushed.missing(telegram, slot)).map(|found| found.text);
             let loss = evidence.loss_of(telegram);
             let holds = missing.is_none() || loss.is_some_and(|loss| loss.is_reported);
-            findings.expect_or(holds, loss.and_then(|loss| loss.leeway), delivery.ended, || {
+            findings.expect_or(holds, loss.and_then(|loss| loss.exemption), delivery.ended, || {
                 let text = missing.unwrap_or_default();
                 format!("meter {}, from {} to {node}: {text}", telegram.meter, delivery.gateway)
             });

@@ -2,7 +2,7 @@
 
 use super::evidence::{AFTER_STALL, CLOCK_TOLERANCE, Exchange, MEMORY};
 use super::unheard::Unheard;
-use super::{Evidence, Findings, Leeway, losses};
+use super::{Evidence, Exemption, Findings, losses};
 use crate::judge::database::{Missed, SCHEDULED};
 use crate::ledger::Event;
 use crate::suite::fault::{Fault, Group};
@@ -20,14 +20,14 @@ pub fn check(evidence: &Evidence, findings: &mut Findings) {
         let is_of_the_run = history.span.has(span.from) && history.span.has(span.to + MEMORY);
         let slot = Slot { evidence, mark, span };
         if let Some(meter) = evidence.radio_meters.get(&mark.meter).filter(|_| is_of_the_run) {
-            findings.expect_or(slot.is_true_of_radio(meter), slot.leeway(), span.from, || {
+            findings.expect_or(slot.is_true_of_radio(meter), slot.exemption(), span.from, || {
                 format!("meter {}, which {:?} hear: missed as {}", mark.meter, meter.gateways, mark.reason)
             });
         }
         if !is_of_the_run || evidence.line_of(&mark.meter).is_empty() {
             continue;
         }
-        findings.expect_or(slot.is_reason_true(), slot.leeway(), span.from, || {
+        findings.expect_or(slot.is_reason_true(), slot.exemption(), span.from, || {
             let faults: Vec<_> = history.influences(span).map(|injected| format!("{} {}", injected.fault, injected.target)).collect();
             let (asked, on_line) = (evidence.with_meter(&mark.meter, span).count(), evidence.on_line_of(&mark.meter, span).len());
             format!(
@@ -46,7 +46,7 @@ struct Slot<'a> {
 
 impl Slot<'_> {
     /// A slow machine can give most reasons without a fault. It damages no spool, and no meter fails to answer that was not asked.
-    fn leeway(&self) -> Option<Leeway> {
+    fn exemption(&self) -> Option<Exemption> {
         let around = self.span.widened(AFTER_STALL, MEMORY);
         // A request that the simulator could not read names no meter.
         let mut requests =
@@ -54,7 +54,7 @@ impl Slot<'_> {
         let is_unasked = requests.all(|it| it.request.meter.as_ref().is_some_and(|meter| *meter != self.mark.meter));
         match self.mark.reason.as_str() {
             // The last release gave reasons by its own rules.
-            _ if self.evidence.history.has_mixed_versions => Some(Leeway::TimeLimit),
+            _ if self.evidence.history.has_mixed_versions => Some(Exemption::TimeLimit),
             "spool-damaged" => None,
             "no-answer" if is_unasked && !self.evidence.is_under(around, |_| true) => self.evidence.stall(around),
             _ => self.evidence.time_limit(self.span.widened(AFTER_STALL, 0)),

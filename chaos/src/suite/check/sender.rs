@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 
 use super::evidence::Exchange;
-use super::{Evidence, Excuse, Findings, Leeway};
+use super::{Evidence, Excuse, Exemption, Findings};
 use crate::judge::facts::Facts;
 use crate::judge::overlap;
 use crate::suite::fault::Fault;
@@ -16,8 +16,8 @@ pub fn check(evidence: &Evidence, findings: &mut Findings) {
     let outside_stalls = overlap::check(evidence.ledger, &evidence.facts);
     let overlaps = overlap::check(evidence.ledger, &Facts { stalls: Vec::new(), ..evidence.facts.clone() });
     for found in &overlaps {
-        let leeway = (!outside_stalls.contains(found)).then_some(Leeway::Stalled);
-        findings.failure(leeway, found.at_ms, format!("line {}: {}", found.subject, found.text));
+        let exemption = (!outside_stalls.contains(found)).then_some(Exemption::Stalled);
+        findings.failure(exemption, found.at_ms, format!("line {}: {}", found.subject, found.text));
     }
     for (line, exchanges) in evidence.lines() {
         // A node that gets a line back opens it anew, so a connection is over once another node has sent.
@@ -41,7 +41,7 @@ pub fn check(evidence: &Evidence, findings: &mut Findings) {
             }
             // The rule of overlaps lets an exchange end before a response that is this late.
             if is_change && before.span().to > next.at && overlaps.iter().all(|found| found.at_ms != next.at) {
-                findings.failure(Some(Leeway::Excused(Excuse::LateResponse)), next.at, String::new());
+                findings.failure(Some(Exemption::Excused(Excuse::LateResponse)), next.at, String::new());
             }
             if is_change && !is_stale {
                 superseded.insert(before.request.speaker.connections());

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::intervals::Intervals;
-use super::{Evidence, Excuse, Findings, Leeway};
+use super::{Evidence, Excuse, Exemption, Findings};
 use crate::judge::database::SCHEDULED;
 use crate::suite::fault::Fault;
 use crate::suite::history::{LONGEST_PAUSE, Ms, Span};
@@ -40,7 +40,7 @@ pub fn check(evidence: &Evidence, findings: &mut Findings) {
                 let is_forgotten = imports.any(|import| evidence.may_be_reverted(import.span))
                     && history.reversions().any(|at| gap.has(at));
                 let text = format!("meter {meter}: no slot is due from here until {}", evidence.time(gap.to));
-                findings.failure(is_forgotten.then_some(Leeway::Excused(Excuse::ForgottenMeter)), gap.from, text);
+                findings.failure(is_forgotten.then_some(Exemption::Excused(Excuse::ForgottenMeter)), gap.from, text);
             }
         }
     }

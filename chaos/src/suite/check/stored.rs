@@ -2,8 +2,12 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::evidence::{Exchange, MEMORY, PRECISION};
+use super::evidence::{CLOCK_TOLERANCE, Exchange, MEMORY, PRECISION};
 use super::{Evidence, Findings};
+use crate::judge::answers::{self, Fate, Given};
+use crate::judge::{Options, rows};
+use crate::ledger::AnswerKind;
+use crate::suite::fault::Fault;
 use crate::suite::history::{COMMAND_LIFE, Span};
 
 pub fn check(evidence: &Evidence, findings: &mut Findings) {
@@ -11,7 +15,7 @@ pub fn check(evidence: &Evidence, findings: &mut Findings) {
     findings.checked = history.accepted_readings().count();
     for loss in evidence.losses.iter().filter(|loss| !loss.is_reported) {
         let text = format!("{} has accepted a reading that the table lacks: {}", loss.entry.node, loss.entry.row);
-        findings.failure(loss.leeway, loss.entry.at, text);
+        findings.failure(loss.exemption, loss.entry.at, text);
     }
     let mut keys = HashSet::new();
     let mut contents = HashSet::new();
@@ -21,6 +25,57 @@ pub fn check(evidence: &Evidence, findings: &mut Findings) {
         }
     }
     sound_answers_are_accepted(evidence, findings);
+    if history.has_mixed_versions {
+        unrecorded_readings_are_stored(evidence, findings);
+    }
+}
+
+/// The rule for a node of the last release, which records nothing: it has accepted an answer if it went on to its next request.
+fn unrecorded_readings_are_stored(evidence: &Evidence, findings: &mut Findings) {
+    let tables = &evidence.history.tables;
+    let facts = &evidence.facts;
+    let mut given = answers::collect(evidence.ledger, facts, AnswerKind::Reading);
+    let matched = rows::Matched::of(tables, &given, facts, Options::default());
+    for answer in given.iter_mut().filter(|it| it.fate == Fate::Accepted && !proves_acceptance(evidence, it)) {
+        answer.fate = Fate::InFlight;
+    }
+    findings.checked += given.iter().filter(|answer| answer.fate == Fate::Accepted).count();
+    for missing in rows::unstored(&given, &matched, tables, facts).missing {
+        let text = format!("meter {}: {}", missing.subject, missing.text);
+        findings.failure(evidence.stall(Span::at(missing.at_ms)), missing.at_ms, text);
+    }
+}
+
+/// Whether the request after `answer` shows that a node has it in a spool that has lasted.
+fn proves_acceptance(evidence: &Evidence, answer: &Given) -> bool {
+    let history = evidence.history;
+    let Some((asked, sent)) = answer.asked_ms.first().zip(answer.sent_ms.last()) else { return false };
+    let span = Span::new(*asked, *sent);
+    let line = evidence.line_of(&answer.meter);
+    let slot = evidence.facts.slot(&answer.meter, *asked).begin;
+    let mut marks = history.tables.missed.iter().filter(|mark| mark.slot_ms == slot && mark.meter == answer.meter);
+    let nodes = HashSet::<&str>::from_iter(evidence.with_meter(&answer.meter, span).map(|exchange| exchange.node));
+    let mut of_its_node = history.faults.iter().filter(|injected| nodes.contains(injected.target.as_str()));
+    let may_be_lost = of_its_node.any(|injected| match injected.fault {
+        Fault::Isolate | Fault::CutMeters | Fault::SlowLink => injected.span.widened(0, CLOCK_TOLERANCE).meets(span),
+        fault => {
+            fault.damages_spool()
+                && Span::new(history.unconfirmed_since(injected.episode), injected.span.to).meets(span)
+        }
+    });
+    answer.values.volume_millilitre.is_some()
+        && !is_read_back(evidence, &answer.meter, span)
+        && !may_be_lost
+        && !history.influences(span).any(|injected| injected.target == line)
+        && !marks.any(|mark| mark.reason == "no-lease")
+}
+
+/// Whether a command for the meter's valve was open at some time of `span`.
+fn is_read_back(evidence: &Evidence, meter: &str, span: Span) -> bool {
+    evidence.history.commands.iter().filter(|call| call.meter == meter).any(|call| {
+        let ended = call.end.as_ref().map_or(call.span.to + COMMAND_LIFE, |end| end.at + PRECISION);
+        call.action.starts_with("valve") && Span::new(call.span.from, ended).meets(span)
+    })
 }
 
 /// The rule that does not trust the nodes: without a fault, a sound answer leads to a reading for a slot that had begun.
@@ -46,13 +101,9 @@ fn sound_answers_are_accepted(evidence: &Evidence, findings: &mut Findings) {
 fn is_owed(evidence: &Evidence, exchange: &Exchange) -> bool {
     let history = evidence.history;
     let mut faults = history.influences(exchange.span().widened(MEMORY, MEMORY));
-    let mut commands = history.commands.iter().filter(|call| exchange.request.meter.as_ref() == Some(&call.meter));
     exchange.is_sound()
         && history.span.widened(0, -MEMORY).has(exchange.at)
         && exchange.values().is_some_and(|values| values.volume_millilitre.is_some())
         && !faults.any(|injected| injected.fault.shakes_cluster() || injected.target == exchange.request.line)
-        && !commands.any(|call| {
-            let ended = call.end.as_ref().map_or(call.span.to + COMMAND_LIFE, |end| end.at + PRECISION);
-            call.action.starts_with("valve") && Span::new(call.span.from, ended).meets(exchange.span())
-        })
+        && !is_read_back(evidence, exchange.request.meter.as_deref().unwrap_or_default(), exchange.span())
 }

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use super::evidence::{CLOCK_TOLERANCE, Exchange, PRECISION};
 use super::intervals::Intervals;
 use super::losses::is_row_of;
-use super::{Evidence, Excuse, Findings, Leeway};
+use super::{Evidence, Excuse, Exemption, Findings};
 use crate::judge::database::{Row, SCHEDULED};
 use crate::ledger::{Values, ValveIs};
 use crate::suite::fault::Fault;
@@ -49,8 +49,8 @@ fn check_polled(evidence: &Evidence, findings: &mut Findings, intervals: &Interv
     let has_name = !row.meter.starts_with('#');
     if !has_name {
         let is_forgotten = evidence.may_be_reverted(Span::at(row.read_at_ms).widened(CLOCK_TOLERANCE, 0));
-        let leeway = is_forgotten.then_some(Leeway::Excused(Excuse::ForgottenMeter));
-        findings.failure(leeway, row.slot_ms, format!("no meter has the id of {row}"));
+        let exemption = is_forgotten.then_some(Exemption::Excused(Excuse::ForgottenMeter));
+        findings.failure(exemption, row.slot_ms, format!("no meter has the id of {row}"));
     }
     let candidates = evidence.answers.get(&row.values.volume_millilitre).into_iter().flatten();
     let own = candidates.filter(|it| !has_name || it.request.meter.as_ref() == Some(&row.meter));
@@ -67,7 +67,7 @@ fn check_polled(evidence: &Evidence, findings: &mut Findings, intervals: &Interv
         })
     };
     let span = first.span();
-    let leeway = if !fits(ALWAYS) {
+    let exemption = if !fits(ALWAYS) {
         evidence.stall(span)
     } else if !fits(IN_TIME) && !evidence.is_under(span, Fault::shakes_cluster) {
         evidence.time_limit(span)
@@ -75,7 +75,7 @@ fn check_polled(evidence: &Evidence, findings: &mut Findings, intervals: &Interv
         return;
     };
     findings.failure(
-        leeway,
+        exemption,
         row.slot_ms,
         format!("{row} was asked for at {} ms, and given at {} ms", span.from, span.to),
     );

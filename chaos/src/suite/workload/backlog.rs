@@ -2,10 +2,11 @@
 //!
 //! A run is too short for a quarter of an hour to close, so the meter's past is written by SQL. Only `true-counts` judges this meter.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result};
 use test_support::wmbus::Record;
+use tokio::time::sleep;
 
 use super::Client;
 use super::billing::accept_loss;
@@ -13,7 +14,7 @@ use crate::radio::{Uplink, message};
 use crate::suite::history::{ComparedTables, DAY, Ms, now};
 use crate::suite::radio_plant::{BACKLOG_INTERVAL_S, BACKLOG_METER, EAST, backlog_transmitter};
 use crate::suite::retry::retry;
-use crate::suite::testbed::Testbed;
+use crate::suite::testbed::{PATIENCE, Testbed};
 
 const SLOT: Ms = BACKLOG_INTERVAL_S as Ms * 1_000;
 const HOUR: Ms = 3_600_000;
@@ -89,7 +90,7 @@ pub async fn run(mut client: Client<'_>, past: Past, token: &str, length: Durati
     }
 }
 
-/// Records what `hearth database verify` finds.
+/// Records what `hearth database verify` finds, once an entry is wrong or none is outdated, or after [`PATIENCE`].
 pub async fn compare_counts(bed: &Testbed, past: Past) -> Result<()> {
     let day =
         bed.database.query::<String>(&format!("SELECT CAST(DATE({}) AS CHAR)", moment(past.from))).await?.concat();
@@ -102,7 +103,15 @@ pub async fn compare_counts(bed: &Testbed, past: Past) -> Result<()> {
         let reply: Verified = serde_json::from_slice(&output.stdout).with_context(complaint)?;
         Ok(reply.derived)
     };
-    let compared = retry("the derived tables are compared", verify).await?;
-    bed.recorder.with(|history| history.derived = compared);
-    Ok(())
+    let began = Instant::now();
+    loop {
+        let compared = retry("the derived tables are compared", &verify).await?;
+        let is_wrong = compared.iter().any(|tables| tables.wrong > 0);
+        let is_rebuilt = compared.iter().all(|tables| tables.outdated == 0);
+        if is_wrong || is_rebuilt || began.elapsed() > PATIENCE {
+            bed.recorder.with(|history| history.derived = compared);
+            return Ok(());
+        }
+        sleep(PAUSE).await;
+    }
 }
