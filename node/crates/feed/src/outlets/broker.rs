@@ -12,7 +12,7 @@ use tokio::time::{Instant, timeout};
 
 use super::delivery::Delivery;
 use super::home_assistant::HomeAssistant;
-use super::pacing::{PageSize, Setback};
+use super::pacing::{OutletFailure, PageSize};
 use crate::FeedError;
 
 const DELIVERY_LIMIT: Duration = Duration::from_secs(60);
@@ -39,7 +39,7 @@ impl Broker {
         self.page_size.readings()
     }
 
-    pub(super) async fn deliver(&mut self, delivery: &Delivery<'_>) -> Result<(), Setback> {
+    pub(super) async fn deliver(&mut self, delivery: &Delivery<'_>) -> Result<(), OutletFailure> {
         let messages = self.messages(delivery).map_err(|error| error.to_string())?;
         self.publish(&messages, delivery.readings.len()).await?;
         if let Some(home_assistant) = &mut self.home_assistant {
@@ -49,7 +49,7 @@ impl Broker {
     }
 
     /// Publishes all that Home Assistant lacks.
-    pub(super) async fn update_home_assistant(&mut self) -> Result<(), Setback> {
+    pub(super) async fn update_home_assistant(&mut self) -> Result<(), OutletFailure> {
         let failed = |error: FeedError| error.to_string();
         while let Some(home_assistant) = &mut self.home_assistant
             && let Some(update) = home_assistant.next_update(self.page_size.readings()).await.map_err(failed)?
@@ -63,14 +63,14 @@ impl Broker {
     }
 
     /// `messages` are those of so many `readings`.
-    async fn publish(&mut self, messages: &[Message], readings: usize) -> Result<(), Setback> {
+    async fn publish(&mut self, messages: &[Message], readings: usize) -> Result<(), OutletFailure> {
         if messages.is_empty() {
             return Ok(());
         }
         let mut publisher = self.take_publisher().await?;
         // A broker with a limit on its rate refuses a message, hangs up, or slows down.
         let denied = in_time(publisher.publish(messages)).await;
-        let denied = denied.map_err(|text| Setback { text, retry: self.page_size.shrink_below(readings) })?;
+        let denied = denied.map_err(|text| OutletFailure { text, retry: self.page_size.shrink_below(readings) })?;
         if let Some(denied) = denied.first() {
             return Err(format!("the broker denies {}: let the user publish there", denied.topic).into());
         }

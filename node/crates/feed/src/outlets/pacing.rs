@@ -12,7 +12,7 @@ const ASKED_PAUSE_MAX: Duration = Duration::from_secs(3_600);
 
 /// Why an outlet has failed.
 #[derive(Debug)]
-pub(super) struct Setback {
+pub(super) struct OutletFailure {
     pub text: String,
     pub retry: Retry,
 }
@@ -27,7 +27,7 @@ pub(super) enum Retry {
     After(Duration),
 }
 
-impl From<String> for Setback {
+impl From<String> for OutletFailure {
     fn from(text: String) -> Self {
         Self { text, retry: Retry::Backoff }
     }

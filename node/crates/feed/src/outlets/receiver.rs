@@ -8,7 +8,7 @@ use super::broker::Broker;
 use super::delivery::Delivery;
 use super::folder::Folder;
 use super::home_assistant::HomeAssistant;
-use super::pacing::Setback;
+use super::pacing::OutletFailure;
 use super::settings::{Target, authority_path};
 use super::webhook::Webhook;
 use crate::Feed;
@@ -47,7 +47,7 @@ impl Receiver {
     }
 
     /// Returns once the receiver has acknowledged it. `zone` is the plant's.
-    pub(super) async fn deliver(&mut self, delivery: &Delivery<'_>, zone: &TimeZone) -> Result<(), Setback> {
+    pub(super) async fn deliver(&mut self, delivery: &Delivery<'_>, zone: &TimeZone) -> Result<(), OutletFailure> {
         match self {
             Self::Webhook(webhook) => webhook.deliver(delivery).await,
             Self::Broker(broker) => broker.deliver(delivery).await,
@@ -55,7 +55,7 @@ impl Receiver {
         }
     }
 
-    pub(super) async fn update_home_assistant(&mut self) -> Result<(), Setback> {
+    pub(super) async fn update_home_assistant(&mut self) -> Result<(), OutletFailure> {
         match self {
             Self::Broker(broker) => Box::pin(broker.update_home_assistant()).await,
             Self::Webhook(_) | Self::Folder(_) => Ok(()),

@@ -17,7 +17,7 @@ use tokio::time::{Instant, sleep};
 
 use super::delivery::Delivery;
 use super::folder::Folder;
-use super::pacing::{Retry, Setback};
+use super::pacing::{OutletFailure, Retry};
 use super::receiver::Receiver;
 use crate::{Feed, FeedError, FeedQuery, Gap, Page, Start};
 
@@ -76,7 +76,7 @@ impl Sender {
                     self.progress.failing_since = 0;
                     pause
                 }
-                Err(Setback { text: error, retry }) => {
+                Err(OutletFailure { text: error, retry }) => {
                     if self.progress.failing_since == 0 {
                         tracing::warn!(outlet = self.name, error, "an outlet fails: it is tried again");
                         self.progress.failing_since = cluster_now().0;
@@ -96,7 +96,7 @@ impl Sender {
     }
 
     /// Returns the pause before the next step.
-    async fn step(&mut self, receiver: &mut Option<Receiver>) -> Result<Duration, Setback> {
+    async fn step(&mut self, receiver: &mut Option<Receiver>) -> Result<Duration, OutletFailure> {
         let is_first = self.progress.failing_since > 0 || receiver.is_none();
         let receiver = match receiver {
             Some(receiver) => receiver,
@@ -136,7 +136,7 @@ impl Sender {
 
     /// Passes any gap before the page. A step that ended at a gap would clear the error before the backlog is known, and the
     /// outlet would seem to have caught up.
-    async fn next_page(&mut self, receiver: &mut Receiver) -> Result<Page, Setback> {
+    async fn next_page(&mut self, receiver: &mut Receiver) -> Result<Page, OutletFailure> {
         loop {
             let start = Start::After(&self.cursor);
             let selector = self.settings.selector.as_ref();
@@ -186,7 +186,7 @@ impl Sender {
         }
     }
 
-    async fn deliver(&mut self, receiver: &mut Receiver, page: &Page) -> Result<(), Setback> {
+    async fn deliver(&mut self, receiver: &mut Receiver, page: &Page) -> Result<(), OutletFailure> {
         let cluster = self.cluster_id();
         let delivered = receiver.deliver(&self.delivery(&cluster).with_page(page), &self.zone()).await;
         if !Bug::OutletUnacknowledged.is_planted() {
@@ -199,7 +199,7 @@ impl Sender {
         Ok(())
     }
 
-    async fn pass_gap(&mut self, receiver: &mut Receiver, gap: &Gap) -> Result<(), Setback> {
+    async fn pass_gap(&mut self, receiver: &mut Receiver, gap: &Gap) -> Result<(), OutletFailure> {
         let cluster = self.cluster_id();
         receiver.deliver(&self.delivery(&cluster).with_gap(gap), &self.zone()).await?;
         self.store(&gap.resume).await?;

@@ -12,7 +12,7 @@ use security::webhook::signature_headers;
 use url::Url;
 
 use super::delivery::Delivery;
-use super::pacing::{PageSize, Retry, Setback};
+use super::pacing::{OutletFailure, PageSize, Retry};
 
 const RESPONSE_LIMIT: Duration = Duration::from_secs(30);
 const READINGS_MIN: usize = 10;
@@ -44,7 +44,7 @@ impl Webhook {
         self.page_size.readings()
     }
 
-    pub(super) async fn deliver(&mut self, delivery: &Delivery<'_>) -> Result<(), Setback> {
+    pub(super) async fn deliver(&mut self, delivery: &Delivery<'_>) -> Result<(), OutletFailure> {
         let body = serde_json::to_vec(delivery).map_err(|error| error.to_string())?;
         let request = self.client.post(self.url.clone()).header("content-type", "application/json");
         let signed = signature_headers(&self.secret, &delivery.id(), wall_now().0 / 1_000, &body);
@@ -59,7 +59,7 @@ impl Webhook {
                 } else {
                     self.page_size.shrink_below(delivery.readings.len())
                 };
-                return Err(Setback { text: HttpError::from(error.without_url()).to_string(), retry });
+                return Err(OutletFailure { text: HttpError::from(error.without_url()).to_string(), retry });
             }
         };
         let status = response.status();
@@ -80,6 +80,6 @@ impl Webhook {
         if let Some(asked) = response.headers().get(RETRY_AFTER).and_then(|value| value.to_str().ok()) {
             retry = Retry::of_header(asked, Timestamp::now());
         }
-        Err(Setback { text: format!("the receiver answers {status}{remedy}"), retry })
+        Err(OutletFailure { text: format!("the receiver answers {status}{remedy}"), retry })
     }
 }
