@@ -25,10 +25,9 @@ const UNREADABLE_KNOWN_MS: u64 = 2 * 24 * 3_600_000;
 #[derive(Debug, Default)]
 pub(crate) struct HeardTable {
     strangers: BTreeMap<Address, Sender>,
-    /// The two maps have positions in it, since a map takes twice the memory of its entries.
-    meters: Vec<HeardMeter>,
-    by_id: HashMap<MeterId, u32>,
-    by_address: BTreeMap<Address, u32>,
+    /// The entries are boxed: a table that grows has to copy all it holds, while every delivery of the source waits.
+    meters: HashMap<MeterId, Box<HeardMeter>>,
+    by_address: BTreeMap<Address, MeterId>,
     pub(crate) gateways: Gateways,
     /// The meters whose last messages gave no reading.
     unreadable: HashMap<MeterId, Streak>,
@@ -91,7 +90,7 @@ impl HeardTable {
         let unnamed = [Reception::default()];
         let receptions = if receptions.is_empty() { &unnamed } else { receptions };
         let signals: Vec<_> = receptions.iter().filter_map(|reception| self.signal(reception, &observation)).collect();
-        let Some(known) = self.sender_mut(sender, meter) else { return };
+        let known = self.sender_mut(sender, meter);
         if heard_at >= known.last_heard {
             (known.last_heard, known.outcome) = (heard_at, outcome);
         }
@@ -111,34 +110,30 @@ impl HeardTable {
         Some(Signal { gateway: number, rssi_dbm, snr_db, last_heard: observation.heard_at })
     }
 
-    fn position(&mut self, meter: MeterId) -> u32 {
-        *self.by_id.entry(meter).or_insert_with(|| {
-            self.meters.push(HeardMeter::default());
-            self.meters.len() as u32 - 1
-        })
+    fn meter(&mut self, meter: MeterId) -> &mut HeardMeter {
+        self.meters.entry(meter).or_default()
     }
 
-    fn sender_mut(&mut self, sender: Address, meter: Option<MeterId>) -> Option<&mut Sender> {
+    fn sender_mut(&mut self, sender: Address, meter: Option<MeterId>) -> &mut Sender {
         let Some(meter) = meter else {
             self.unlist(sender);
             self.make_room();
-            return Some(self.strangers.entry(sender).or_default());
+            return self.strangers.entry(sender).or_default();
         };
-        let position = self.position(meter);
-        let before = self.meters.get(position as usize)?.address;
+        let before = self.meter(meter).address;
         if before != Some(sender) {
             before.and_then(|before| self.unlist(before));
             let known = self.unlist(sender).or_else(|| self.strangers.remove(&sender)).unwrap_or_default();
-            self.by_address.insert(sender, position);
-            let meter = self.meters.get_mut(position as usize)?;
+            self.by_address.insert(sender, meter);
+            let meter = self.meter(meter);
             (meter.address, meter.sender) = (Some(sender), known);
         }
-        Some(&mut self.meters.get_mut(position as usize)?.sender)
+        &mut self.meter(meter).sender
     }
 
     /// Takes an address from the meter that has it.
     fn unlist(&mut self, address: Address) -> Option<Sender> {
-        let meter = self.meters.get_mut(self.by_address.remove(&address)? as usize)?;
+        let meter = self.meters.get_mut(&self.by_address.remove(&address)?)?;
         meter.address = None;
         Some(std::mem::take(&mut meter.sender))
     }
@@ -153,8 +148,7 @@ impl HeardTable {
     }
 
     pub(crate) fn progress(&mut self, meter: MeterId) -> &mut Progress {
-        let position = self.position(meter) as usize;
-        &mut self.meters.get_mut(position).expect("a position is that of a meter").progress
+        &mut self.meter(meter).progress
     }
 
     /// The record of `choice` is durable.
@@ -202,7 +196,7 @@ impl HeardTable {
     /// The others.
     pub(crate) fn registered(&self, from: Bound<Address>) -> impl Iterator<Item = (&Address, &Sender)> {
         let listed = self.by_address.range((from, Bound::Unbounded));
-        listed.filter_map(|(address, position)| Some((address, &self.meters.get(*position as usize)?.sender)))
+        listed.filter_map(|(address, meter)| Some((address, &self.meters.get(meter)?.sender)))
     }
 }
 
