@@ -19,8 +19,8 @@ use crate::bills::{Calculated, Calculator, Draft, PAGE_METERS, is_as_reviewed};
 use crate::error::RunError;
 use crate::staleness::{self, stale};
 
-/// The number of buildings that are charged together.
-const PAGE_BUILDINGS: usize = 25;
+/// The number of buildings that each connection charges together. Their rows and statements set the peak of a draft's memory.
+const PAGE_BUILDINGS: usize = 16;
 /// How long after midnight a reading is still the value at that boundary, ms.
 const BOUNDARY_MS: u64 = 3_600_000;
 
@@ -54,6 +54,7 @@ pub async fn calculate<F: Future<Output = ()>>(
     );
     let add = |more: usize| report("meters", done.fetch_add(more, Ordering::Relaxed) + more, meters.len());
     try_join(store_rows(store, draft, run, front, &add), store_rows(second, draft, run, back, &add)).await?;
+    draft.forget_devices();
     let (buildings, mut done) = (draft.buildings(store).await?, 0);
     for pages in buildings.chunks(2 * PAGE_BUILDINGS) {
         let (front, back) = pages.split_at(pages.len().min(PAGE_BUILDINGS));

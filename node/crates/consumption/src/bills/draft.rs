@@ -127,6 +127,11 @@ impl Draft {
         Ok(())
     }
 
+    /// Frees what was kept to find a device under two names. Comes after the last rows of a whole draft.
+    pub fn forget_devices(&self) {
+        self.devices.clear();
+    }
+
     pub async fn rows(&self, store: &mut BillingStore, ids: &[u64]) -> Result<Vec<RunRow>, DatabaseError> {
         let mut rows = Vec::new();
         for (counter, bills) in self.calculator.billed(store, ids).await? {

@@ -62,6 +62,10 @@ impl DeviceIndex {
         other
     }
 
+    pub fn clear(&self) {
+        self.seen.lock().unwrap_or_else(PoisonError::into_inner).clear();
+    }
+
     /// Adds the stored rows of `run`. Returns how many of them are of a device that an earlier row had.
     pub async fn add_run(&self, store: &mut BillingStore, run: u64) -> Result<usize, DatabaseError> {
         let mut duplicates = 0;
