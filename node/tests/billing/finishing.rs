@@ -141,3 +141,28 @@ async fn a_building_without_a_main_meter_is_billed_and_informed() {
     assert_eq!(case.statements(&case.issue(YEAR), "amount"), ["2833.00", "2167.00"]);
     assert_eq!(informed(), "3684\t500\t1\t\n3684\tNULL\t1");
 }
+
+#[tokio::test]
+async fn the_table_of_runs_checks_the_newest_and_says_so() {
+    let Some(office) = Office::open(&["m1,Elm,1,1,".to_owned()]).await else { return };
+    let clerk = &office.admin;
+    let readings = (1..=30).map(|day| format!("m1,2025-11-{day:02},{}\n", 1_000 + 30 * day));
+    clerk.write("readings.csv", &format!("meter,time,energy [kWh]\n{}", String::from_iter(readings)));
+    clerk.run("billing import readings readings.csv --reason 'the former system'");
+    clerk.write("tariff.toml", "name = 'heat'\nfrom = 2025-01-01\ncurrency = 'EUR'\nheat_price = 0.1");
+    clerk.run("tariff import tariff.toml --yes");
+    clerk.run("household set community=Elm building=1 household=1 --account A1 --area 80");
+    for day in 1..=25 {
+        clerk.run(&format!("billing draft --from 2025-11-{day:02} --to 2025-11-{:02}", day + 1));
+        clerk.run(&format!("billing issue {day} --yes"));
+    }
+    clerk.run("reading correct m1 1035 --time 2025-11-01 --reason photo");
+    clerk.run("reading correct m1 1785 --time 2025-11-26 --reason photo");
+    let table = clerk.run("billing list");
+    assert!(table.contains("1 older run may be out of date without a mark"), "{table}");
+    assert_eq!(table.matches("out of date").count(), 2, "{table}");
+    let wide = clerk.run("billing list -o wide");
+    assert!(!wide.contains("older run") && wide.matches("out of date").count() == 2, "{wide}");
+    let outdated = clerk.list("billing list", "runs", "id outdated/statements");
+    assert_eq!(Vec::from_iter(outdated.iter().filter(|run| run.ends_with("|1"))), ["25|1", "1|1"]);
+}

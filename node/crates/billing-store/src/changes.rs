@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use billing::{PlaceKey, Run, Tariff};
+use jiff::civil::Date;
 use mysql_async::Row;
 use sql::connection::{DatabaseError, cell, only};
 
@@ -87,27 +88,34 @@ impl BillingStore {
         Ok(tariffs)
     }
 
-    /// The meters with a reading, an exchange, labels or a settlement of its days that was entered or withdrawn since.
-    pub async fn meters_edited_since(&mut self, run: &Run, zone: &PlantZone) -> Result<BTreeSet<u64>, DatabaseError> {
+    /// Returns the meters with a reading, an exchange, labels or a settlement of its days that was entered or withdrawn since.
+    /// Edits of the days from `reach` on are left out.
+    pub async fn meters_edited_since(
+        &mut self,
+        run: &Run,
+        reach: Date,
+        zone: &PlantZone,
+    ) -> Result<BTreeSet<u64>, DatabaseError> {
         let sql = format!(
             "SELECT DISTINCT meter_id FROM billing_edit e WHERE kind <> 'import' AND {EDIT_CHANGED} > {} \
-             AND (kind <> 'settlement' OR from_day < '{}' AND to_day > '{}')",
+             AND COALESCE(DATE(from_at), from_day) < '{reach}' AND (kind <> 'settlement' OR from_day < '{}' AND to_day > '{}')",
             self.drafted(run)?,
             run.period.to,
             run.period.from
         );
         let mut meters: BTreeSet<u64> = self.select(&sql, Vec::new(), only).await?.into_iter().collect();
-        // A plant that imports each month repeats the value with which the last one ended.
+        let from = self.session.moment(zone.bounds(run.period.from).0.saturating_sub(BOUNDARY_MS))?.as_sql(false);
+        let to = self.session.moment(zone.bounds(run.period.to).0 + BOUNDARY_MS)?.as_sql(false);
+        // A plant that imports each month repeats the value with which the last one ended. An import before 0.5.0 has no times.
         let sql = format!(
             "SELECT DISTINCT i.meter_id FROM billing_edit e STRAIGHT_JOIN imported_reading i FORCE INDEX (by_edit) ON i.edit_id = e.edit_id \
-             WHERE e.kind = 'import' AND {EDIT_CHANGED} > {} AND i.at BETWEEN ? AND ? AND (e.withdrawn_at IS NOT NULL OR NOT EXISTS \
+             WHERE e.kind = 'import' AND {EDIT_CHANGED} > {} AND (e.from_at IS NULL OR e.from_at <= {to} AND e.to_at >= {from}) \
+             AND i.at BETWEEN {from} AND {to} AND (e.withdrawn_at IS NOT NULL OR NOT EXISTS \
              (SELECT 1 FROM billing_row r WHERE r.run_id = {} AND r.meter_id = i.meter_id AND r.counter = i.counter AND r.end_value = i.value))",
             self.drafted(run)?,
             run.id
         );
-        let from = self.session.moment(zone.bounds(run.period.from).0.saturating_sub(BOUNDARY_MS))?;
-        let to = self.session.moment(zone.bounds(run.period.to).0 + BOUNDARY_MS)?;
-        meters.extend(self.select::<u64>(&sql, vec![from, to], only).await?);
+        meters.extend(self.select::<u64>(&sql, Vec::new(), only).await?);
         meters.extend(self.meters_labelled_since(run).await?);
         Ok(meters)
     }

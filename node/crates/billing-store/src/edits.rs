@@ -198,7 +198,7 @@ impl BillingStore {
         Ok(added.message)
     }
 
-    /// `edit` is of the kind import.
+    /// Adds `readings` to the import `edit`, and widens its times to include theirs.
     pub async fn add_imported(&mut self, edit: u64, readings: &[ImportedReading]) -> Result<(), DatabaseError> {
         for readings in readings.chunks(IMPORT_ROWS) {
             let row = |reading: &ImportedReading| {
@@ -211,10 +211,18 @@ impl BillingStore {
             IMPORTED.insert(&mut self.session, rows).await?;
         }
         self.keep("imported_reading", format!("edit_id = {edit}"));
+        let mut assignments = String::new();
+        let times = || readings.iter().map(|reading| reading.at);
+        if let Some((first, last)) = times().min().zip(times().max()) {
+            let first = self.session.moment(first)?.as_sql(false);
+            let last = self.session.moment(last)?.as_sql(false);
+            assignments = format!(
+                "from_at = IF(from_at < {first}, from_at, {first}), to_at = IF(to_at > {last}, to_at, {last}), "
+            );
+        }
         // A draft that began meanwhile has not seen them.
-        self.session
-            .execute_with("UPDATE billing_edit SET entered_at = UTC_TIMESTAMP(3) WHERE edit_id = ?", vec![edit.into()])
-            .await
+        let sql = format!("UPDATE billing_edit SET {assignments}entered_at = UTC_TIMESTAMP(3) WHERE edit_id = {edit}");
+        self.session.execute(&sql).await
     }
 
     /// Does nothing to an edit that is withdrawn already.

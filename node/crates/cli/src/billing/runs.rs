@@ -16,6 +16,9 @@ use super::args::{self, Period};
 use super::text::{minute, signed, sparse_table, with_unit};
 use crate::completion;
 
+/// How many of the newest runs in force the table of runs checks for being out of date. Each is partly calculated again for that.
+const CHECKED_RUNS: usize = 24;
+
 pub const DRAFT_HELP: &str = "\
 The period begins at midnight of --from and ends at midnight of --to, in the plant's time zone. A draft can be calculated again until it
 is issued; its settlements stay.
@@ -120,31 +123,41 @@ pub async fn get(run: u64, session: &Session) -> Result<api::Run, Failure> {
 pub async fn list(session: &Session, out: Out) -> Result<(), Failure> {
     let mut runs =
         session.billing().list_runs(api::ListRunsRequest {}).await.map_err(Failure::of_read)?.into_inner().runs;
-    mark_outdated(&mut runs, 0, session).await;
+    let in_force = runs.iter().filter(|run| run.state == "issued" && run.corrected_by == 0);
+    let in_force = Vec::from_iter(in_force.map(|run| run.id));
+    if out.is_for_programs() || out.is_wide() || in_force.len() <= CHECKED_RUNS {
+        mark_outdated(&mut runs, &[0], session).await;
+    } else {
+        let (newest, older) = in_force.split_at(CHECKED_RUNS);
+        mark_outdated(&mut runs, newest, session).await;
+        let older = counted(older.len() as u64, "older run");
+        eprintln!("hearth: {older} may be out of date without a mark: `hearth billing list -o wide` checks all");
+    }
     out.list(&List::of("runs", &runs), || runs_table(&runs))
 }
 
 pub async fn show_stored(id: u64, session: &Session, out: Out) -> Result<(), Failure> {
     let mut run = get(id, session).await?;
-    mark_outdated(std::slice::from_mut(&mut run), id, session).await;
+    mark_outdated(std::slice::from_mut(&mut run), &[id], session).await;
     show(&run, session, out).await
 }
 
-/// `only` is the number of a run, or 0 for all. The runs are worth showing without it.
-async fn mark_outdated(runs: &mut [api::Run], only: u64, session: &Session) {
+/// Marks those of the `checked` runs that are out of date; 0 stands for all. The runs are worth showing without the marks.
+async fn mark_outdated(runs: &mut [api::Run], checked: &[u64], session: &Session) {
     if runs.iter().all(|run| run.state != "issued") {
         return;
     }
-    match session.billing().list_outdated_runs(api::ListOutdatedRunsRequest { run: only }).await {
-        Ok(reply) => {
-            for found in reply.into_inner().runs {
-                runs.iter_mut()
-                    .filter(|run| run.id == found.id)
-                    .for_each(|run| run.outdated.clone_from(&found.outdated));
+    for id in checked {
+        let outdated = match session.billing().list_outdated_runs(api::ListOutdatedRunsRequest { run: *id }).await {
+            Ok(reply) => reply.into_inner().runs,
+            Err(status) if status.code() == tonic::Code::Unimplemented => return,
+            Err(status) => {
+                return eprintln!("hearth: warning: it is not known which runs are out of date: {}", status.message());
             }
+        };
+        for found in outdated {
+            runs.iter_mut().filter(|run| run.id == found.id).for_each(|run| run.outdated.clone_from(&found.outdated));
         }
-        Err(status) if status.code() == tonic::Code::Unimplemented => {}
-        Err(status) => eprintln!("hearth: warning: it is not known which runs are out of date: {}", status.message()),
     }
 }
 

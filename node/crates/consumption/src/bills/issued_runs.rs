@@ -11,6 +11,7 @@ use billing::{Difference, Issued, Place, PlaceKey, Row, Run, RunState, Statement
 use billing_store::{BillingStore, BuildingEntry};
 use reading_store::{DatabaseError, MeterCondition};
 
+use super::histories::{FAR_DAYS, NEAR_DAYS, widened};
 use super::meters::by_key;
 use super::{Calculator, PAGE_METERS};
 
@@ -98,7 +99,10 @@ impl IssuedRuns {
         let newest = self.issued.first().map_or(run.period.to, |newest| newest.period.to);
         let may_get_readings = billing::Days { from: run.period.to, to: newest }.count() <= LATE_DAYS_MAX;
         let mut meters = if may_get_readings { store.unmeasured_meters(run.id).await? } else { Vec::new() };
-        for edited in Vec::from_iter(store.meters_edited_since(run, &calculator.zone).await?).chunks(PAGE_METERS) {
+        // No bill loads readings of later days.
+        let reach = widened(run.period, FAR_DAYS + NEAR_DAYS).to;
+        for edited in Vec::from_iter(store.meters_edited_since(run, reach, &calculator.zone).await?).chunks(PAGE_METERS)
+        {
             meters.extend(store.buildings_of_meters(run.id, edited).await?);
             // It may have been given to a home of the run, or have got readings of its days.
             for meter in calculator.meters(store, edited).await? {
