@@ -133,6 +133,7 @@ async fn questions_about_the_past_find_removed_meters_and_refuse_names_that_nobo
     assert_eq!(json(&nodes[0], &["meter", "show", "#1"]).await["name"], "M0");
     let none = json(&nodes[0], &["ledger", "--from", "2025-01-01", "--for", "building=7"]).await;
     assert_eq!(none["total"]["due"], 0, "{none:#}");
+    assert_eq!(json(&nodes[0], &["ledger", "--for", "building=7"]).await["total"]["due"], 0);
     let at = nodes[0].address();
     for (asked, answer) in [
         (&["reading", "list", "nobody"][..], "meter nobody does not exist"),

@@ -32,7 +32,7 @@ Examples:
 #[derive(Debug, clap::Args)]
 pub struct Args {
     /// Readings due since this time: 2026-01-31, 2026-01-31T06:00:00Z, or a time ago such as 2h
-    #[arg(long, value_parser = parse_moment, required_unless_present = "recent")]
+    #[arg(long, value_parser = parse_moment, default_value = "24h")]
     from: Option<Moment>,
     /// Readings due before this time; until now if absent
     #[arg(long, value_parser = parse_moment)]
