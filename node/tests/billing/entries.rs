@@ -110,6 +110,14 @@ fn a_second_entry_names_the_first(case: Case<'_>) {
     let enter = |value: u32| clerk.run(&format!("reading enter advances {value} --time 2026-01-15 --reason card"));
     enter(75_000);
     assert!(enter(75_100).contains("it replaces 75000 kWh"));
+    case.set("household=1 --from 2025-05-01 --name Ada");
+    assert!(case.set("household=1 --from 2025-05-01 --account A-4").contains("Ada by -"));
+    let exchange = |time: &str, last: u32| {
+        clerk.run(&format!("meter exchange advances --time {time} --final {last} --first 0 --reason due"))
+    };
+    assert!(!exchange("2026-01-20", 75_200).contains("does not fit"));
+    assert!(exchange("2026-02-20", 975_200).contains("does not fit the others"));
+    assert!(exchange("2025-03-20", 75_200).contains("does not fit the others"));
 }
 
 #[tokio::test]

@@ -72,9 +72,11 @@ pub fn replaced_costs(stored: &[Cost], new: &[Cost]) -> Vec<Replacement> {
 pub fn replaced_household_values(stored: &Households, new: &[HouseholdEntry]) -> Vec<Replacement> {
     let replacement = |entry: &HouseholdEntry| {
         let before = stored.get(&entry.place).filter(|_| !entry.cancels)?.values_from(entry.from);
+        // Another account does not inherit the name.
+        let drops_name = entry.account.as_ref().zip(before.get("account")).is_some_and(|(new, old)| new != old);
         let of_tenancy = [
             ("account", entry.account.clone()),
-            ("name", entry.name.clone()),
+            ("name", entry.name.clone().or_else(|| drops_name.then(|| "-".to_owned()))),
             ("area", entry.area.map(|it| it.to_string())),
         ];
         let facts = entry.facts.iter().map(|(name, value)| (name.as_str(), Some(value.clone())));

@@ -54,7 +54,7 @@ impl Admin {
             Change::Reading { at, .. } | Change::Correction { at, .. } => {
                 self.warnings(&mut store, id, counter, at).await?
             }
-            Change::Exchange { at, .. } => self.unrecorded_registers(&mut store, id, counter, at).await?,
+            Change::Exchange { at, .. } => self.exchange_warnings(&mut store, id, counter, at).await?,
             _ => Vec::new(),
         };
         warnings.extend(replaced.map(billing::remark));
@@ -62,8 +62,9 @@ impl Admin {
         Ok(api::EditReadingsReply { edit: Some(edit), warnings })
     }
 
-    /// Returns a remark for each further register of energy whose values an exchange of `recorded` at this time still lacks.
-    async fn unrecorded_registers(
+    /// Returns a remark if the exchange of `recorded` at this time does not fit its readings, and one for each further register of
+    /// energy whose values it still lacks.
+    async fn exchange_warnings(
         &self,
         store: &mut BillingStore,
         meter: u64,
@@ -73,6 +74,9 @@ impl Admin {
         let day = self.zone().day_of(UnixMillis(at));
         let days = Days { from: day, to: day.tomorrow().unwrap_or(day) };
         let mut remarks = Vec::new();
+        if !self.registers(store, meter, recorded, (at, at)).await?.exchange_fits(at) {
+            remarks.push(billing::remark(coded!(remark::ManualReadingUnfit { day })));
+        }
         for counter in billing::CHARGED.into_iter().filter(|counter| *counter != recorded) {
             let rows = self.bill(store, meter, counter, days).await?.into_iter().flat_map(|bill| bill.rows);
             let mut all = rows.flat_map(|(row, _)| row.remarks);

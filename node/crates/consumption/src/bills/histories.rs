@@ -112,6 +112,13 @@ impl Registers {
         }
     }
 
+    /// Whether both values of the exchange that is nearest to `at` continue the readings around them.
+    pub fn exchange_fits(&self, at: u64) -> bool {
+        let installed = self.readings.iter().filter(|reading| reading.source == Source::Installed);
+        let first = installed.min_by_key(|reading| reading.at.abs_diff(at));
+        first.is_none_or(|first| self.history.fits(first.at - 1) && self.history.fits(first.at))
+    }
+
     /// Whether somebody has voided what the meter sent at this time.
     pub fn is_voided(&self, at: u64) -> bool {
         self.edits.voids(&Reading { at, ..Reading::default() })
