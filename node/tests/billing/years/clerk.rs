@@ -230,6 +230,7 @@ impl<'a> Work<'a> {
             });
         }
         self.correct_any()?;
+        self.correct_amended()?;
         Ok(self.questions.take())
     }
 
@@ -255,6 +256,25 @@ impl<'a> Work<'a> {
         let in_force: Vec<&str> = runs.iter().filter_map(|run| run.strip_prefix("issued|0|")).collect();
         if let Some(run) = in_force.get(self.random.random_range(0..in_force.len().max(1))) {
             self.finish(&format!("billing correct {run}"))?;
+        }
+        Ok(())
+    }
+
+    /// Corrects a run for whose days a later one has carried a difference. No run follows that could carry an error back.
+    fn correct_amended(&self) -> Result<(), String> {
+        let list = self.clerk.json("billing list");
+        let in_force =
+            Vec::from_iter(items(&list["runs"]).iter().filter(|run| pick(run, "state corrected_by") == "issued|0"));
+        for carrier in in_force.iter().filter(|run| pick(run, "totals/carried") != "0") {
+            let statements = self.clerk.json(&format!("billing statements {}", pick(carrier, "id")));
+            let mut charges = items(&statements["statements"]).iter().flat_map(|it| items(&it["charges"]));
+            let Some(difference) = charges.find(|charge| pick(charge, "item").ends_with("-difference")) else {
+                continue;
+            };
+            let day = pick(difference, "from");
+            if let Some(amended) = in_force.iter().find(|run| (pick(run, "from")..pick(run, "to")).contains(&day)) {
+                return self.finish(&format!("billing correct {}", pick(amended, "id"))).map(drop);
+            }
         }
         Ok(())
     }
