@@ -205,3 +205,15 @@ test("the chart of a meter that has fallen silent goes on to its estimate", asyn
   await click(page, "tbody a");
   await page.waitForSelector(".billing-curve figcaption .estimate");
 });
+
+test("a draft whose days another run has billed since says so before anybody tries to issue it", async () => {
+  const period = ["--from", "2024-10-20", "--to", "2024-11-01", "--for", "building=Alder House"];
+  const draft = (): number => JSON.parse(visitor.demo.hearth("billing", "draft", ...period, "-o", "json")).id;
+  const issued = draft();
+  const overtaken = draft();
+  visitor.demo.hearth("billing", "issue", `${issued}`, "--yes");
+  const page = await visitor.logIn("/billing");
+  await press(page, `Run ${overtaken}`);
+  await reads(page, ".billing-note", `is billed already for a part of this period, by run ${issued}`);
+  await page.waitForSelector("button[aria-disabled]::-p-text(Issue…)");
+});

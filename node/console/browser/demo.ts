@@ -12,6 +12,8 @@ const SIZE = ["--lines", "3", "--meters", "12", "--serial", "1", "--dialin", "0"
 /** Two buildings with main meters, households and a past. It is winter there, since a cold building is found only then. */
 export const TOWN = ["--lines", "2", "--meters", "16", "--serial", "0", "--dialin", "0", "--history-days", "30", "--climate", "winter"];
 const LONGEST = "10m";
+/** Just below a test's own timeout, which cannot interrupt a command and would not name it. */
+const COMMAND_TIMEOUT_MS = 55_000;
 
 export const USER = "dispatcher";
 export const PASSWORD = "correct horse battery";
@@ -89,7 +91,7 @@ export class Demo {
   }
 
   hearth(...args: string[]): string {
-    return execFileSync(HEARTH, args, { env: Demo.environment(this.outer), encoding: "utf8" });
+    return execFileSync(HEARTH, args, { env: Demo.environment(this.outer), encoding: "utf8", timeout: COMMAND_TIMEOUT_MS });
   }
 
   addUser(name: string, role: string, area = ""): void {

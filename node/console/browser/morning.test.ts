@@ -41,12 +41,14 @@ test("each role begins with its own work, and nobody with the cluster", async ()
   expect(await textOf(viewer, ".to-do")).toMatch(/2 findings that nobody has taken.*has not been drafted yet$/);
   expect(await viewer.$(".to-do .btn")).toBeNull();
   expect(await textOf(viewer)).not.toMatch(/voter|leader|spool|database/i);
+});
 
+test("a clerk's work follows a draft and a meter without its home", async () => {
   const today = new Date();
   const lastMonth = new Date(Date.UTC(today.getUTCFullYear(), today.getUTCMonth(), 0)).toISOString().slice(0, 7);
   visitor.demo.hearth("billing", "draft", "--month", lastMonth);
   visitor.demo.hearth("meter", "set", "line-002-m001", "household=9-901", "--yes");
-  await clerk.reload();
+  const clerk = await begin("clerk", PHONE);
   await reads(clerk, ".to-do", "Run 1, ");
   expect(await textOf(clerk, ".to-do")).not.toContain("not been drafted");
   await press(clerk, "1 home has a meter and no entry");
