@@ -115,8 +115,10 @@ fn a_second_entry_names_the_first(case: Case<'_>) {
     let exchange = |time: &str, last: u32| {
         clerk.run(&format!("meter exchange advances --time {time} --final {last} --first 0 --reason due"))
     };
-    assert!(!exchange("2026-01-20", 75_200).contains("does not fit"));
-    assert!(exchange("2026-02-20", 975_200).contains("does not fit the others"));
+    let sound = exchange("2026-01-20", 75_250);
+    assert!(!sound.contains("warning"), "{sound}");
+    let mistyped = exchange("2026-02-20", 975_200);
+    assert!(mistyped.contains("warning"), "{mistyped}");
     assert!(exchange("2025-03-20", 75_200).contains("does not fit the others"));
 }
 

@@ -2,7 +2,7 @@
 //! main meter.
 
 use super::case::{Case, YEAR, bands, import_heat, import_months, surcharge, used};
-use super::office::{Office, pick};
+use super::office::{Office, items, pick};
 
 const FOUR_MONTHS: &str = "--from 2025-01-01 --to 2025-05-01";
 
@@ -163,6 +163,7 @@ async fn the_table_of_runs_checks_the_newest_and_says_so() {
     assert_eq!(table.matches("out of date").count(), 2, "{table}");
     let wide = clerk.run("billing list -o wide");
     assert!(!wide.contains("older run") && wide.matches("out of date").count() == 2, "{wide}");
-    let outdated = clerk.list("billing list", "runs", "id outdated/statements");
-    assert_eq!(Vec::from_iter(outdated.iter().filter(|run| run.ends_with("|1"))), ["25|1", "1|1"]);
+    let list = clerk.json("billing list");
+    let outdated = items(&list["runs"]).iter().filter(|run| run["outdated"].is_object());
+    assert_eq!(Vec::from_iter(outdated.map(|run| pick(run, "id"))), ["25", "1"]);
 }

@@ -52,9 +52,12 @@ impl Admin {
         store.request_analysis_of_edit(edit.id, id, &change, &self.zone()).await.map_err(failed)?;
         let mut warnings = match change {
             Change::Reading { at, .. } | Change::Correction { at, .. } => {
-                self.warnings(&mut store, id, counter, at).await?
+                self.warnings(&mut store, id, counter, at, |registers| registers.history.fits(at)).await?
             }
-            Change::Exchange { at, .. } => self.exchange_warnings(&mut store, id, counter, at).await?,
+            Change::Exchange { at, .. } => {
+                let unfit = self.warnings(&mut store, id, counter, at, |registers| registers.exchange_fits(at)).await?;
+                [unfit, self.unrecorded_registers(&mut store, id, counter, at).await?].concat()
+            }
             _ => Vec::new(),
         };
         warnings.extend(replaced.map(billing::remark));
@@ -62,9 +65,8 @@ impl Admin {
         Ok(api::EditReadingsReply { edit: Some(edit), warnings })
     }
 
-    /// Returns a remark if the exchange of `recorded` at this time does not fit its readings, and one for each further register of
-    /// energy whose values it still lacks.
-    async fn exchange_warnings(
+    /// Returns a remark for each further register of energy whose values an exchange of `recorded` at this time still lacks.
+    async fn unrecorded_registers(
         &self,
         store: &mut BillingStore,
         meter: u64,
@@ -74,9 +76,6 @@ impl Admin {
         let day = self.zone().day_of(UnixMillis(at));
         let days = Days { from: day, to: day.tomorrow().unwrap_or(day) };
         let mut remarks = Vec::new();
-        if !self.registers(store, meter, recorded, (at, at)).await?.exchange_fits(at) {
-            remarks.push(billing::remark(coded!(remark::ManualReadingUnfit { day })));
-        }
         for counter in billing::CHARGED.into_iter().filter(|counter| *counter != recorded) {
             let rows = self.bill(store, meter, counter, days).await?.into_iter().flat_map(|bill| bill.rows);
             let mut all = rows.flat_map(|(row, _)| row.remarks);
@@ -92,13 +91,14 @@ impl Admin {
         meter: u64,
         counter: Counter,
         at: u64,
+        fits: impl FnOnce(&Registers) -> bool,
     ) -> Result<Vec<api::BillRemark>, Status> {
-        let history = self.registers(store, meter, counter, (at, at)).await?.history;
+        let registers = self.registers(store, meter, counter, (at, at)).await?;
         let day = |at| self.zone().day_of(UnixMillis(at));
-        if !history.fits(at) {
+        if !fits(&registers) {
             return Ok(vec![billing::remark(coded!(remark::ManualReadingUnfit { day: day(at) }))]);
         }
-        let before = history.readings_from(0).take_while(|reading| reading.at < at).last();
+        let before = registers.history.readings_from(0).take_while(|reading| reading.at < at).last();
         let Some(days) = before.and_then(|before| Days::new(day(before.at), day(at)).ok()) else {
             return Ok(Vec::new());
         };
