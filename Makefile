@@ -80,7 +80,7 @@ test: ## installs what is missing; the tests of every crate, and real clusters o
 .PHONY: test-slow
 test-slow: ## what CI runs after `make test`: lints, all other node tests, simulation, faults, browser, MySQL, interop, fuzzing, licences; HEARTH_TEST_SKIP=mysql goes on without it
 	@LINTS=1 bash .ci/stages test-slow 'clippy fmt test-simulation conformance | tools-slow console-modules links lint' \
-	    'test-node test-mysql | console-check console-browser test-chaos interop | in-idle-time' test-alone 'smoke | fuzz-short'
+	    'beside-browser | console-check console-browser | in-idle-time' 'test-chaos interop' test-alone 'smoke | fuzz-short'
 
 .PHONY: check
 check: tools tools-slow fmt links lint clippy deny doc console-check tests conformance
@@ -94,6 +94,11 @@ fmt:
 clippy: LINTS = 1
 clippy: build-tests ## builds all tests, and fails on a warning of clippy
 	@! $(TEST) --no-run --message-format short 2>&1 | grep -E '(^|: )warning'
+
+# These tests run dozens of threads, against the few of a browser test. At equal priority they leave it a tenth of a CPU at times.
+.PHONY: beside-browser
+beside-browser:
+	@nice -n 5 $(MAKE) test-node test-mysql
 
 # Only a CPU that no test wants compiles these.
 .PHONY: in-idle-time
