@@ -95,7 +95,7 @@ clippy: LINTS = 1
 clippy: build-tests ## builds all tests, and fails on a warning of clippy
 	@! $(TEST) --no-run --message-format short 2>&1 | grep -E '(^|: )warning'
 
-# These tests run dozens of threads, against the few of a browser test. At equal priority they leave it a tenth of a CPU at times.
+# These tests run dozens of threads, against the few of a browser test. At equal priority they can starve it.
 .PHONY: beside-browser
 beside-browser:
 	@nice -n 5 $(MAKE) test-node test-mysql
