@@ -70,7 +70,10 @@ pub fn nothing_deleted(evidence: &Evidence, findings: &mut Findings) {
     let history = evidence.history;
     let rollbacks = || history.faults.iter().filter(|it| it.fault.reverts_database() || it.fault.reverts_state());
     let copied_at = |rollback: &Injected| rollback.copied_at.unwrap_or(rollback.span.from);
-    let is_safe = |span: Span| rollbacks().all(|it| !Span::new(copied_at(it), it.span.to).meets(span));
+    let lost_until =
+        |it: &Injected| if it.fault.reverts_database() { Some(it.span.to) } else { it.reversions.last().copied() };
+    let is_safe =
+        |span: Span| rollbacks().all(|it| lost_until(it).is_none_or(|end| !Span::new(copied_at(it), end).meets(span)));
     // A backup has all that was answered before it. The database and the survivor of a recovery may lag.
     let excuse = |span: Span| {
         let mut lagging = rollbacks().filter(|it| !it.fault.reverts_state() || it.copied_at.is_none());
