@@ -203,7 +203,8 @@ impl Testbed {
 }
 
 /// Leases and elections have their default times. What takes minutes by default takes seconds here: closing slots, giving up on
-/// a valve, moving an ended command to the database, sealing a segment of the replay window, and asking a silent meter again.
+/// a valve, moving an ended command to the database, sealing a segment of the replay window, asking a silent meter again, and
+/// rolling up a day that has got a late reading, and then its month.
 /// Slots are listed only minutes ahead: two days of them would be nearly all of a dump.
 fn settings(
     database: &Database,
@@ -225,7 +226,7 @@ fn settings(
     let counts_ahead = if has_mixed_versions { "" } else { "count_ahead_meters = 0\n" };
     format!(
         "silent_probe_slots = 4\n\n\
-         [mysql]\nendpoints = {:?}\nconnect_timeout = \"1s\"\n\n\
+         [mysql]\nendpoints = {:?}\nconnect_timeout = \"1s\"\nrollup_settle = \"2s\"\n\n\
          [lease]\nclock_limit = \"5s\"\n\n[raft]\npropose_timeout = \"5s\"\n\n[ledger]\nevery = \"1s\"\ngrace = \"10s\"\nahead = \"10m\"\n{counts_ahead}\n\
          [commands]\nvalve_travel = \"6s\"\n{newer}\n\
          [[dialin]]\nlisten = \"{dtu_listener}\"\nregister = [\"{{id:8d}}{{phone:11d}}\"]\nheartbeat = [\"FE\"]\n",
