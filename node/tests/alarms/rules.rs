@@ -2,6 +2,8 @@
 
 use std::fmt::Write as _;
 
+use protocol::api::admin::ListAlarmsRequest;
+use protocol::api::admin::alarms_client::AlarmsClient;
 use serde_json::Value;
 use test_support::wmbus::Record;
 
@@ -202,6 +204,17 @@ async fn a_critical_alarm_is_sent_again_until_it_is_acknowledged_and_ends_with_i
     assert!(pick(&reminder, "text").starts_with("still critical, not acknowledged: station S1"), "{reminder}");
     assert_eq!(pick(&reminder, "link"), format!("https://localhost/alarms/{}", reminder["alarm"]["number"]));
     assert_eq!(sent("opened").len(), 1, "the silenced alarm was sent");
+
+    admin.run(&format!("alarm rule set later --for station=S2 {COLD_SUPPLY}"));
+    let first_by = async |sort: &str| {
+        let code = "rule-broken".to_owned();
+        let request = ListAlarmsRequest { code, sort: sort.to_owned(), ..Default::default() };
+        let listed = AlarmsClient::new(town.network.nodes[0].channel()).list(request).await.expect("a list");
+        listed.into_inner().alarms.remove(0).severity
+    };
+    eventually("a newer warning opens", async || (first_by("").await == "warning").then_some(())).await;
+    assert_eq!(first_by("severity").await, "critical");
+    admin.run("alarm rule remove later");
 
     admin.run(&format!("alarm acknowledge {}", reminder["alarm"]["number"]));
     assert_eq!(admin.list("alarm rule list", "rules", "name below unit open_alarms"), ["cold|50|°C|1"]);

@@ -31,7 +31,7 @@ function AlarmList() {
   const state = asked<"open" | "ended">("which", "open");
   const [limit, setLimit] = useState(PAGE);
   const [isSilencing, setSilencing] = useState(false);
-  const sort = askedSort();
+  const sort = askedSort(state === "open" ? "severity" : "");
   const alarms = useAnswer((options) => api.alarms.list({ state, sort, limit }, options), [state, sort, limit], EVERY_MS);
   const silences = useAnswer((options) => api.alarms.listSilences({}, options), [], EVERY_MS);
   const again = () => {

@@ -43,9 +43,14 @@ const COLUMNS: &reading_store::Columns<sorting::Compare<(), api::Alarm>> = &[
     ("", |(), _, _| std::cmp::Ordering::Equal),
     ("what", |(), one, other| one.code.cmp(&other.code)),
     ("place", |(), one, other| levels(one).cmp(&levels(other))),
+    ("severity", |(), one, other| is_critical(other).cmp(&is_critical(one))),
     ("since", |(), one, other| one.since.cmp(&other.since)),
     ("state", |(), one, other| (one.ended_at, one.acknowledged_at).cmp(&(other.ended_at, other.acknowledged_at))),
 ];
+
+fn is_critical(alarm: &api::Alarm) -> bool {
+    alarm.severity == "critical"
+}
 
 fn levels(alarm: &api::Alarm) -> Vec<NaturalOrder<'_>> {
     PLACES.iter().chain(&THINGS).filter_map(|level| alarm.place.get(*level)).map(|name| NaturalOrder(name)).collect()
