@@ -7,7 +7,7 @@ use lists::ListRow;
 use protocol::api::admin::{ImportReply, LineSpec, MeterSpec};
 
 use super::file::List;
-use super::show::show_import;
+use super::show::{show_addition, show_import};
 use super::{Import, Imported, changed_rows};
 use crate::{completion, first_reading};
 
@@ -89,7 +89,8 @@ async fn create<T: Imported>(list: List<T>, session: &Session, out: Out) -> Resu
     }
     let reply = if planned.reply.errors.is_empty() { import.carry_out(&planned.parts).await? } else { planned.reply };
     if !reply.errors.is_empty() {
-        show_import(&reply, out)?;
+        let show = if list.rows.len() == 1 { show_addition } else { show_import };
+        show(&reply, out)?;
     }
     Ok(reply)
 }

@@ -33,6 +33,20 @@ pub(super) fn show_import(reply: &ImportReply, out: Out) -> Result<(), Failure> 
     Err(Failure::Refused(format!("nothing was imported: {}", counted(reply.errors.len() as u64, "fault"))))
 }
 
+/// Shows what adding one line or meter did. Its faults need no row, and it has failed with any.
+pub(super) fn show_addition(reply: &ImportReply, out: Out) -> Result<(), Failure> {
+    if reply.errors.is_empty() {
+        return show_import(reply, out);
+    }
+    out.show(|| json::message(reply), || addition_faults_text(reply))?;
+    Err(Failure::Refused(format!("nothing was added: {}", counted(reply.errors.len() as u64, "fault"))))
+}
+
+pub(super) fn addition_faults_text(reply: &ImportReply) -> String {
+    let row = |error: &RowError| [error.column.clone(), error.message.clone()];
+    table(["COLUMN", "FAULT"], &[], reply.errors.iter().take(FAULTS_SHOWN).map(row))
+}
+
 pub(super) fn import_text(reply: &ImportReply) -> String {
     if reply.errors.is_empty() {
         let [created, updated, unchanged] = counts(reply);

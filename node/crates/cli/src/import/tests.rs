@@ -4,7 +4,7 @@ use client::output::Format;
 use protocol::api::admin::{FieldChange, RowChange};
 use serde_json::Value;
 
-use super::show::{import_text, plan_json, plan_text};
+use super::show::{addition_faults_text, import_text, plan_json, plan_text};
 use super::*;
 
 #[test]
@@ -15,6 +15,7 @@ fn the_faults_of_an_import_are_shown_as_a_table_and_it_has_failed() {
     assert_eq!(import_text(&reply), " ROW  COLUMN  FAULT\n   2  baud    7 bit/s");
     let failure = show_import(&reply, Out::new(Format::Json)).expect_err("a fault");
     assert_eq!((failure.exit_code(), failure.to_string().as_str()), (1, "nothing was imported: 1 fault"));
+    assert_eq!(addition_faults_text(&reply), " COLUMN  FAULT\n baud    7 bit/s");
 }
 
 #[test]
