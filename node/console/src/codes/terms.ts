@@ -43,6 +43,8 @@ const TERMS: Glossary = {
   building: ["楼栋", "Gebäude"],
   unit: ["单元", "Aufgang"],
   household: ["住户", "Wohnung"],
+  entrance: ["单元", "Aufgang"],
+  flat: ["住户", "Wohnung"],
   below: ["低于", "unter"],
   above: ["高于", "über"],
   // roles

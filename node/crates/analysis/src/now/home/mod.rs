@@ -8,6 +8,7 @@
 
 mod alarms;
 mod building;
+mod place_name;
 mod supply;
 mod valves;
 mod verdict;

@@ -7,6 +7,7 @@ use protocol::coded;
 use protocol::codes::Message;
 use raft_store::state::alarms::Trouble;
 
+use super::place_name::level_and_name;
 use crate::now::Survey;
 use crate::now::alarms::place_of;
 use crate::now::units::thousandths;
@@ -48,7 +49,7 @@ impl Supply {
 
     /// Says so if it is cold.
     pub(super) fn coldness(&self) -> Option<Message> {
-        let (level, name) = self.place.levels().last()?;
+        let (level, name) = level_and_name(&self.place)?;
         let celsius = self.celsius()?;
         let supply = format!("{celsius:.1}");
         match supply::fallen_from(celsius, self.earlier.iter().copied()) {
@@ -59,7 +60,7 @@ impl Supply {
 
     /// Says so if no water flows, by more than the meters that give the values of the `home`.
     pub(super) fn standstill(&self, home: &Tally) -> Option<Message> {
-        let (level, name) = self.place.levels().last()?;
+        let (level, name) = level_and_name(&self.place)?;
         let values = self.tally.values;
         let is_still = values.flow.total()? <= 0.0 && values.power.total().is_none_or(|power| power <= 0.0);
         (is_still && values.flow != home.values.flow).then(|| coded!(verdict::NoCirculation { level, name }))
@@ -67,7 +68,7 @@ impl Supply {
 
     /// Says how warm it is.
     pub(super) fn warmth(&self) -> Option<Message> {
-        let (level, name) = self.place.levels().last()?;
+        let (level, name) = level_and_name(&self.place)?;
         Some(coded!(verdict::PlaceHeated { level, name, supply: format!("{:.1}", self.celsius()?) }))
     }
 }
@@ -80,6 +81,6 @@ pub(super) fn coldness_by_rule(home: &Place, alarms: &[&Trouble]) -> Option<Mess
     };
     let widest = alarms.iter().filter(is_of_supply).min_by_key(|trouble| place_of(trouble).depth())?;
     let place = home.top(place_of(widest).depth().max(STATION));
-    let (level, name) = place.levels().last().or_else(|| home.levels().next())?;
+    let (level, name) = level_and_name(&place).or_else(|| home.levels().next())?;
     Some(coded!(verdict::SupplyCold { level, name, supply: widest.parameters.get("value")? }))
 }

@@ -12,6 +12,7 @@ use raft_store::state::alarms::{Severity, Trouble};
 use raft_store::state::plant::calendar::Calendar;
 
 use super::building::{Building, Device};
+use super::place_name::level_and_name;
 use super::supply::{Supply, coldness_by_rule};
 use super::valves::{Order, Position, position};
 use crate::now::alarms::OpenAlarms;
@@ -170,7 +171,7 @@ impl Judge<'_> {
 
     fn valve(&self, device: &Device) -> Option<Sentence> {
         let meter = &device.name;
-        let (level, name) = device.place.levels().last()?;
+        let (level, name) = level_and_name(&device.place)?;
         let ordered = |rank: Rank, message: Message, order: Option<&Order>| Sentence {
             order: order.map(|order| self.order(order)),
             ..rank.says(message)
