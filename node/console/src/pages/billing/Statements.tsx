@@ -105,6 +105,7 @@ export function StatementTable({ run, reply: { statements, comparisons, earlier 
             {isCorrection && (
               <td class="num nowrap">
                 {changed ? <b class="b">{signed(statement.difference)}</b> : "–"}
+                {changed && statement.balanceDifference !== statement.difference && <span class="under">{w.toPay(signed(statement.balanceDifference))}</span>}
                 {changed && <span class="under">{signed(roundedTotal(statement.heatDifferenceKwh, "kWh"))} kWh</span>}
               </td>
             )}

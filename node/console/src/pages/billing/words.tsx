@@ -47,6 +47,7 @@ export const w = words({
   cooling: ["Cooling", "冷量", "Kälte"],
   amount: ["Amount", "金额", "Betrag"],
   withTax: (total: string) => [`${total} with tax`, `含税 ${total}`, `${total} mit Steuer`],
+  toPay: (difference: string) => [`${difference} to pay`, `应缴 ${difference}`, `${difference} zu zahlen`],
   beforeTax: ["before any added tax", "不含另计税额", "ohne aufgeschlagene Steuer"],
   corrects: (id: number) => [`corrects run ${id}`, `更正批次 ${id}`, `berichtigt Lauf ${id}`],
   correctedBy: (id: number) => [`corrected by run ${id}`, `已由批次 ${id} 更正`, `berichtigt durch Lauf ${id}`],

@@ -63,8 +63,8 @@ pub fn rows_table(rows: &[api::RunRow]) -> String {
 }
 
 pub fn statements_table(statements: &[api::Statement], is_wide: bool) -> String {
-    let numbers = ["HEAT (kWh)", "COOLING (kWh)", "AMOUNT", "BALANCE", "HEAT DIFFERENCE", "DIFFERENCE"];
-    let [heat, cooling, amount, balance, heat_difference, difference] = numbers;
+    let numbers = ["HEAT (kWh)", "COOLING (kWh)", "AMOUNT", "BALANCE", "HEAT DIFFERENCE", "DIFFERENCE", "TO PAY"];
+    let [heat, cooling, amount, balance, heat_difference, difference, to_pay] = numbers;
     let header = [
         "PLACE",
         "ACCOUNT",
@@ -77,6 +77,7 @@ pub fn statements_table(statements: &[api::Statement], is_wide: bool) -> String 
         balance,
         heat_difference,
         difference,
+        to_pay,
         "STATUS",
         "PROBLEM",
         "KEY",
@@ -88,6 +89,8 @@ pub fn statements_table(statements: &[api::Statement], is_wide: bool) -> String 
         let if_changed = |number: &str| if statement.changed { signed(number) } else { String::new() };
         let heat_difference = if_changed(&statement.heat_difference_kwh);
         let difference = with_unit(&if_changed(&statement.difference), &currency);
+        let has_other_balance = statement.balance_difference != statement.difference;
+        let to_pay = if has_other_balance { if_changed(&statement.balance_difference) } else { String::new() };
         let (amount, problem) = (with_unit(&statement.amount, &currency), remarks(&statement.problems));
         let balance = with_unit(if statement.balance == statement.amount { "" } else { &statement.balance }, &currency);
         let [key, number] = if is_wide { [key, statement.number.clone()] } else { Default::default() };
@@ -103,13 +106,14 @@ pub fn statements_table(statements: &[api::Statement], is_wide: bool) -> String 
             balance,
             heat_difference,
             difference,
+            with_unit(&to_pay, &currency),
             status,
             problem,
             key,
             number,
         ]
     };
-    let optional = ["NAME", cooling, amount, balance, heat_difference, difference, "PROBLEM", "KEY", "NUMBER"];
+    let optional = ["NAME", cooling, amount, balance, heat_difference, difference, to_pay, "PROBLEM", "KEY", "NUMBER"];
     sparse_table(header, &numbers, &optional, statements.iter().map(cells))
 }
 
@@ -159,6 +163,7 @@ mod tests {
             amount: text("480.00"),
             currency: text("EUR"),
             difference: text("96.00"),
+            balance_difference: text("114.24"),
             ..Default::default()
         };
         let table = statements_table(std::slice::from_ref(&statement), false);
@@ -166,5 +171,6 @@ mod tests {
         statement.changed = true;
         let table = statements_table(&[statement], false);
         assert!(table.contains("DIFFERENCE") && table.contains("+96.00 EUR"), "{table}");
+        assert!(table.contains("TO PAY") && table.contains("+114.24 EUR"), "{table}");
     }
 }
