@@ -86,7 +86,7 @@ pub use cost_details::{CostDetails, SharedBy};
 pub use costs::{Cost, CostKind, CostPart, yearly_sums};
 pub use days::Days;
 pub use devices::{Device, DueDate};
-pub use doubts::{Baseline, add_doubts, earlier_meters, main_rows};
+pub use doubts::{Baseline, UsualArea, add_doubts, earlier_meters, main_rows};
 pub use example::example_statement;
 pub use facts::{Facts, HOT_WATER_AREA};
 pub use groups::{Groups, ROW_FIELDS};

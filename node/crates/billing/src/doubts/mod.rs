@@ -40,7 +40,7 @@ pub struct Baseline<'a> {
 
 /// Compares one building's statements with its issued ones, and adds a doubt for each unusual value.
 pub fn add_doubts(terms: Terms<'_>, rows: &[Row], baseline: Baseline<'_>, statements: &mut [Statement]) {
-    let usual_area = median(statements.iter().filter(|it| it.place.is_home()).filter_map(|it| it.area).collect());
+    let usual_area = UsualArea::of(statements.iter().filter(|it| it.place.is_home()).filter_map(|it| it.area));
     for statement in statements.iter_mut().filter(|statement| statement.days > 0) {
         let of_home = |issued: &&Issued| issued.statement.place == statement.place && issued.statement.days > 0;
         let before = baseline.before.iter().filter(of_home).max_by_key(|it| it.statement.period.to);
@@ -87,7 +87,23 @@ fn last_class<'a>(tariffs: &'a Tariffs, statement: &Statement) -> &'a str {
     tariffs.classes.on(&statement.place, statement.period.to.yesterday().unwrap_or(statement.period.from))
 }
 
-fn area(statement: &Statement, before: Option<&Statement>, usual: Option<Decimal>) -> Option<Message> {
+/// The median floor area of a building's homes.
+#[derive(Debug, Clone, Copy)]
+pub struct UsualArea(pub Decimal);
+
+impl UsualArea {
+    /// Returns `None` for too few homes.
+    pub fn of(areas: impl Iterator<Item = Decimal>) -> Option<Self> {
+        median(areas.collect()).map(Self)
+    }
+
+    /// Whether `area` is so much larger or smaller that it may be a typing error.
+    pub fn is_far_from(self, area: Decimal) -> bool {
+        differ(area, self.0, AREA_SPREAD.into())
+    }
+}
+
+fn area(statement: &Statement, before: Option<&Statement>, usual: Option<UsualArea>) -> Option<Message> {
     let is_charged = statement.charges.iter().any(Charge::is_by_area) || statement.shares.iter().any(Share::is_by_area);
     let now = statement.area.filter(|_| is_charged)?;
     let home = statement.place.path();
@@ -96,7 +112,7 @@ fn area(statement: &Statement, before: Option<&Statement>, usual: Option<Decimal
         return is_changed.then(|| coded!(remark::AreaChanged { home, before, now }));
     }
     let usual = usual.filter(|_| statement.place.is_home())?;
-    differ(now, usual, AREA_SPREAD.into()).then(|| coded!(remark::AreaUnusual { home, area: now, usual }))
+    usual.is_far_from(now).then(|| coded!(remark::AreaUnusual { home, area: now, usual: usual.0 }))
 }
 
 /// Names its heat meters that no issued statement has, and whose water does not bear them out. One that was wrong from the start agrees

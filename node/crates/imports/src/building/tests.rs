@@ -156,6 +156,15 @@ fn a_meter_that_moves_or_is_left_out_is_warned_of() {
 }
 
 #[test]
+fn a_new_floor_area_that_is_far_from_the_others_is_warned_of_once() {
+    let mut plant = Plant::new();
+    let rows = ["1|72|||", "2|650|||", "3|58|||", "4|140|||", "5|60|||"];
+    assert_eq!(told(&plant.save(&rows, "").faults.warnings), ["2 area flat-area-unusual"]);
+    assert_eq!(told(&plant.check(&rows, "").faults.warnings), [""; 0]);
+    assert_eq!(told(&plant.check(&["3|5,8|||"], "").faults.warnings), ["1 area flat-area-unusual"]);
+}
+
+#[test]
 fn no_meter_is_read_by_hand_while_an_earlier_release_would_bill_it_as_out_of_service() {
     let mut plant = Plant::new();
     plant.state.level = FeatureLevel::PRICE_LISTS;
