@@ -42,6 +42,9 @@ test("a line and a meter are added, changed, exchanged and removed, and the mete
   await reads(page, "aside", "Calibration valid until31 Dec 2031");
   await reads(page, ".exchanges", "exchanged for 70012345The old device ended at 3,250");
   expect(visitor.demo.hearth("billing", "edits")).toContain("order 4711");
+  await fill(page, "Withdraw…", { reason: "wrong meter" });
+  await reads(page, ".exchanges", "Withdrawn");
+  expect(await textOf(page, ".exchanges")).not.toContain("The old device ended");
 
   await page.waitForSelector("dialog", { hidden: true });
   await press(page, "Remove…");

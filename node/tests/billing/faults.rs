@@ -276,6 +276,10 @@ fn edits_resolve_what_no_program_can_know(office: &Office) {
     assert_billed(clerk, NOVEMBER, &[("never", "0 held never-read")]);
     clerk.write("bad.csv", "meter,time,energy [MWh]\nnever,2025-10-01,2\nnobody,2025-11-01,3\n");
     clerk.is_refused("billing import readings bad.csv --reason old", "nobody");
+    let exchange = "meter exchange exchange-unread --time '2025-11-15 12:00' --final 7580 --first 0";
+    let typo = clerk.json(&format!("{exchange} --serial 8 --reason typo"));
+    assert!(typo["warnings"].to_string().contains("serial number B after the exchange, not 8"), "{typo}");
+    clerk.run(&format!("billing withdraw {} --yes --reason typo", typo["edit"]["id"]));
     for edit in [
         import,
         "reading enter dead 8150 --time 2025-12-01",
@@ -283,7 +287,7 @@ fn edits_resolve_what_no_program_can_know(office: &Office) {
         "reading void spike --time 2025-11-15",
         "reading void frozen --time 2025-11-11 --until 2025-12-31",
         "meter exchange nameless-higher --time '2025-11-15 00:10' --final 7560 --first 52000",
-        "meter exchange exchange-unread --time '2025-11-15 12:00' --final 7580 --first 0 --serial B",
+        &format!("{exchange} --serial B"),
     ] {
         clerk.run(&format!("{edit} --reason 'checked on site'"));
     }

@@ -11,6 +11,7 @@ use raft_store::state::UnixMillis;
 use reading_store::MeterPlace;
 use tonic::Status;
 
+use super::exchange_serial;
 use super::shared::{everything, failed, page};
 use crate::Admin;
 use crate::errors::not_found;
@@ -56,7 +57,10 @@ impl Admin {
             }
             Change::Exchange { at, .. } => {
                 let unfit = self.warnings(&mut store, id, counter, at, |registers| registers.exchange_fits(at)).await?;
-                [unfit, self.unrecorded_registers(&mut store, id, counter, at).await?].concat()
+                let unrecorded = self.unrecorded_registers(&mut store, id, counter, at).await?;
+                let readings = store.readings(counter, &[id], exchange_serial::span(at)).await.map_err(failed)?;
+                let of_serial = exchange_serial::doubt(&request.serial, at, &readings).map(billing::remark);
+                [unfit, unrecorded, Vec::from_iter(of_serial)].concat()
             }
             _ => Vec::new(),
         };

@@ -13,6 +13,7 @@ mod costs;
 mod delivery;
 mod drafting;
 mod edits;
+mod exchange_serial;
 mod explain;
 mod export;
 mod households;

@@ -1,5 +1,4 @@
 // Edits of billing data: those of one meter, and the tab with all of them.
-import type { DescMethod } from "@bufbuild/protobuf";
 import { useState } from "preact/hooks";
 import { current, useAnswer } from "../../../api/answer";
 import { api } from "../../../api/client";
@@ -9,7 +8,6 @@ import { capital } from "../../../codes/problems";
 import { when } from "../../../format/time";
 import { Act } from "../../../parts/Act";
 import { Answered } from "../../../parts/Answered";
-import { Ask } from "../../../parts/Ask";
 import { EnterReading, readingWords } from "../../../parts/EnterReading";
 import { Head } from "../../../parts/Head";
 import { headingOf } from "../../../parts/headingOf";
@@ -19,10 +17,8 @@ import { wanted } from "../Paged";
 import { w as billing } from "../words";
 import { AssignMeter } from "./AssignMeter";
 import { editText, useChanges } from "./changes";
+import { WithdrawButton, WithdrawDialog } from "./Withdraw";
 import { w } from "./words";
-
-/** These are withdrawn by whoever may make them. */
-const NEEDS: Readonly<Record<string, DescMethod>> = { import: Billing.method.importFile, assignment: Billing.method.assignMeter };
 
 export function Edits() {
   const changes = useChanges();
@@ -104,30 +100,13 @@ export function EditTable({ edits, isSortable = false, onWithdraw }: TableProps)
               </td>
               <td class="num">
                 {/* An import is of many meters, so it is withdrawn in the list of all edits. */}
-                {edit.withdrawnAt === 0 && (isSortable || edit.kind !== "import") && (
-                  <Act call={NEEDS[edit.kind] ?? Billing.method.withdrawEdit} look="bare" onClick={() => choose(edit)}>
-                    {w.withdraw}
-                  </Act>
-                )}
+                {edit.withdrawnAt === 0 && (isSortable || edit.kind !== "import") && <WithdrawButton edit={edit} onClick={() => choose(edit)} />}
               </td>
             </tr>
           ))}
         </tbody>
       </table>
-      {chosen && (
-        <Ask
-          title={w.withdrawTitle}
-          sub={capital(editText(chosen))}
-          leave={w.keep}
-          act={w.withdrawAct}
-          isRisky
-          needsReason
-          onAct={(reason) => onWithdraw(chosen, reason)}
-          onClose={() => choose(undefined)}
-        >
-          {chosen.kind === "import" && <p class="note late ask billing-note">{w.withdrawImport}</p>}
-        </Ask>
-      )}
+      {chosen && <WithdrawDialog edit={chosen} onWithdraw={onWithdraw} onClose={() => choose(undefined)} />}
     </div>
   );
 }
