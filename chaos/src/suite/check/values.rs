@@ -44,16 +44,25 @@ pub fn check(evidence: &Evidence, findings: &mut Findings) {
     }
 }
 
+/// Returns the name of the meter of `row`. If a restore has taken its import back, only the suite's record of that import has the name.
+fn meter_of<'a>(evidence: &'a Evidence, row: &'a Row) -> Option<&'a String> {
+    if !row.meter.starts_with('#') {
+        return Some(&row.meter);
+    }
+    let mut taken_back = evidence.history.imports.iter().filter(|import| evidence.may_be_reverted(import.span));
+    taken_back.find(|import| import.id == Some(row.details.meter_id)).map(|import| &import.meter)
+}
+
 /// The row is an undamaged answer of its meter, asked for in its slot and given before `read_at`.
 fn check_polled(evidence: &Evidence, findings: &mut Findings, intervals: &Intervals, row: &Row) {
-    let has_name = !row.meter.starts_with('#');
-    if !has_name {
+    let meter = meter_of(evidence, row);
+    if meter.is_none() {
         let is_forgotten = evidence.may_be_reverted(Span::at(row.read_at_ms).widened(CLOCK_TOLERANCE, 0));
         let exemption = is_forgotten.then_some(Exemption::Excused(Excuse::ForgottenMeter));
         findings.failure(exemption, row.slot_ms, format!("no meter has the id of {row}"));
     }
     let candidates = evidence.answers.get(&row.values.volume_millilitre).into_iter().flatten();
-    let own = candidates.filter(|it| !has_name || it.request.meter.as_ref() == Some(&row.meter));
+    let own = candidates.filter(|it| meter.is_none() || it.request.meter.as_ref() == meter);
     let answers = Vec::from_iter(own.filter(|it| is_answer(row, it)));
     let Some(first) = answers.first() else {
         return findings.violation(row.slot_ms, format!("no sound answer has the telegram and the values of {row:?}"));

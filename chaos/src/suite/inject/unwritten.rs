@@ -1,0 +1,49 @@
+//! The commands and audit records that the cluster still holds for its database when that is copied.
+
+use std::time::Duration;
+
+use anyhow::{Context as _, Result};
+use protocol::api::admin::audit_client::AuditClient;
+use protocol::api::admin::commands_client::CommandsClient;
+use protocol::api::admin::{GetCommandRequest, ListActsRequest};
+use tokio::time::timeout;
+
+use crate::suite::history::{COMMAND_LIFE, Unwritten, now};
+use crate::suite::testbed::Testbed;
+
+/// The longest time for which the questions delay the copy.
+const LIMIT: Duration = Duration::from_secs(2);
+
+/// Returns none if the cluster or the database does not answer: a record that is then lost counts as excused.
+pub(super) async fn unwritten(bed: &Testbed) -> Unwritten {
+    let ask_any_node = async {
+        for node in bed.founder_names() {
+            if let Ok(found) = ask(bed, node).await {
+                return Some(found);
+            }
+        }
+        None
+    };
+    timeout(LIMIT, ask_any_node).await.ok().flatten().unwrap_or_default()
+}
+
+async fn ask(bed: &Testbed, node: &str) -> Result<Unwritten> {
+    let stored_keys: Vec<String> = bed.database.query_at_once("SELECT idempotency_key FROM command").await?;
+    let stored_acts: Vec<u64> = bed.database.query_at_once("SELECT act_id FROM audit").await?;
+
+    let list = async |console| AuditClient::new(console).list(ListActsRequest::default()).await;
+    let acts = bed.api.call(node, list).await.context("the audit log")?.acts;
+    let acts = acts.into_iter().filter(|act| !stored_acts.contains(&act.number)).map(|act| act.what).collect();
+
+    let since = now() - COMMAND_LIFE;
+    let ids: Vec<u64> = bed.recorder.with(|history| {
+        let calls = history.commands.iter().filter(|call| call.span.to > since && !stored_keys.contains(&call.key));
+        calls.filter_map(|call| call.ids.last().copied()).collect()
+    });
+    let mut commands = Vec::new();
+    for id in ids {
+        let get = async |console| CommandsClient::new(console).get(GetCommandRequest { id }).await;
+        commands.extend(bed.api.call(node, get).await.map(|command| command.key));
+    }
+    Ok(Unwritten { commands, acts })
+}
