@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use anyhow::{Context as _, Result};
+use futures::future::join_all;
 use protocol::api::admin::audit_client::AuditClient;
 use protocol::api::admin::commands_client::CommandsClient;
 use protocol::api::admin::{GetCommandRequest, ListActsRequest};
@@ -12,7 +13,7 @@ use crate::suite::history::{COMMAND_LIFE, Unwritten, now};
 use crate::suite::testbed::Testbed;
 
 /// The longest time for which the questions delay the copy.
-const LIMIT: Duration = Duration::from_secs(2);
+const LIMIT: Duration = Duration::from_secs(5);
 
 /// Returns none if the cluster or the database does not answer: a record that is then lost counts as excused.
 pub(super) async fn unwritten(bed: &Testbed) -> Unwritten {
@@ -35,15 +36,14 @@ async fn ask(bed: &Testbed, node: &str) -> Result<Unwritten> {
     let acts = bed.api.call(node, list).await.context("the audit log")?.acts;
     let acts = acts.into_iter().filter(|act| !stored_acts.contains(&act.number)).map(|act| act.what).collect();
 
-    let since = now() - COMMAND_LIFE;
     let ids: Vec<u64> = bed.recorder.with(|history| {
+        // No command outlasts a restore.
+        let since = history.reversions().fold(now() - COMMAND_LIFE, Ord::max);
         let calls = history.commands.iter().filter(|call| call.span.to > since && !stored_keys.contains(&call.key));
         calls.filter_map(|call| call.ids.last().copied()).collect()
     });
-    let mut commands = Vec::new();
-    for id in ids {
-        let get = async |console| CommandsClient::new(console).get(GetCommandRequest { id }).await;
-        commands.extend(bed.api.call(node, get).await.map(|command| command.key));
-    }
+    let get =
+        |id| bed.api.call(node, async move |console| CommandsClient::new(console).get(GetCommandRequest { id }).await);
+    let commands = join_all(ids.into_iter().map(get)).await.into_iter().flatten().map(|command| command.key).collect();
     Ok(Unwritten { commands, acts })
 }
