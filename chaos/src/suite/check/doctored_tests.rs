@@ -6,7 +6,7 @@ use super::tests::{accept, history};
 use super::*;
 use crate::clock::Stamp;
 use crate::judge::database::{Details, Missed, Row, SCHEDULED};
-use crate::ledger::{Answer, AnswerKind, Event, MeterFacts, Request, Speaker, Values};
+use crate::ledger::{Answer, AnswerKind, Event, LineFacts, MeterFacts, Request, Speaker, Values};
 use crate::suite::fault::Fault;
 use crate::suite::history::{
     ComparedTables, DAY, FeedGap, FeedRow, History, Import, Ms, Origin, Received, RegisterCall, Span, USER_REGISTER,
@@ -255,6 +255,28 @@ fn a_row_whose_import_was_taken_back_has_to_be_of_the_meter_that_got_its_id() {
     let of_its_meter = judge("m1");
     assert_eq!((of_its_meter.violations.len(), of_its_meter.excused_cases()), (0, 0));
     assert_eq!(judge("m2").violations.len(), 1);
+}
+
+#[test]
+fn only_a_heartbeat_inside_its_answer_lets_a_reading_wait_for_the_answer_time() {
+    let violations = |heartbeat_after: Ms| {
+        let delay =
+            |row: &mut Row| row.read_at_ms += if row.meter == "m1" && row.slot_ms == FIRST_SLOT { 1_100 } else { 0 };
+        let mut run = Run::healthy().edit_rows(delay).with_lying_node();
+        let line = "line-1".to_owned();
+        let endpoint = "dialin://1".to_owned();
+        run.ledger.push(Event::Line(LineFacts {
+            line: line.clone(),
+            endpoint,
+            baud: 9_600,
+            extra_answer_us: 0,
+            answer_timeout_us: 1_000_000,
+        }));
+        let at = stamp(FIRST_SLOT + 50 + heartbeat_after);
+        run.ledger.push(Event::Said { at, line, kind: "heartbeat".to_owned(), hex: "FE".to_owned() });
+        run.verdict("true-values", false).findings.violations.len()
+    };
+    assert_eq!([violations(20), violations(40)], [0, 1]);
 }
 
 #[test]

@@ -7,7 +7,7 @@ use super::intervals::Intervals;
 use super::losses::is_row_of;
 use super::{Evidence, Excuse, Exemption, Findings};
 use crate::judge::database::{Row, SCHEDULED};
-use crate::ledger::{Values, ValveIs};
+use crate::ledger::{Event, Values, ValveIs};
 use crate::suite::fault::Fault;
 use crate::suite::history::{LONGEST_PAUSE, Ms, Span};
 
@@ -53,6 +53,15 @@ fn meter_of<'a>(evidence: &'a Evidence, row: &'a Row) -> Option<&'a String> {
     taken_back.find(|import| import.id == Some(row.details.meter_id)).map(|import| &import.meter)
 }
 
+/// Returns the tolerance in time for `exchange`. If a DTU's heartbeat has broken the answer, the node has it only when the answer time ends.
+fn after_heartbeat(evidence: &Evidence, exchange: &Exchange) -> Tolerance {
+    let name = &exchange.request.line;
+    let is_inside = |event: &Event| matches!(event, Event::Said { at, line, .. } if line == name && exchange.span().has(at.wall / 1_000));
+    let line = evidence.facts.lines.get(name).filter(|_| evidence.ledger.iter().any(is_inside));
+    let wait = line.map_or(0, |line| line.answer_timeout_us / 1_000);
+    Tolerance { late: IN_TIME.late + wait, ..IN_TIME }
+}
+
 /// The row is an undamaged answer of its meter, asked for in its slot and given before `read_at`.
 fn check_polled(evidence: &Evidence, findings: &mut Findings, intervals: &Intervals, row: &Row) {
     let meter = meter_of(evidence, row);
@@ -78,7 +87,10 @@ fn check_polled(evidence: &Evidence, findings: &mut Findings, intervals: &Interv
     let span = first.span();
     let exemption = if !fits(ALWAYS) {
         evidence.stall(span)
-    } else if !fits(IN_TIME) && !evidence.is_under(span, Fault::shakes_cluster) {
+    } else if !fits(IN_TIME)
+        && !fits(after_heartbeat(evidence, first))
+        && !evidence.is_under(span, Fault::shakes_cluster)
+    {
         evidence.time_limit(span)
     } else {
         return;
