@@ -229,7 +229,7 @@ test-mysql: needs-compiler ## the tests of the database, the writer, the ledger,
 	$(IN_MEMORY) HEARTH_TEST_SERVER=mysql $(TEST) --test suite -- --test-threads $(FEW_THREADS) on_mysql alarms::rules::a_failure releases::data::format_1_is_named command_history billing::runs billing::lists billing::restore billing::sharing billing::continuity billing::doubts billing::delivery connect::feed heat::derived heat::figures heat::labels heat::names heat::now heat::rooms
 
 .PHONY: test-release
-test-release: tools needs-chaos ## before a release: pinned schedules, planted bugs, random years, upgrades, the install test, chaos and property tests on new seeds (about 2.5 hours; needs root; PARTS="years chaos")
+test-release: tools needs-chaos ## before a release: pinned schedules, planted bugs, random years, upgrades, the install test, chaos and property tests on new seeds (about 3 hours; needs root; PARTS="years chaos")
 	@bash .ci/test-release $(PARTS)
 
 .PHONY: test-long
@@ -237,7 +237,7 @@ test-long: needs-compiler needs-mariadb ## the short forms of three benchmarks, 
 	$(TEST) --test chaos -- --test-threads 1 measurements:: demo:: --ignored
 
 .PHONY: test-years
-test-years: needs-compiler needs-mariadb ## SEEDS random years of a clerk's work from FIRST_SEED on, and the planted bugs of billing (about 10 minutes)
+test-years: needs-compiler needs-mariadb ## SEEDS random years of a clerk's work from FIRST_SEED on, and the planted bugs of billing (up to 35 minutes)
 	SEEDS="$(SEEDS)" FIRST_SEED="$(FIRST_SEED)" $(TEST) --test suite billing::years:: -- --ignored
 
 .PHONY: test-libreoffice
