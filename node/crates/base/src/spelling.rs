@@ -68,14 +68,18 @@ impl Spellings {
 /// Returns a regular expression for the spellings of `text` in small letters, or `None` if it has only one. MySQL, MariaDB and the crate
 /// `regex` read it alike.
 pub fn pattern(text: &str) -> Option<String> {
-    let text = String::from_iter(text.to_lowercase().chars().map(plain));
+    let plain_letters = Vec::from_iter(text.to_lowercase().chars().map(plain).filter(|plain| !plain.is_empty()));
+    let text = plain_letters.concat();
     if !text.contains(|it: char| it.is_ascii_lowercase()) || text.chars().count() > CHARS_MAX {
         return None;
     }
     let mut pattern = String::new();
-    let mut letters = text.chars().peekable();
-    while let Some(letter) = letters.next() {
-        let second = letters.next_if(|next| is_pair(letter, *next));
+    let mut letters =
+        plain_letters.iter().filter_map(|plain| Some((plain.chars().next()?, plain.chars().nth(1)))).peekable();
+    while let Some((letter, own_second)) = letters.next() {
+        // A letter such as æ is a pair by itself, and forms none with its neighbours.
+        let joins = |(next, its_second): &(char, Option<char>)| its_second.is_none() && is_pair(letter, *next);
+        let second = own_second.or_else(|| letters.next_if(joins).map(|(next, _)| next));
         let is_last = letters.peek().is_none();
         pattern += &match (letter, second) {
             // At the end of a text the second letter is not left out: Joe is not John.
@@ -155,6 +159,18 @@ mod tests {
             names.iter().flat_map(|all| all.iter().flat_map(|one| all.iter().map(move |it| (one, it))))
         {
             assert!(finds(typed, stored), "{typed} does not find {stored}");
+        }
+    }
+
+    #[test]
+    fn a_letter_that_stands_for_two_is_found_beside_any_other() {
+        let letters = "aeosthuæœßþ";
+        for one in letters.chars() {
+            for two in letters.chars() {
+                for text in letters.chars().map(|three| String::from_iter([one, two, three])) {
+                    assert!(finds(&text, &text), "{text}");
+                }
+            }
         }
     }
 
