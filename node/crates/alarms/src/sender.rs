@@ -88,8 +88,8 @@ impl Sender {
             if next.lost > 0 {
                 tracing::warn!(
                     channel,
-                    events = next.lost,
-                    "events of alarms were given up: the receiver was away for too long"
+                    numbers = next.lost,
+                    "the numbers of alarm events have a gap: the receiver was away for too long, a reminder was replaced, or the cluster was restored"
                 );
             }
             (pause, next_at) = (RETRY_MIN, Instant::now() + self.channel.pause());
