@@ -7,6 +7,7 @@ use tonic::Code;
 
 use crate::billing::office::Office;
 use crate::billing::workbooks::{downloaded, sheets};
+use crate::harness::eventually;
 
 /// More than a page of a workbook.
 const MANY: u64 = 6_000;
@@ -106,4 +107,24 @@ async fn commands_are_sorted(office: &Office) {
     assert_eq!(listed(0, "-ended", 6_001).await, Ok(vec![2, 1]), "what has not ended comes last");
     assert_eq!(listed(0, "colour", 0).await, Err(Code::InvalidArgument));
     assert_eq!(listed(0, "", 100_001).await, Err(Code::InvalidArgument));
+}
+
+#[tokio::test]
+async fn a_key_returns_its_command_also_after_that_has_moved_to_the_database() {
+    let Some(office) = Office::open_with(&["m1,Elm,1,1,".to_owned()], "[commands]\nkeep_ended = '1ms'\n").await else {
+        return;
+    };
+    let request = api::SubmitCommandRequest {
+        meter: "m1".to_owned(),
+        action: "read-now".to_owned(),
+        key: "once".to_owned(),
+        ..Default::default()
+    };
+    let submit = async || office.node.commands().submit(request.clone()).await.expect("a command").into_inner();
+    let id = submit().await.id;
+    let cancel = async || office.node.commands().cancel(api::CancelCommandRequest { id }).await;
+    // Only a command of the cluster's state is found for this.
+    let has_moved = async || cancel().await.err().filter(|status| status.code() == Code::NotFound);
+    eventually("the command has left the cluster's state", has_moved).await;
+    assert_eq!(submit().await.id, id);
 }

@@ -186,7 +186,11 @@ impl Admin {
         let (meters, selector) = (vec![meter.id], String::new());
         let batch = NewBatch { meters, action, deadline, key, asked_by, selector, interval_ms: 0 };
         let id = self.queue(&state, at, batch).await?;
-        find(&self.state(), id.0)
+        match find(&self.state(), id.0) {
+            Ok(command) => Ok(command),
+            // A key outlasts its command's move to the database.
+            Err(_) => self.find_command(id.0).await,
+        }
     }
 
     /// Puts the commands of a batch into the queue; the first of them.
