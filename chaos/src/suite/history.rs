@@ -334,6 +334,9 @@ pub struct CommandCall {
     pub span: Span,
     /// Of each answer.
     pub ids: Vec<u64>,
+    /// Whether the last answer was `NOT_FOUND`, as it is for a key whose command a rollback has lost.
+    #[serde(default)]
+    pub is_not_found: bool,
     /// What the cluster says of it at the end; `None` if it knows no command of this id and key.
     pub end: Option<CommandEnd>,
 }

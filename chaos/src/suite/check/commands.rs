@@ -4,11 +4,22 @@ use super::evidence::{CLOCK_TOLERANCE, Exchange};
 use super::{Evidence, Excuse, Exemption, Findings};
 use crate::ledger::{Event, ValveIs};
 use crate::suite::fault::Fault;
-use crate::suite::history::{CommandCall, CommandEnd, Ms, Span};
+use crate::suite::history::{CommandCall, CommandEnd, LONGEST_PAUSE, Ms, Span};
+
+/// Longer than an episode and its healing. A client that retries for so long submits nothing else, and leaves the promise untested.
+const SUBMISSION_MAX: Ms = 3 * LONGEST_PAUSE;
 
 pub fn outcomes(evidence: &Evidence, findings: &mut Findings) {
     for call in &evidence.history.commands {
+        if call.span.to - call.span.from > SUBMISSION_MAX {
+            findings
+                .violation(call.span.from, format!("{} got no answer until {}", call.key, evidence.time(call.span.to)));
+        }
         let Some(end) = &call.end else { continue };
+        if call.is_not_found {
+            findings
+                .violation(call.span.to, format!("{} was submitted again, and its command was not found", call.key));
+        }
         let untruth = untruth(evidence, call, end);
         findings.expect(untruth.is_none(), call.span.from, || {
             let CommandCall { key, meter, action, ids, .. } = call;

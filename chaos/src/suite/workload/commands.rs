@@ -62,7 +62,8 @@ async fn submit(client: &mut Client<'_>, key: String, meter: &str, action: Strin
     let deadline_ms = client.random.pick(&DEADLINES_MS).copied().unwrap_or_default();
     let request = SubmitCommandRequest { meter: meter.to_owned(), action, deadline_ms, key, ..Default::default() };
     let (began, answers, mut ids) = (now(), 1 + usize::from(client.is_one_in(3)), Vec::new());
-    while ids.len() < answers {
+    let mut is_not_found = false;
+    while ids.len() < answers && !is_not_found {
         let node = client.any_node();
         match client
             .bed
@@ -71,12 +72,13 @@ async fn submit(client: &mut Client<'_>, key: String, meter: &str, action: Strin
             .await
         {
             Ok(command) => ids.push(command.id),
+            Err(status) if status.code() == Code::NotFound => is_not_found = true,
             Err(_) if client.pause(RETRY_PAUSE).await => {}
             Err(_) => break,
         }
     }
     let SubmitCommandRequest { meter, action, key, .. } = request;
-    let call = CommandCall { key, meter, action, span: Span::since(began), ids, end: None };
+    let call = CommandCall { key, meter, action, span: Span::since(began), ids, is_not_found, end: None };
     client.bed.recorder.with(|history| history.commands.push(call));
 }
 
