@@ -111,13 +111,14 @@ async fn commands_are_sorted(office: &Office) {
 
 #[tokio::test]
 async fn a_key_returns_its_command_also_after_that_has_moved_to_the_database() {
-    let Some(office) = Office::open_with(&["m1,Elm,1,1,".to_owned()], "[commands]\nkeep_ended = '1ms'\n").await else {
+    let Some(office) = Office::open_with(&["m1,Elm,1,1,".to_owned()], "[commands]\nkeep_ended = '1s'\n").await else {
         return;
     };
     let request = api::SubmitCommandRequest {
         meter: "m1".to_owned(),
         action: "read-now".to_owned(),
         key: "once".to_owned(),
+        deadline_ms: 500,
         ..Default::default()
     };
     let submit = async || office.node.commands().submit(request.clone()).await.expect("a command").into_inner();
