@@ -250,22 +250,10 @@ pub struct Injected {
     pub span: Span,
     /// When its backup, dump or replica was begun. That has all that was answered before.
     pub copied_at: Option<Ms>,
-    /// What the cluster had not yet written to the database when the dump or the replica was begun.
-    #[serde(default)]
-    pub unwritten: Unwritten,
     /// When the nodes were killed for each restore or recovery.
     pub reversions: Vec<Ms>,
     /// Why it could not be carried to its end.
     pub error: Option<String>,
-}
-
-/// Records that the cluster has shown, and that the database lacked at that moment.
-#[derive(Debug, Clone, Default, Serialize, Deserialize)]
-pub struct Unwritten {
-    /// Their idempotency keys.
-    pub commands: Vec<String>,
-    /// The texts of audit records.
-    pub acts: Vec<String>,
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize)]

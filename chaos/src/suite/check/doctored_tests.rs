@@ -6,10 +6,10 @@ use super::tests::{accept, history};
 use super::*;
 use crate::clock::Stamp;
 use crate::judge::database::{Details, Missed, Row, SCHEDULED};
-use crate::ledger::{Answer, AnswerKind, Event, LineFacts, MeterFacts, Request, Speaker, Values};
+use crate::ledger::{Answer, AnswerKind, Event, MeterFacts, Request, Speaker, Values};
 use crate::suite::fault::Fault;
 use crate::suite::history::{
-    ComparedTables, DAY, FeedGap, FeedRow, History, Import, Ms, Origin, Received, RegisterCall, Span, USER_REGISTER,
+    ComparedTables, DAY, FeedGap, FeedRow, History, Ms, Origin, Received, RegisterCall, Span, USER_REGISTER,
 };
 
 const METERS: u64 = 12;
@@ -240,46 +240,6 @@ fn rows_under_an_id_that_no_meter_has_are_untrue() {
 }
 
 #[test]
-fn a_row_whose_import_was_taken_back_has_to_be_of_the_meter_that_got_its_id() {
-    let judge = |imported: &str| {
-        let forget_name = |row: &mut Row| {
-            if row.meter == "m1" && row.slot_ms == FAULT.from {
-                row.meter = "#1".to_owned();
-            }
-        };
-        let mut run = Run::with(Fault::Restore).edit_rows(forget_name).with_lying_node();
-        let span = Span::at(FAULT.from + 10);
-        run.history.imports.push(Import { meter: imported.to_owned(), span, id: Some(1), ..Import::default() });
-        run.verdict("true-values", true).findings
-    };
-    let of_its_meter = judge("m1");
-    assert_eq!((of_its_meter.violations.len(), of_its_meter.excused_cases()), (0, 0));
-    assert_eq!(judge("m2").violations.len(), 1);
-}
-
-#[test]
-fn only_a_heartbeat_inside_its_answer_lets_a_reading_wait_for_the_answer_time() {
-    let violations = |heartbeat_after: Ms| {
-        let delay =
-            |row: &mut Row| row.read_at_ms += if row.meter == "m1" && row.slot_ms == FIRST_SLOT { 1_100 } else { 0 };
-        let mut run = Run::healthy().edit_rows(delay).with_lying_node();
-        let line = "line-1".to_owned();
-        let endpoint = "dialin://1".to_owned();
-        run.ledger.push(Event::Line(LineFacts {
-            line: line.clone(),
-            endpoint,
-            baud: 9_600,
-            extra_answer_us: 0,
-            answer_timeout_us: 1_000_000,
-        }));
-        let at = stamp(FIRST_SLOT + 50 + heartbeat_after);
-        run.ledger.push(Event::Said { at, line, kind: "heartbeat".to_owned(), hex: "FE".to_owned() });
-        run.verdict("true-values", false).findings.violations.len()
-    };
-    assert_eq!([violations(20), violations(40)], [0, 1]);
-}
-
-#[test]
 fn a_notice_of_a_gap_excuses_no_wrong_value_in_the_feed() {
     let gap = || vec![FeedGap { at: 90_000, rows_before: 348, from: 0 }];
     for (mut run, gaps) in [(Run::healthy(), vec![]), (Run::healthy(), gap()), (Run::with(Fault::DatabaseDump), gap())]
@@ -344,15 +304,8 @@ fn an_outdated_count_is_rebuilt_in_time() {
 
 #[test]
 fn an_audit_record_that_a_rollback_loses_from_before_its_dump_is_counted() {
-    let lose_write_beside = |called: Ms, unwritten: &str| {
+    let lose_write = |called: Ms| {
         let mut run = Run::with(Fault::DatabaseDump);
-        run.history
-            .faults
-            .first_mut()
-            .expect("it has the fault")
-            .unwritten
-            .acts
-            .push(format!("viewer for station={unwritten}"));
         run.history.horizon = run.history.span.to;
         run.history.registers.push(RegisterCall {
             register: USER_REGISTER.to_owned(),
@@ -364,8 +317,6 @@ fn an_audit_record_that_a_rollback_loses_from_before_its_dump_is_counted() {
         });
         run.verdict("nothing-deleted", true).findings
     };
-    assert_eq!(lose_write_beside(FAULT.from - 1_000, "v1").checked, 0);
-    let lose_write = |called: Ms| lose_write_beside(called, "v2");
     assert_eq!(lose_write(10_000).violations.len(), 1);
     assert_eq!(lose_write(FAULT.from - 1_000).excused, [(Excuse::UnsavedRecord, 1)].into());
     assert_eq!(lose_write(FAULT.from + 100).checked, 0);

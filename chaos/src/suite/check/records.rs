@@ -80,12 +80,7 @@ pub fn nothing_deleted(evidence: &Evidence, findings: &mut Findings) {
         let is_unsaved = lagging.any(|it| Span::new(evidence.before_episode(it), copied_at(it)).meets(span));
         is_unsaved.then_some(Exemption::Excused(Excuse::UnsavedRecord))
     };
-    // What hearth writes after a copy of the database has begun is lost with the rollback to that copy.
-    let later_commands: BTreeSet<_> = rollbacks().flat_map(|it| &it.unwritten.commands).collect();
-    let later_acts = rollbacks().flat_map(|it| &it.unwritten.acts);
-    let later_values: BTreeSet<_> = later_acts.filter_map(|what| written_value(what)).collect();
-    let commands = history.commands.iter().filter(|call| !later_commands.contains(&call.key));
-    for call in commands.filter(|call| !call.ids.is_empty() && is_safe(call.span)) {
+    for call in history.commands.iter().filter(|call| !call.ids.is_empty() && is_safe(call.span)) {
         // The cluster also answers from its memory for a while. The table has to have the command for good.
         // The last release moves it there only after ten minutes.
         let is_archived = history.has_mixed_versions || history.command_rows.iter().any(|(_, key)| *key == call.key);
@@ -98,7 +93,7 @@ pub fn nothing_deleted(evidence: &Evidence, findings: &mut Findings) {
     for write in history.registers.iter().filter(|call| call.is_write && call.register == USER_REGISTER) {
         let span = write.returned.map(|returned| Span::new(write.called, returned));
         let is_due = |span: &Span| span.to < history.horizon.min(history.span.to) - ARCHIVING;
-        if let Some(span) = span.filter(|span| is_safe(*span) && is_due(span) && !later_values.contains(&write.value)) {
+        if let Some(span) = span.filter(|span| is_safe(*span) && is_due(span)) {
             findings.expect_or(audited.contains(&write.value), excuse(span), write.called, || {
                 format!(
                     "the audit log lacks the change of the user register to {}, which {} answered",

@@ -9,7 +9,7 @@ use crate::ledger::{Event, MeterFacts, Request, Speaker, ValveIs};
 use crate::suite::fault::Fault;
 use crate::suite::history::{
     BillAmount, BillingRun, CommandCall, CommandEnd, DAY, Exit, FeedGap, FeedRow, History, Import, Injected, Ms,
-    Origin, PlayedEpisode, Received, RegisterCall, Span, SpoolEntry, Unwritten,
+    Origin, PlayedEpisode, Received, RegisterCall, Span, SpoolEntry,
 };
 
 pub(super) fn history(fault: Fault, from: Ms, to: Ms) -> History {
@@ -26,7 +26,6 @@ pub(super) fn history(fault: Fault, from: Ms, to: Ms) -> History {
             amount: None,
             span,
             copied_at: (fault.reverts_state() || fault.reverts_database()).then_some(from),
-            unwritten: Unwritten::default(),
             reversions,
             error: None,
         }],

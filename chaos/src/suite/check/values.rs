@@ -7,7 +7,7 @@ use super::intervals::Intervals;
 use super::losses::is_row_of;
 use super::{Evidence, Excuse, Exemption, Findings};
 use crate::judge::database::{Row, SCHEDULED};
-use crate::ledger::{Event, Values, ValveIs};
+use crate::ledger::{Values, ValveIs};
 use crate::suite::fault::Fault;
 use crate::suite::history::{LONGEST_PAUSE, Ms, Span};
 
@@ -44,34 +44,16 @@ pub fn check(evidence: &Evidence, findings: &mut Findings) {
     }
 }
 
-/// Returns the name of the meter of `row`. If a restore has taken its import back, only the suite's record of that import has the name.
-fn meter_of<'a>(evidence: &'a Evidence, row: &'a Row) -> Option<&'a String> {
-    if !row.meter.starts_with('#') {
-        return Some(&row.meter);
-    }
-    let mut taken_back = evidence.history.imports.iter().filter(|import| evidence.may_be_reverted(import.span));
-    taken_back.find(|import| import.id == Some(row.details.meter_id)).map(|import| &import.meter)
-}
-
-/// Returns the tolerance in time for `exchange`. If a DTU's heartbeat has broken the answer, the node has it only when the answer time ends.
-fn after_heartbeat(evidence: &Evidence, exchange: &Exchange) -> Tolerance {
-    let name = &exchange.request.line;
-    let is_inside = |event: &Event| matches!(event, Event::Said { at, line, .. } if line == name && exchange.span().has(at.wall / 1_000));
-    let line = evidence.facts.lines.get(name).filter(|_| evidence.ledger.iter().any(is_inside));
-    let wait = line.map_or(0, |line| line.answer_timeout_us / 1_000);
-    Tolerance { late: IN_TIME.late + wait, ..IN_TIME }
-}
-
 /// The row is an undamaged answer of its meter, asked for in its slot and given before `read_at`.
 fn check_polled(evidence: &Evidence, findings: &mut Findings, intervals: &Intervals, row: &Row) {
-    let meter = meter_of(evidence, row);
-    if meter.is_none() {
+    let has_name = !row.meter.starts_with('#');
+    if !has_name {
         let is_forgotten = evidence.may_be_reverted(Span::at(row.read_at_ms).widened(CLOCK_TOLERANCE, 0));
         let exemption = is_forgotten.then_some(Exemption::Excused(Excuse::ForgottenMeter));
         findings.failure(exemption, row.slot_ms, format!("no meter has the id of {row}"));
     }
     let candidates = evidence.answers.get(&row.values.volume_millilitre).into_iter().flatten();
-    let own = candidates.filter(|it| meter.is_none() || it.request.meter.as_ref() == meter);
+    let own = candidates.filter(|it| !has_name || it.request.meter.as_ref() == Some(&row.meter));
     let answers = Vec::from_iter(own.filter(|it| is_answer(row, it)));
     let Some(first) = answers.first() else {
         return findings.violation(row.slot_ms, format!("no sound answer has the telegram and the values of {row:?}"));
@@ -87,10 +69,7 @@ fn check_polled(evidence: &Evidence, findings: &mut Findings, intervals: &Interv
     let span = first.span();
     let exemption = if !fits(ALWAYS) {
         evidence.stall(span)
-    } else if !fits(IN_TIME)
-        && !fits(after_heartbeat(evidence, first))
-        && !evidence.is_under(span, Fault::shakes_cluster)
-    {
+    } else if !fits(IN_TIME) && !evidence.is_under(span, Fault::shakes_cluster) {
         evidence.time_limit(span)
     } else {
         return;

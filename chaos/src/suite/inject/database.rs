@@ -46,7 +46,7 @@ async fn strike_server(injection: &Injection<'_>) -> Result<()> {
         }
         // A copy is what a replica has that stopped replicating at that moment.
         Fault::DatabaseReplica => {
-            injection.begin_database_copy().await;
+            injection.begin_copy();
             primary.copy_to(replica)?;
             injection.last().await;
             primary.kill();
@@ -65,7 +65,7 @@ async fn restore_dump(injection: &Injection<'_>) -> Result<()> {
     let _servers = bed.database.servers.lock().await;
     let file = bed.dir.join("database.dump").display().to_string();
     injection.begin();
-    injection.begin_database_copy().await;
+    injection.begin_copy();
     retry("the dump", async || machine.node.command("database dump", &[&file]).await).await?;
     injection.last().await;
     retry("the restore", async || machine.node.command("database restore", &[&file, "--yes"]).await).await.map(drop)

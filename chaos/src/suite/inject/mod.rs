@@ -8,7 +8,6 @@ mod network;
 mod operator;
 mod restore;
 mod spool_losses;
-mod unwritten;
 
 use std::cell::{Cell, RefCell};
 
@@ -17,7 +16,7 @@ pub use spool_losses::acknowledge_spool_losses;
 use tokio::time::sleep;
 
 use super::fault::{Fault, Group};
-use super::history::{Injected, Ms, Span, Unwritten, now};
+use super::history::{Injected, Ms, Span, now};
 use super::schedule::Step;
 use super::testbed::{Server, Testbed};
 use crate::field::Field;
@@ -29,7 +28,6 @@ struct Injection<'a> {
     server: Option<&'a Server>,
     began: Cell<Ms>,
     copied_at: Cell<Option<Ms>>,
-    unwritten: RefCell<Unwritten>,
     reversions: RefCell<Vec<Ms>>,
 }
 
@@ -43,7 +41,6 @@ pub async fn play(bed: &Testbed, field: &Field, episode: usize, step: &Step) {
         server,
         began: Cell::new(now()),
         copied_at: Cell::default(),
-        unwritten: RefCell::default(),
         reversions: RefCell::default(),
     };
     let done = match step.fault.group() {
@@ -65,7 +62,6 @@ pub async fn play(bed: &Testbed, field: &Field, episode: usize, step: &Step) {
         amount: step.amount,
         span: Span::since(injection.began.get()),
         copied_at: injection.copied_at.get(),
-        unwritten: injection.unwritten.take(),
         reversions: injection.reversions.take(),
         error: done.err().map(|error| format!("{error:#}")),
     };
@@ -81,12 +77,6 @@ impl Injection<'_> {
     /// The step begins the backup, dump or replica to which it will go back.
     fn begin_copy(&self) {
         self.copied_at.set(Some(now()));
-    }
-
-    /// The step begins a copy of the database alone.
-    async fn begin_database_copy(&self) {
-        self.begin_copy();
-        self.unwritten.replace(unwritten::unwritten(self.bed).await);
     }
 
     /// All nodes have been killed, and their state goes back.
