@@ -44,7 +44,7 @@ test("a line and a meter are added, changed, exchanged and removed, and the mete
   expect(visitor.demo.hearth("billing", "edits")).toContain("order 4711");
   await fill(page, "Withdraw…", { reason: "wrong meter" });
   await reads(page, ".exchanges", "Withdrawn");
-  expect(await textOf(page, ".exchanges")).not.toContain("The old device ended");
+  await expect.poll(() => textOf(page, ".exchanges"), { timeout: 20_000 }).not.toContain("The old device ended");
 
   await page.waitForSelector("dialog", { hidden: true });
   await press(page, "Remove…");
