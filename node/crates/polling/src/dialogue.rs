@@ -14,6 +14,7 @@
 use std::io;
 use std::time::Duration;
 
+use base::clock::cluster_now;
 use protocol::dialin::{HeartbeatFilter, Pattern};
 use protocol::exchange::{Answer, Exchange, LineFault, MeterDialogue, PortMode, Step, Target, Timing};
 use protocol::scan::{Scan, Step as ScanStep};
@@ -79,6 +80,10 @@ pub(super) struct LineDialogue<'a> {
     longest_timeout: Option<Duration>,
     /// When bytes were sent or came last.
     last_bytes_at: Instant,
+    /// What the line's DTU may say by itself, such as heartbeats.
+    unit_messages: Vec<Pattern>,
+    /// When the last bytes came that were more than messages of the DTU.
+    answered_at: Option<UnixMillis>,
     /// The pause that was reported since bytes came last.
     gap: Option<Duration>,
     last_answer: LastAnswer,
@@ -110,6 +115,8 @@ impl<'a> LineDialogue<'a> {
     pub(super) fn new(channel: &'a mut Channel, rules: DialogueRules<'a>) -> Self {
         let now = Instant::now();
         Self {
+            unit_messages: channel.unit_messages(),
+            answered_at: None,
             channel,
             out_of_time_at: now + rules.limit,
             rules,
@@ -140,11 +147,10 @@ impl<'a> LineDialogue<'a> {
     /// Carries an exchange with a meter through to its end.
     pub(super) async fn exchange(&mut self, exchange: &mut Exchange) -> Result<Answer, Interrupted> {
         exchange.set_speed(self.channel.speed());
-        let unit_messages = self.channel.unit_messages();
-        if unit_messages.is_empty() {
+        if self.unit_messages.is_empty() {
             return self.drive(exchange).await.or_else(|stop| self.stopped(stop, exchange.clone()));
         }
-        let mut filter = HeartbeatFilter::new(exchange.clone(), unit_messages);
+        let mut filter = HeartbeatFilter::new(exchange.clone(), self.unit_messages.clone());
         let answer = self.drive(&mut filter).await.or_else(|stop| self.stopped(stop, filter.clone()));
         *exchange = filter.into_exchange();
         answer
@@ -193,6 +199,11 @@ impl<'a> LineDialogue<'a> {
     /// What was heard last: kept as evidence where it was no answer.
     pub(super) fn take_last_answer(&mut self) -> Vec<u8> {
         std::mem::take(&mut self.last_answer).into_bytes()
+    }
+
+    /// Returns when the meter was heard last. A dialogue can end a whole timeout later, as when a heartbeat has broken the frame.
+    pub(super) const fn answered_at(&self) -> Option<UnixMillis> {
+        self.answered_at
     }
 
     /// The longest time that it has waited for an answer in vain.
@@ -274,7 +285,7 @@ impl<'a> LineDialogue<'a> {
     }
 
     async fn drive_scan(&mut self, scan: &mut Scan) -> Result<bool, Stop> {
-        let unit_messages = self.channel.unit_messages();
+        let unit_messages = self.unit_messages.clone();
         let mut is_first = true;
         self.use_mode(None).await?;
         loop {
@@ -370,6 +381,9 @@ impl<'a> LineDialogue<'a> {
         }
         self.rules.trace.received(bytes);
         self.last_answer.add(bytes);
+        if !Pattern::skip_leading(&self.unit_messages, bytes).is_empty() {
+            self.answered_at = Some(cluster_now());
+        }
         let waited = self.last_bytes_at.elapsed();
         (self.has_heard, self.last_bytes_at, self.gap) = (true, Instant::now(), None);
         Ok(Received::Bytes(bytes, waited))

@@ -105,6 +105,8 @@ pub(super) struct LineTask {
     /// they had as much time as that took.
     polls_are_next: bool,
     polls_until: Instant,
+    /// When the answer of the last exchange came, which is the time of its reading.
+    answered_at: UnixMillis,
     /// Meters that last acknowledged and sent no data.
     without_data: BTreeSet<MeterId>,
     /// Whether the line's unit has pushed a reading since a slot was last missed. It need not stay connected.
@@ -153,6 +155,7 @@ impl LineTask {
             start_after,
             polls_are_next: false,
             polls_until: Instant::now(),
+            answered_at: UnixMillis::default(),
             without_data: BTreeSet::new(),
             is_pushed_to: false,
             context,

@@ -77,7 +77,7 @@ impl LineTask {
         Ok(match answer {
             Answer::Reading(reading) => {
                 self.validation.set_plant_zone(&self.context.applied.borrow().state.plant.calendar.zone);
-                let now = cluster_now();
+                let now = self.answered_at;
                 let most = reading.meter_time.and_then(|shown| self.context.meter_clocks.note(*meter, shown, now));
                 self.validation.most_clocks_ahead_ms = most;
                 let expected = self.scheduled(*meter).and_then(|scheduled| scheduled.meter.identity.as_deref());
@@ -101,14 +101,17 @@ impl LineTask {
         let MeterRequest { target, purpose, deadline, .. } = request;
         let mut exchange = self.exchanges.begin(exchange);
         let mut timeout = None;
+        let mut answered_at = None;
         let result = match self.begin_dialogue(*deadline, *purpose).await {
             Ok((mut dialogue, commands)) => {
                 let result = commands.go_on_beside(dialogue.ask(target, &mut exchange)).await;
                 timeout = dialogue.longest_timeout();
+                answered_at = dialogue.answered_at();
                 result
             }
             Err(interrupted) => Err(interrupted),
         };
+        self.answered_at = answered_at.unwrap_or_else(cluster_now);
         self.late_replies.dialogue_ended(timeout);
         self.exchanges.end(exchange);
         result

@@ -176,7 +176,7 @@ impl LineTask {
     async fn poll_answered(&mut self, due: DueRead, answer: Answer) -> Option<ReadOutcome> {
         match answer {
             Answer::Reading(reading) => {
-                if self.spool.store_reading(due, &reading, cluster_now()).await != StoreResult::Durable {
+                if self.spool.store_reading(due, &reading, self.answered_at).await != StoreResult::Durable {
                     return None;
                 }
                 self.context.metrics.reading_accepted();
@@ -230,7 +230,7 @@ impl LineTask {
             }
             Ok((Answer::Reading(reading), _)) if is_read => {
                 let asked = OnDemandRead { meter, command, requested_at, attempts: attempt };
-                match self.spool.store_on_demand(asked, &reading, cluster_now()).await {
+                match self.spool.store_on_demand(asked, &reading, self.answered_at).await {
                     StoreResult::Durable => {
                         self.context.metrics.reading_accepted();
                         self.commands.end(command, Outcome::Verified(reading_in_words(&reading)));

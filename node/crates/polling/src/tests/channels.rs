@@ -278,6 +278,23 @@ async fn a_unit_is_spoken_to_only_under_lease_and_epoch_and_read_with_heartbeats
     assert!(asked.load(std::sync::atomic::Ordering::SeqCst) > 0);
 }
 
+#[tokio::test]
+async fn a_reading_has_the_time_of_its_answer_though_a_heartbeat_in_it_is_found_only_at_the_timeout() {
+    const EXTRA_ANSWER_MS: u64 = 2_000;
+    let mut node = TestNode::new(|_| {});
+    let (address, _stop) = with_units(&node).await;
+    let endpoint = Endpoint::DialIn { unit: "12345678".to_owned() };
+    let line = node.cluster.add_line(endpoint, |line| line.extra_answer_ms = EXTRA_ANSWER_MS as u32);
+    has_line(&node, "12345678", line);
+    let meter = node.cluster.add_meter(line, Address::MbusPrimary(1), 4);
+    node.cluster.assign(line, ME);
+    node.lease.renew(Moment::now(), Duration::from_secs(3_600));
+    node.start();
+    let _unit = unit(address, b"12345678");
+    let record = node.record(|r| r.meter == meter.0 && is_reading(r)).await;
+    assert!(record.read_at() + EXTRA_ANSWER_MS / 2 < base::clock::cluster_now().0, "{record:?}");
+}
+
 /// A unit with one meter that sends heartbeats all the time, also while a meter is asked.
 fn restless_unit(address: SocketAddr, word: &'static [u8], pause: Duration) {
     thread::spawn(move || {
