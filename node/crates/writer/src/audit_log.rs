@@ -5,24 +5,40 @@
 use std::time::Duration;
 
 use cluster::Cluster;
-use cluster::ticks::Ticks;
 use raft_store::state::Entry;
 use reading_store::ActRow;
+use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
 use crate::history::{History, HistoryError, HistoryRows};
 
+/// The longest pause between two copies.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
+/// The shortest pause, in which the acts of a burst gather.
+const GATHER_TIME: Duration = Duration::from_millis(20);
 /// The most acts that are copied at once.
 const COPIED_AT_ONCE: usize = 5_000;
 /// The number of acts that stay in the replicated state without a database.
 const KEPT: u64 = 10_000;
 
 pub(super) async fn run(cluster: Cluster, history: History, stop: CancellationToken) {
-    let mut ticks = Ticks::every(LOOK_EVERY);
-    while ticks.next(&stop).await {
-        if let Some(Err(error)) = stop.run_until_cancelled(move_acts(&cluster, &history)).await {
+    stop.run_until_cancelled(move_new_acts(&cluster, &history)).await;
+}
+
+/// Moves each act as soon as it is recorded, because a replica that lacks an act loses it when it is promoted.
+async fn move_new_acts(cluster: &Cluster, history: &History) {
+    let mut applied = cluster.applied();
+    loop {
+        let last_act = cluster.state().state.record.next;
+        let moved = move_acts(cluster, history).await;
+        if let Err(error) = &moved {
             tracing::debug!(%error, "the record stays in the replicated state until it is stored");
+        }
+        if moved.is_ok() && history.has_database() {
+            sleep(GATHER_TIME).await;
+            let _ = timeout(LOOK_EVERY, applied.wait_for(|applied| applied.state.record.next != last_act)).await;
+        } else {
+            sleep(LOOK_EVERY).await;
         }
     }
 }

@@ -88,6 +88,10 @@ impl History {
         (Self { queue, has_database: !config.endpoints.is_empty(), limit: config.statement_timeout }, jobs)
     }
 
+    pub(super) const fn has_database(&self) -> bool {
+        self.has_database
+    }
+
     /// Stores `rows`, and returns after the commit, or fails within `mysql.statement_timeout`. Storing a row again changes nothing.
     pub(super) async fn store(&self, rows: HistoryRows) -> Result<(), HistoryError> {
         if !self.has_database {
