@@ -914,6 +914,15 @@ fn entries_about_alarm_rules_and_states_with_them_stay_readable_and_are_written_
 }
 
 #[test]
+fn a_state_with_commands_to_replay_stays_readable_and_is_written_the_same() {
+    let mut state = State { level: FeatureLevel::COMMAND_REPLAY, ..state_with_fleet() };
+    let commands = state.commands.commands.keys().copied().collect();
+    common::run(&mut state, &Entry::ForgetCommands { at: AT, commands });
+    assert_eq!(codec::encode_state(&state).unwrap()[6], 12);
+    assert_frozen("state of version 12 with commands to replay", &state, codec::encode_state, codec::decode_state);
+}
+
+#[test]
 fn a_flipped_bit_anywhere_is_refused() {
     let bytes = codec::encode_snapshot(&image(full_state())).unwrap();
     for at in 0..bytes.len() {

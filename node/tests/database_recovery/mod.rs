@@ -6,8 +6,13 @@ mod retention;
 use std::io::Write as _;
 use std::process::Stdio;
 
+use protocol::api::admin::lines_client::LinesClient;
+use protocol::api::admin::meters_client::MetersClient;
 use protocol::api::admin::problem::Severity;
-use protocol::api::admin::{CancelCommandRequest, Node, Problem, StatusReply};
+use protocol::api::admin::{
+    CancelCommandRequest, ImportLinesRequest, ImportMetersRequest, LineSpec, MeterSpec, Node, Problem, StatusReply,
+    SubmitBatchRequest,
+};
 
 use crate::harness::{complaint, eventually, run};
 use crate::server::{Kind, Server};
@@ -198,32 +203,74 @@ async fn a_node_with_undelivered_readings_is_removed_only_on_a_persons_word_also
 }
 
 #[tokio::test]
-async fn ended_commands_that_a_dump_lacks_are_counted_and_their_ids_are_not_given_again() {
+async fn the_last_thousand_commands_that_a_dump_lacks_come_back_and_older_ones_are_counted() {
     let dir = tempfile::tempdir().expect("a scratch directory");
     let Some(server) = Server::start(&dir.path().join("db")) else { return };
     let plant = Plant::start(dir.path(), 1, &[&server], "[commands]\nkeep_ended = '1s'").await;
-    let archive = async |ids: std::ops::RangeInclusive<u32>| {
-        for _ in ids.clone() {
+    // A command that is still in the queue would be stored again without a replay.
+    let until_moved = async |id: u64| {
+        until(&server, &format!("SELECT COUNT(*) FROM command WHERE command_id = {id}")).await;
+        let has_left = async || {
+            let cancelled = plant.nodes[0].commands().cancel(CancelCommandRequest { id }).await;
+            cancelled.err().filter(|status| status.code() == tonic::Code::NotFound)
+        };
+        eventually("the command has left the queue", has_left).await;
+    };
+    let submit = async |ids: std::ops::RangeInclusive<u64>| {
+        for id in ids {
             plant.run("command submit M0 read-now").await;
+            until_moved(id).await;
         }
-        until(&server, &format!("SELECT MAX(command_id) = {} FROM command", ids.end())).await;
     };
-    archive(1..=1).await;
+    submit(1..=1).await;
     let dump = Dump::of(&server);
-    archive(2..=4).await;
-    // A command that is still in the replicated state would be stored again.
-    let is_forgotten = async || {
-        let cancelled = plant.nodes[0].commands().cancel(CancelCommandRequest { id: 4 }).await;
-        cancelled.err().filter(|status| status.code() == tonic::Code::NotFound)
+    let roll_back = async || {
+        let before = readings(&server);
+        dump.load(&server, |_| true);
+        plant.replayed(&server, &before).await
     };
-    eventually("the commands have left the replicated state", is_forgotten).await;
-    let before = readings(&server);
-    dump.load(&server, |_| true);
-    let report = plant.replayed(&server, &before).await;
+    submit(2..=4).await;
+    let all_rows = || server.sql("SELECT * FROM hearth.command ORDER BY command_id").expect("the rows");
+    let rows = all_rows();
+    assert_eq!(roll_back().await.parameters["commands"], "0");
+    assert_eq!(all_rows(), rows);
+
+    expire_a_thousand_commands(&plant).await;
+    until_moved(1_004).await;
+    let report = roll_back().await;
     assert_eq!((report.severity(), report.parameters["commands"].as_str()), (Severity::Critical, "3"));
     assert!(report.what.contains("3 ended commands"), "{}", report.what);
-    archive(5..=5).await;
-    assert_eq!(value(&server, "SELECT GROUP_CONCAT(command_id ORDER BY command_id) FROM command"), "1,5");
+    submit(1_005..=1_005).await;
+    assert_eq!(
+        value(&server, "SELECT CONCAT(COUNT(*), ' ', MIN(command_id)) FROM command WHERE command_id > 1"),
+        "1001 5"
+    );
+}
+
+/// Submits a batch for the meters of a DTU that never calls.
+async fn expire_a_thousand_commands(plant: &Plant) {
+    let line = "silent".to_owned();
+    let lines = vec![LineSpec {
+        name: line.clone(),
+        endpoint: "dialin://SILENT".to_owned(),
+        baud: 9600,
+        ..LineSpec::default()
+    }];
+    let request = ImportLinesRequest { lines, ..Default::default() };
+    LinesClient::new(plant.nodes[0].channel()).import(request).await.expect("imported");
+    let meter = |number| MeterSpec {
+        name: format!("silent-{number}"),
+        line: line.clone(),
+        dialect: "cjt188".to_owned(),
+        address: format!("{number:014}"),
+        interval_s: 86_400,
+        ..MeterSpec::default()
+    };
+    let request = ImportMetersRequest { meters: (1..=1_000).map(meter).collect(), ..Default::default() };
+    MetersClient::new(plant.nodes[0].channel()).import(request).await.expect("imported");
+    let action = "read-now".to_owned();
+    let request = SubmitBatchRequest { selector: format!("line={line}"), action, deadline_ms: 1, ..Default::default() };
+    plant.nodes[0].commands().submit_batch(request).await.expect("submitted");
 }
 
 #[tokio::test]

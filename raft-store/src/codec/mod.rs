@@ -14,6 +14,7 @@ mod state_versions;
 mod v10_restores;
 mod v11_outlets;
 mod v12_alarm_rules;
+mod v12_command_replay;
 mod v12_spools;
 mod v1_duties;
 mod v1_entry;

@@ -13,7 +13,8 @@
 //!               or have two stop bits
 //!   version 10  the same, what is in doubt after a restore, and the scopes of lost keys
 //!   version 11  the same, and the outlets
-//!   version 12  the same, what the spools have lost, alarm rules, and reminders among the events of alarms
+//!   version 12  the same, what the spools have lost, alarm rules, reminders among the events of alarms, and the commands
+//!               that are kept for a replay
 //! ```
 //!
 //! A state is written in the first version that has everything it has: one state has one sequence of bytes, and an older
@@ -41,6 +42,7 @@ use super::v9_radio::{KeyScope, Radio};
 use super::v10_restores::Restores;
 use super::v11_outlets::Outlets;
 use super::v12_alarm_rules::AlarmRules;
+use super::v12_command_replay::CommandReplay;
 use super::v12_spools::Spools;
 use super::{CodecError, Kind, Versioned, from_bytes, v1_raft, v1_state, write_layout};
 use crate::state::level::FeatureLevel;
@@ -65,7 +67,7 @@ type Version6 = (u32, Recovery, Database, Servers);
 
 type Version9 = (Inventory, Codes, Radio);
 type Version10 = (Restores, List<KeyScope>);
-type Version12 = (Spools, AlarmRules);
+type Version12 = (Spools, AlarmRules, CommandReplay);
 
 /// What version 6 and each later one add.
 type Added = (Version6, Option<Identities>, Option<ValveRules>, Option<Version9>);
@@ -84,7 +86,7 @@ fn version_10(state: &State) -> Version10 {
 }
 
 fn version_12(state: &State) -> Version12 {
-    (state.spools.to_layout(), state.alarm_rules.to_layout())
+    (state.spools.to_layout(), state.alarm_rules.to_layout(), state.command_replay.to_layout())
 }
 
 /// Comes after [`complete`].
@@ -110,6 +112,7 @@ fn version(state: &State) -> u16 {
     match () {
         () if state.level >= FeatureLevel::ALARM_RULES && (!state.alarm_rules.all.is_empty() || has_reminders()) => 12,
         () if state.level >= FeatureLevel::SPOOL_LOSSES && state.spools != spools::Spools::default() => 12,
+        () if state.level >= FeatureLevel::COMMAND_REPLAY && !state.command_replay.commands.is_empty() => 12,
         () if state.level >= FeatureLevel::FEED && !state.outlets.all.is_empty() => 11,
         () if state.level >= FeatureLevel::RESTORES && has_doubts => 10,
         () if state.level >= FeatureLevel::INVENTORY => 9,
@@ -276,7 +279,8 @@ macro_rules! versions {
                 if let Some(outlets) = of_version_11 {
                     $state.outlets = HasLayout::from_layout(outlets)?;
                 }
-                if let Some((spools, alarm_rules)) = of_version_12 {
+                if let Some((spools, alarm_rules, command_replay)) = of_version_12 {
+                    $state.command_replay = HasLayout::from_layout(command_replay)?;
                     $state.alarm_rules = HasLayout::from_layout(alarm_rules)?;
                     $state.spools = HasLayout::from_layout(spools)?;
                 }

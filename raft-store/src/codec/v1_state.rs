@@ -57,6 +57,7 @@ impl HasLayout for state::State {
             outlets: _,
             spools: _,
             alarm_rules: _,
+            command_replay: _,
         } = self;
         State {
             membership: membership.to_layout(),

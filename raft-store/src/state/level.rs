@@ -57,6 +57,8 @@ impl FeatureLevel {
     pub const CLASSES: Self = Self::SPOOL_LOSSES;
     /// Outlets with headers, a client certificate, or a user without a password.
     pub const OUTLET_LOGINS: Self = Self::SPOOL_LOSSES;
+    /// State version 12: the commands that are written again after a rollback of the database.
+    pub const COMMAND_REPLAY: Self = Self::SPOOL_LOSSES;
     /// The highest level that this release reads.
     pub const NEWEST: Self = Self::SPOOL_LOSSES;
 

@@ -8,6 +8,7 @@
 //!                  +-- plant        calendar, schedules, and since when each meter is due
 //!                  +-- assignment   which node owns which line
 //!                  +-- commands     what is still to be done to meters
+//!                  +-- command_replay  the newest commands that have moved to the database
 //!                  +-- presence     which node each dial-in unit is connected to
 //!                  +-- access       who may use the cluster, and which nodes may join
 //!                  +-- record       who changed what, until it is in the database
@@ -39,6 +40,7 @@ pub mod batch;
 pub mod by_meter;
 pub mod channel_text;
 pub mod command;
+pub mod command_replay;
 pub mod database;
 mod endpoint;
 mod entry;
@@ -75,6 +77,7 @@ use alarms::Alarms;
 use assignment::Assignment;
 use batch::NewBatch;
 use command::{Commands, Outcome, Request};
+use command_replay::CommandReplay;
 use database::Database;
 pub use entry::{Entry, Refused, Reply};
 use fleet::Fleet;
@@ -169,6 +172,8 @@ pub struct State {
     pub spools: Spools,
     /// Limits on the values of readings.
     pub alarm_rules: AlarmRules,
+    /// The newest commands that have moved to the database.
+    pub command_replay: CommandReplay,
 }
 
 /// Carries out one entry.
@@ -228,7 +233,7 @@ pub fn apply(state: &mut State, position: LogPosition, entry: &Entry) -> Reply {
         Entry::FinishCommand { at, command, epoch, outcome } => state.finish(*at, *command, *epoch, outcome).into(),
         Entry::CancelCommand { at, command } => commands.cancel(*at, *command).into(),
         Entry::ExpireCommands { at } => Reply::Applied(commands.expire(*at)),
-        Entry::ForgetCommands { at, commands: ids } => Reply::Applied(commands.forget(*at, ids)),
+        Entry::ForgetCommands { at, commands: ids } => Reply::Applied(state.forget_commands(*at, ids)),
         Entry::UpdateLines { at, lines } => state.update_lines(*at, lines),
         Entry::UpdateMeters { at, meters } => state.update_meters(*at, meters),
         Entry::SubmitBatch { at, batch } => state.submit_batch(*at, batch).into(),

@@ -2,6 +2,7 @@
 
 use protocol::meter::{Address, MeterId};
 use raft_store::state::batch::NewBatch;
+use raft_store::state::level::FeatureLevel;
 
 use super::*;
 
@@ -86,6 +87,25 @@ fn a_batch_counts_the_outcomes_of_commands_that_have_left_and_leaves_a_day_after
     assert_eq!(archived, Some(3));
     run(&mut state, &forget(AT.plus(KEY_WINDOW_MS + 1)));
     assert!(state.commands.batches.is_empty());
+}
+
+#[test]
+fn the_last_thousand_commands_that_have_left_are_kept_for_a_replay_from_its_level_on() {
+    let kept_after_1_002 = |level| {
+        let mut state = State { level, ..three_meters() };
+        for first in (1..=1_000).step_by(N as usize) {
+            let commands = (first..first + N).map(CommandId).collect();
+            let cancel = Entry::CancelBatch { at: AT, batch: CommandId(first) };
+            all(&mut state, [batch(&format!("k{first}"), Action::ValveClose, 0), cancel]);
+            all(&mut state, [Entry::ForgetCommands { at: AT.plus(KEY_WINDOW_MS + 1), commands }]);
+        }
+        assert!(state.commands.commands.is_empty() && state.commands.batches.is_empty());
+        state.command_replay.commands
+    };
+    assert!(kept_after_1_002(FeatureLevel::FEED).is_empty());
+    let kept = kept_after_1_002(FeatureLevel::COMMAND_REPLAY);
+    assert!(kept.iter().map(|kept| kept.command.id.0).eq(3..=1_002));
+    assert_eq!((kept[0].batch, kept[0].asked_by.as_str()), (Some(C1), "li"));
 }
 
 #[test]

@@ -9,7 +9,8 @@ use crate::judge::database::{Details, Missed, Row, SCHEDULED};
 use crate::ledger::{Answer, AnswerKind, Event, MeterFacts, Request, Speaker, Values};
 use crate::suite::fault::Fault;
 use crate::suite::history::{
-    ComparedTables, DAY, FeedGap, FeedRow, History, Ms, Origin, Received, RegisterCall, Span, USER_REGISTER,
+    CommandCall, ComparedTables, DAY, FeedGap, FeedRow, History, Ms, Origin, Received, RegisterCall, Span,
+    USER_REGISTER,
 };
 
 const METERS: u64 = 12;
@@ -300,6 +301,15 @@ fn an_outdated_count_is_rebuilt_in_time() {
     let mut run = Run::healthy();
     run.history.derived = vec![ComparedTables { tables: Vec::new(), entries: 100, wrong: 0, outdated: 1 }];
     assert_eq!(run.outcomes("true-counts"), [Outcome::Broken, Outcome::NotJudged]);
+}
+
+#[test]
+fn a_command_has_to_outlast_a_rollback_of_the_database() {
+    for submitted in [FAULT.from - 1_000, FAULT.from + 100] {
+        let mut run = Run::with(Fault::DatabaseDump);
+        run.history.commands.push(CommandCall { span: Span::at(submitted), ids: vec![1], ..CommandCall::default() });
+        run.assert_breaks("nothing-deleted");
+    }
 }
 
 #[test]

@@ -68,33 +68,41 @@ fn unique<'a>(findings: &mut Findings, noun: &str, uses: impl Iterator<Item = (u
 
 pub fn nothing_deleted(evidence: &Evidence, findings: &mut Findings) {
     let history = evidence.history;
-    let rollbacks = || history.faults.iter().filter(|it| it.fault.reverts_database() || it.fault.reverts_state());
+    let rollbacks = history.faults.iter().filter(|it| it.fault.reverts_database() || it.fault.reverts_state());
+    let losing_acts: Vec<_> = rollbacks.clone().collect();
+    // Commands are replayed into a database that went back, except at the feature level of the last release.
+    let losing_commands: Vec<_> =
+        rollbacks.filter(|it| it.fault.reverts_state() || history.has_mixed_versions).collect();
     let copied_at = |rollback: &Injected| rollback.copied_at.unwrap_or(rollback.span.from);
     let lost_until =
         |it: &Injected| if it.fault.reverts_database() { Some(it.span.to) } else { it.reversions.last().copied() };
-    let is_safe =
-        |span: Span| rollbacks().all(|it| lost_until(it).is_none_or(|end| !Span::new(copied_at(it), end).meets(span)));
+    let is_safe = |rollbacks: &[&Injected], span: Span| {
+        rollbacks.iter().all(|it| lost_until(it).is_none_or(|end| !Span::new(copied_at(it), end).meets(span)))
+    };
     // A backup has all that was answered before it. The database and the survivor of a recovery may lag.
-    let excuse = |span: Span| {
-        let mut lagging = rollbacks().filter(|it| !it.fault.reverts_state() || it.copied_at.is_none());
+    let excuse = |rollbacks: &[&Injected], span: Span| {
+        let mut lagging = rollbacks.iter().filter(|it| !it.fault.reverts_state() || it.copied_at.is_none());
         let is_unsaved = lagging.any(|it| Span::new(evidence.before_episode(it), copied_at(it)).meets(span));
         is_unsaved.then_some(Exemption::Excused(Excuse::UnsavedRecord))
     };
-    for call in history.commands.iter().filter(|call| !call.ids.is_empty() && is_safe(call.span)) {
+    for call in history.commands.iter().filter(|call| !call.ids.is_empty() && is_safe(&losing_commands, call.span)) {
         // The cluster also answers from its memory for a while. The table has to have the command for good.
         // The last release moves it there only after ten minutes.
         let is_archived = history.has_mixed_versions || history.command_rows.iter().any(|(_, key)| *key == call.key);
         let is_due = call.end.as_ref().is_none_or(|end| end.at < history.horizon.min(history.span.to) - ARCHIVING);
-        findings.expect_or(call.end.is_some() && (is_archived || !is_due), excuse(call.span), call.span.from, || {
-            format!("command {:?} ({}) was accepted, and is gone", call.ids, call.key)
-        });
+        findings.expect_or(
+            call.end.is_some() && (is_archived || !is_due),
+            excuse(&losing_commands, call.span),
+            call.span.from,
+            || format!("command {:?} ({}) was accepted, and is gone", call.ids, call.key),
+        );
     }
     let audited: BTreeSet<_> = history.audit_rows.iter().filter_map(|what| written_value(what)).collect();
     for write in history.registers.iter().filter(|call| call.is_write && call.register == USER_REGISTER) {
         let span = write.returned.map(|returned| Span::new(write.called, returned));
         let is_due = |span: &Span| span.to < history.horizon.min(history.span.to) - ARCHIVING;
-        if let Some(span) = span.filter(|span| is_safe(*span) && is_due(span)) {
-            findings.expect_or(audited.contains(&write.value), excuse(span), write.called, || {
+        if let Some(span) = span.filter(|span| is_safe(&losing_acts, *span) && is_due(span)) {
+            findings.expect_or(audited.contains(&write.value), excuse(&losing_acts, span), write.called, || {
                 format!(
                     "the audit log lacks the change of the user register to {}, which {} answered",
                     write.value, write.node

@@ -86,8 +86,8 @@ pub use sql::schema::{
 };
 pub use write::{
     ActRow, CheckpointRows, CommandRow, LastReading, LineRow, MISSED_BUT_READ, MeterRow, RecordWriter, RegistryChanges,
-    UnreadableRecord, WriteResult, drop_old_acts, first_checkpoint, in_key_order, last_readings, registered_ids,
-    reject_unreadable, update_registry,
+    UnreadableRecord, WriteResult, count_new_commands, drop_old_acts, first_checkpoint, in_key_order, last_readings,
+    registered_ids, reject_unreadable, update_registry,
 };
 #[cfg(feature = "testing")]
 pub use write::{PlantLabels, update_last_readings, write_acts, write_commands};

@@ -28,7 +28,7 @@ pub use audit::{ActRow, drop_old_acts};
 use base::clock::cluster_now;
 use base::config;
 use bytes::Bytes;
-pub use checkpoint::{CheckpointRows, first_checkpoint};
+pub use checkpoint::{CheckpointRows, count_new_commands, first_checkpoint};
 use futures::future::join_all;
 use jiff::civil::Date;
 pub use last_readings::{LastReading, last_readings, update_last_readings};

@@ -39,7 +39,7 @@ async fn move_ended(cluster: &Cluster, history: &History, keep_ended: Duration) 
     if ended.is_empty() {
         return;
     }
-    let row = |command: &Command| CommandRow::of(command, state.commands.batch_of(command.id));
+    let row = |command: &Command| CommandRow::of(&state.commands.detach(command));
     let rows = ended.iter().filter_map(row).collect();
     match history.store(HistoryRows::Commands(rows)).await {
         Ok(()) | Err(HistoryError::NoDatabase) => {

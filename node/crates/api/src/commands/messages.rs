@@ -149,7 +149,7 @@ mod tests {
     fn a_command_of_the_database_is_shown_like_one_of_the_state() {
         let state = testing::cluster_of_three();
         let ended = state.commands.commands.get(&CommandId(1)).expect("it was submitted");
-        let command = CommandRow::of(ended, state.commands.batch_of(ended.id)).expect("it has ended");
+        let command = CommandRow::of(&state.commands.detach(ended)).expect("it has ended");
         let stored = stored_message(StoredCommand { command: command.clone(), meter: "m1".to_owned() });
         assert_eq!(stored, command_message(&state, ended));
         assert_eq!(stored_message(StoredCommand { command, meter: String::new() }).meter, "#1");

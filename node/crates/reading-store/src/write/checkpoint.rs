@@ -1,7 +1,7 @@
 //! Writes checkpoints. Each is one transaction with the rows that it counts, and commits only on top of the one before.
 
 use sql::connection::checkpoint::{CHECKPOINT_TABLES, LoadWatch, StoredCheckpoint, inspect_in_transaction};
-use sql::connection::{DatabaseError, Session};
+use sql::connection::{DatabaseError, Session, if_table_exists};
 use sql::schema::lock::count;
 
 use super::audit::{ActRow, write_acts};
@@ -45,10 +45,7 @@ impl CheckpointRows<'_> {
                     let ids = acts.iter().map(|act| act.number.to_string()).collect();
                     next.audit_rows += count_new(session, "audit", "act_id", ids).await?;
                 }
-                Self::Commands(commands) => {
-                    let ids = commands.iter().map(|command| command.id.to_string()).collect();
-                    next.command_rows += count_new(session, "command", "command_id", ids).await?;
-                }
+                Self::Commands(commands) => next.command_rows += count_new_commands(session, commands).await?,
             }
             self.write(session).await?;
             store(session, &next).await
@@ -66,11 +63,13 @@ impl CheckpointRows<'_> {
     }
 }
 
-/// Writes the first checkpoint of a connection, if the database still has number `found`; with `None` in any case.
+/// Writes the first checkpoint of a connection, if the database still has number `found`; with `None` in any case. The commands
+/// in `replayed` are committed with it, and `first` has to count those that are new.
 pub async fn first_checkpoint(
     session: &mut Session,
     found: Option<u64>,
     first: &StoredCheckpoint,
+    replayed: &[CommandRow],
 ) -> Result<(), DatabaseError> {
     session.begin().await?;
     let written = async {
@@ -79,6 +78,9 @@ pub async fn first_checkpoint(
             if now != found {
                 return Err(changed(session, now, found));
             }
+        }
+        if !replayed.is_empty() {
+            write_commands(session, replayed).await?;
         }
         store(session, first).await
     };
@@ -89,6 +91,13 @@ pub async fn first_checkpoint(
 /// It was restored, or another leader writes: the next connection finds out which.
 fn changed(session: &Session, found: u64, expected: u64) -> DatabaseError {
     DatabaseError::Lost(session.fault(format!("it has checkpoint {found} in place of {expected}")))
+}
+
+/// Returns how many of `commands` the database lacks, which is all of them if it has no tables.
+pub async fn count_new_commands(session: &mut Session, commands: &[CommandRow]) -> Result<u64, DatabaseError> {
+    let ids = commands.iter().map(|command| command.id.to_string()).collect();
+    let new = if_table_exists(count_new(session, "command", "command_id", ids).await)?;
+    Ok(new.unwrap_or(commands.len() as u64))
 }
 
 async fn count_new(session: &mut Session, table: &str, key: &str, ids: Vec<String>) -> Result<u64, DatabaseError> {

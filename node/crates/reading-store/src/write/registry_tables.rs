@@ -5,9 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use billing::{Labels, Place};
 use mysql_async::Value;
-use protocol::meter::CommandId;
-use raft_store::state::batch::Batch;
-use raft_store::state::command::{Command, Phase, Start};
+use raft_store::state::command::{Phase, Start};
+use raft_store::state::command_replay::DetachedCommand;
 use raft_store::state::plant::Plant;
 use raft_store::state::registry::{Line, LineSpec, Meter, PLACES, Parity, Registry, StopBits};
 use roaring::RoaringTreemap;
@@ -266,8 +265,8 @@ impl MeterRow {
 }
 
 impl CommandRow {
-    /// `None` while the command is open. `batch`: with which others it was asked for.
-    pub fn of(command: &Command, batch: Option<(CommandId, &Batch)>) -> Option<Self> {
+    /// `None` while the command is open.
+    pub fn of(DetachedCommand { command, batch, asked_by }: &DetachedCommand) -> Option<Self> {
         let Phase::Ended { at, outcome } = &command.phase else { return None };
         let start = |start: &Start| (start.at.0, start.node.0, start.epoch.0);
         Some(Self {
@@ -283,8 +282,8 @@ impl CommandRow {
             state: outcome.name().to_owned(),
             detail: outcome.detail(),
             starts: command.starts.iter().map(start).collect(),
-            batch: batch.filter(|(_, batch)| batch.count > 1).map_or(0, |(first, _)| first.0),
-            asked_by: batch.map(|(_, batch)| batch.asked_by.clone()).unwrap_or_default(),
+            batch: batch.map_or(0, |first| first.0),
+            asked_by: asked_by.clone(),
         })
     }
 

@@ -35,7 +35,7 @@ async fn a_dump_is_taken_and_loaded_with_the_documented_grants_and_counts_only_o
     migrate(&mut writer.session).await.unwrap();
     writer.write_all(&[reading(1, NINE, 3_600_000), reading(2, NINE, 5)]).await.unwrap();
     let checkpoint = StoredCheckpoint { number: 7, at: NINE, ..StoredCheckpoint::default() };
-    first_checkpoint(&mut writer.session, None, &checkpoint).await.unwrap();
+    first_checkpoint(&mut writer.session, None, &checkpoint, &[]).await.unwrap();
     assert!(dump(&source, 8).await.unwrap_err().to_string().contains("stale"));
     let bytes = dump(&source, 7).await.unwrap();
 
@@ -73,7 +73,7 @@ async fn a_users_own_tables_do_not_stop_a_restore_and_nothing_is_dropped_before_
     migrate(&mut writer.session).await.unwrap();
     writer.write_all(&[reading(1, NINE, 3_600_000)]).await.unwrap();
     let checkpoint = StoredCheckpoint { number: 7, at: NINE, ..StoredCheckpoint::default() };
-    first_checkpoint(&mut writer.session, None, &checkpoint).await.unwrap();
+    first_checkpoint(&mut writer.session, None, &checkpoint, &[]).await.unwrap();
     for statement in [
         "CREATE TABLE notes (note VARCHAR(20) PRIMARY KEY) COLLATE utf8mb4_swedish_ci",
         "CREATE TABLE odd (size MEDIUMINT)",

@@ -47,7 +47,7 @@ async fn no_checkpoint_commits_after_any_part_of_the_database_went_back() {
         writer.write_all(&[reading(1, NINE, 5)]).await.unwrap();
         let session = &mut writer.session;
         let rows = CheckpointRows::Latest(&[]);
-        first_checkpoint(session, None, &numbered(5)).await.unwrap();
+        first_checkpoint(session, None, &numbered(5), &[]).await.unwrap();
         rows.commit_with(session, numbered(6), &reading_store::LoadWatch::default()).await.unwrap();
         db.sql(fault).await;
         assert!(rows.commit_with(session, numbered(7), &reading_store::LoadWatch::default()).await.is_err(), "{fault}");
@@ -61,12 +61,12 @@ async fn checkpoints_that_are_written_meanwhile_are_no_dump_that_is_being_loaded
     let Some(db) = TestDatabase::shared().await else { return };
     let mut writer = db.migrated().await.session;
     let mut last = StoredCheckpoint::default();
-    first_checkpoint(&mut writer, None, &last).await.unwrap();
+    first_checkpoint(&mut writer, None, &last, &[]).await.unwrap();
     let mut maintenance = reading_store::connect(&db.config(), reading_store::SessionPurpose::Maintain).await.unwrap();
     let write = async {
         for _ in 0..200 {
             last.number += 1;
-            first_checkpoint(&mut writer, None, &last).await.unwrap();
+            first_checkpoint(&mut writer, None, &last, &[]).await.unwrap();
         }
     };
     let look = async {
@@ -107,7 +107,7 @@ async fn a_checkpoint_counts_each_audit_row_once_whatever_its_id() {
     let mut session = db.migrated().await.session;
     let mut last = StoredCheckpoint::default();
     last.spools.insert(2, SpoolPosition { spool: u64::MAX, upto: 9 });
-    first_checkpoint(&mut session, None, &last).await.unwrap();
+    first_checkpoint(&mut session, None, &last, &[]).await.unwrap();
     for acts in [[1, 70], [70, 9000]] {
         last.number += 1;
         last = CheckpointRows::Acts(&acts.map(act))
@@ -124,7 +124,9 @@ async fn a_checkpoint_counts_each_audit_row_once_whatever_its_id() {
 async fn a_read_survives_a_closed_connection_sees_new_rows_and_refuses_a_stale_server() {
     let Some(db) = TestDatabase::alone().await else { return };
     let mut writer = db.migrated().await;
-    first_checkpoint(&mut writer.session, None, &StoredCheckpoint { number: 5, ..Default::default() }).await.unwrap();
+    first_checkpoint(&mut writer.session, None, &StoredCheckpoint { number: 5, ..Default::default() }, &[])
+        .await
+        .unwrap();
     db.sql("SET GLOBAL autocommit = 0").await;
     let shared = SharedConnection::new(db.config());
     let read = async |expected: u64| {

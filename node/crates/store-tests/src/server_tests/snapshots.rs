@@ -20,7 +20,7 @@ async fn database() -> Option<TestDatabase> {
     }
     writer.write_all(&[reading(7, NINE, 5), miss(8, NINE, "no-answer")]).await.unwrap();
     let checkpoint = StoredCheckpoint { number: 1, at: NINE, ..StoredCheckpoint::default() };
-    first_checkpoint(&mut writer.session, None, &checkpoint).await.unwrap();
+    first_checkpoint(&mut writer.session, None, &checkpoint, &[]).await.unwrap();
     Some(db)
 }
 

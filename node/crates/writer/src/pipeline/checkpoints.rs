@@ -3,7 +3,7 @@
 //! ```text
 //!   connected --> tables of one checkpoint? --no--> held, until they are or a person resumes
 //!                   `--> as new as the last one written? --no--> rollback, recorded in the log
-//!                          `--> new generation: its first checkpoint, then the pullers rewind their spools
+//!                          `--> new generation: its first checkpoint with the commands to replay, then the pullers rewind their spools
 //! ```
 //!
 //! A checkpoint goes to the database first and to the log afterwards, so a sound database is never behind the log.
@@ -24,7 +24,8 @@ use raft_store::state::level::FeatureLevel;
 use raft_store::state::membership::Membership;
 use raft_store::state::{State, UnixMillis};
 use reading_store::{
-    CLOCK_TOLERANCE_MS, CheckpointRows, Clocks, DatabaseError, LoadWatch, SampleRow, Session, StoredCheckpoint,
+    CLOCK_TOLERANCE_MS, CheckpointRows, Clocks, CommandRow, DatabaseError, LoadWatch, SampleRow, Session,
+    StoredCheckpoint,
 };
 use tokio::sync::watch;
 use tokio::time::Instant;
@@ -56,6 +57,8 @@ pub(super) struct CheckedDatabase {
     /// The number of the checkpoint that the database has; `None` if it is accepted in any state.
     found: Option<u64>,
     first: StoredCheckpoint,
+    /// The commands that are written again after a rollback. `first` counts them.
+    replayed: Vec<CommandRow>,
 }
 
 impl Checkpoints {
@@ -90,30 +93,34 @@ impl Checkpoints {
         let is_accepted = is_resumed || written == 0;
         self.load_watch.look(session).await?;
         let inspection = reading_store::inspect(session).await?;
-        let found = if is_accepted {
+        let mut found = if is_accepted {
             StoredCheckpoint { witness: None, ..inspection.checkpoint }
         } else {
             inspection.at_least(0, session)?
         };
+        let mut replayed = Vec::new();
         if is_resumed || found.number < written {
+            replayed.extend(state.command_replay.commands.iter().filter_map(CommandRow::of));
+            // They come back, so the rollback does not count them as lost.
+            found.command_rows += reading_store::count_new_commands(session, &replayed).await?;
             self.log_rollback(&state, &found, is_resumed).await.map_err(|error| not_logged(session, &error))?;
             metrics.database_rolled_back();
         }
         let number = (written.max(found.number) / GENERATION_STEP + 1) * GENERATION_STEP;
         let first = of_members(StoredCheckpoint { number, at: cluster_now().0, ..found.clone() }, &state.membership);
-        Ok((state.level, Some(CheckedDatabase { found: (!is_accepted).then_some(found.number), first })))
+        Ok((state.level, Some(CheckedDatabase { found: (!is_accepted).then_some(found.number), first, replayed })))
     }
 
     /// Begins a generation in a database that is checked and migrated.
     pub(super) async fn begin(
         &mut self,
         session: &mut Session,
-        CheckedDatabase { found, first }: CheckedDatabase,
+        CheckedDatabase { found, first, replayed }: CheckedDatabase,
     ) -> Result<(), DatabaseError> {
         if found.is_none() {
             reading_store::create_checkpoint_tables(session).await?;
         }
-        reading_store::first_checkpoint(session, found, &first).await?;
+        reading_store::first_checkpoint(session, found, &first, &replayed).await?;
         self.load_watch.look(session).await?;
         self.last = first;
         self.begin_generation().await.map_err(|error| not_logged(session, &error))
