@@ -9,7 +9,7 @@ use super::Injection;
 use crate::suite::fault::Fault;
 use crate::suite::history::now;
 use crate::suite::retry::retry;
-use crate::suite::testbed::Database;
+use crate::suite::testbed::{Database, PATIENCE};
 
 /// The server's words for error 1412, which a transaction gets from a partition that is newer than its snapshot.
 const DEFINITION_CHANGED: &str = "Table definition has changed";
@@ -72,6 +72,7 @@ async fn restore_dump(injection: &Injection<'_>) -> Result<()> {
 }
 
 /// A dump may fail by another fault, and is then repeated. The step fails if one has met a newer partition, even if it began again.
+/// It lasts until a partition has been changed, which the open transaction of a node that has lost power can delay.
 async fn dump_while_partitioning(injection: &Injection<'_>) -> Result<()> {
     let bed = injection.bed;
     let machine = bed.servers.first().context("a cluster without nodes")?.machine.lock().await;
@@ -80,11 +81,13 @@ async fn dump_while_partitioning(injection: &Injection<'_>) -> Result<()> {
     injection.begin();
     let logged_before = std::fs::read(machine.node.log())?.len();
     let is_over = Cell::new(false);
+    let has_changed = Cell::new(false);
     let dumps = async {
         let began = Instant::now();
         let done = loop {
             let done = retry("the dump", async || machine.node.command("database dump", &[&file]).await).await;
-            if done.is_err() || began.elapsed() >= injection.step.lasts {
+            let lasts = if has_changed.get() { injection.step.lasts } else { PATIENCE };
+            if done.is_err() || began.elapsed() >= lasts {
                 break done;
             }
         };
@@ -92,24 +95,24 @@ async fn dump_while_partitioning(injection: &Injection<'_>) -> Result<()> {
         done
     };
     let changes = async {
-        let mut has_changed = false;
         for table in ["reading", "missed"].iter().cycle().take_while(|_| !is_over.get()) {
             // Like hearth's own changes, it gives way to a dump that has its locks.
             let statement = format!(
                 "SET STATEMENT lock_wait_timeout = 1 FOR ALTER TABLE hearth.{table} \
                  REORGANIZE PARTITION p_future INTO (PARTITION p_future VALUES LESS THAN (MAXVALUE))"
             );
-            has_changed |= Database::administer(primary, &statement).await.is_ok();
+            if Database::administer(primary, &statement).await.is_ok() {
+                has_changed.set(true);
+            }
         }
-        has_changed
     };
-    let (dumped, has_changed) = tokio::join!(dumps, changes);
+    let (dumped, ()) = tokio::join!(dumps, changes);
     let log = std::fs::read(machine.node.log())?;
     let logged = String::from_utf8_lossy(log.get(logged_before..).unwrap_or_default());
     let met = logged.lines().find(|line| line.contains(DEFINITION_CHANGED));
     ensure!(met.is_none(), "a snapshot has met a newer partition: {}", met.unwrap_or_default());
     dumped?;
-    ensure!(has_changed, "no partition was changed");
+    ensure!(has_changed.get(), "no partition was changed");
     Ok(())
 }
 
