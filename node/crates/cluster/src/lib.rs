@@ -244,8 +244,12 @@ impl Cluster {
     }
 
     /// A connection to a node of the cluster, also to this one.
+    ///
+    /// An unknown node is no refusal, which a client would take as final: a node that catches up hears from the leader before its
+    /// state has the leader.
     pub fn peer(&self, node: NodeId) -> Result<Peer, ProposeError> {
-        let registered = self.address_of(node).ok_or_else(|| Refused::missing("node", node))?;
+        let unknown = || ProposeError::NoLeader(format!("this node does not know the address of node {node}"));
+        let registered = self.address_of(node).ok_or_else(unknown)?;
         let address = if node == self.node { self.config.advertise() } else { registered };
         self.peers.channel(node, &address).map_err(|error| ProposeError::NoLeader(error.to_string()))
     }

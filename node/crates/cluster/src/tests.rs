@@ -137,6 +137,27 @@ fn newcomer(name: &str, address: &str) -> NewNode {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_whose_state_lacks_the_leader_lets_its_client_try_again() {
+    let folders = [tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap()];
+    let (leader, leader_address) = start(1, folders[0].path()).await;
+    let (follower, follower_address) = start(2, folders[1].path()).await;
+    leader.consensus().found_cluster(&leader_address).await.unwrap();
+    leader.leadership().wait_for(|now| now.mine).await.unwrap();
+    leader.consensus().add_learner(NodeId(2), &follower_address).await.unwrap();
+    follower.leadership().wait_for(|now| now.leader == Some(NodeId(1))).await.unwrap();
+
+    let entry = Entry::SetNodeAddress { node: NodeId(2), address: follower_address };
+    let errors = [
+        follower.propose(entry).await.unwrap_err(),
+        follower.read().await.unwrap_err(),
+        follower.leader_view().await.unwrap_err(),
+    ];
+    for error in errors {
+        assert!(matches!(&error, ProposeError::NoLeader(why) if why.contains("address of node 1")), "{error}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn whoever_proposed_a_change_sees_it_in_the_local_state_on_the_leader_and_on_a_follower() {
     tokio::time::timeout(Duration::from_secs(60), Box::pin(propose_through_both_nodes())).await.unwrap();
 }
