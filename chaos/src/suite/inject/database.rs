@@ -40,7 +40,11 @@ async fn strike_server(injection: &Injection<'_>) -> Result<()> {
             Ok(())
         }
         Fault::DatabaseReadOnly => {
-            Database::administer(primary, "SET GLOBAL read_only = ON").await?;
+            // The switch waits for every running write, which may wait for a lock of a node that has lost power. It blocks all new
+            // writes meanwhile, and so gives way.
+            let switch = "SET STATEMENT lock_wait_timeout = 1 FOR SET GLOBAL read_only = ON";
+            retry("read-only mode", async || Database::administer(primary, switch).await).await?;
+            injection.begin();
             injection.last().await;
             Database::administer(primary, "SET GLOBAL read_only = OFF").await
         }
