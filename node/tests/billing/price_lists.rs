@@ -148,6 +148,66 @@ async fn monthly_runs_add_up_to_one_with_seasons_water_a_peak_and_a_bonus() {
     clerk.is_refused(&format!("billing issue {mistyped} --yes"), "a price of charge \"Summer\"");
 }
 
+/// 60 a day until the end of February and then 30, against a cap of 40 a day for 100 m².
+const CAPPED: &str = r#"name = "capped"
+for = "building=c"
+from = 2025-01-01
+currency = "DKK"
+per = "year"
+cap = 146
+
+[[charge]]
+name = "Winter"
+basis = "heat"
+unit = "MWh"
+price = 600
+months = [1, 2, 11, 12]
+
+[[charge]]
+name = "Summer"
+basis = "heat"
+unit = "MWh"
+price = 300
+months = [3, 4, 5, 6, 7, 8, 9, 10]
+"#;
+
+#[tokio::test]
+async fn a_correction_settles_a_term_without_the_later_days_that_the_account_has_lost() {
+    let Some(office) = Office::open(&["a", "b", "c"].map(|meter| format!("{meter},Elm,{meter},1,"))).await else {
+        return;
+    };
+    let clerk = &office.admin;
+    clerk.write("file.csv", &readings());
+    clerk.run("billing import readings file.csv --reason 'previous system'");
+    clerk.write("file.csv", "community,building,household,account,area\nElm,a,1,A,100\nElm,b,1,B,100\nElm,c,1,C,100\n");
+    clerk.run("billing import households file.csv");
+    let shops = "name = 'shops'\nfor = 'class=shop'\nfrom = 2025-01-01\ncurrency = 'DKK'\nheat_price = 0.6";
+    for list in [LIST, CAPPED, shops] {
+        clerk.write("list.toml", list);
+        clerk.run("tariff import list.toml --yes");
+    }
+    for month in 1..=4 {
+        clerk.run(&format!("billing draft --month 2025-0{month}"));
+        clerk.run(&format!("billing issue {month} --yes"));
+    }
+    for (building, change) in [("a", "--account A2"), ("b", "--class shop"), ("c", "--account C2")] {
+        clerk.run(&format!("household set community=Elm building={building} household=1 --from 2025-02-15 {change}"));
+    }
+
+    clerk.run("billing correct 2");
+    let statements = clerk.json("billing statements 5");
+    let amounts = |account: &str, field: &str, value: &str| {
+        let own = items(&statements["statements"]).iter().filter(|it| pick(it, "account") == account);
+        let lines = own.flat_map(|it| items(&it["charges"])).filter(|line| pick(line, field) == value);
+        Vec::from_iter(lines.map(|line| pick(line, "amount")))
+    };
+    // The 45 days have a mean return of 32.4889 °C, so 4.5111 K count, at 2 % of 2,700. Of these 243.60, January has 186.
+    assert_eq!(amounts("A", "name", "Return"), ["-57.60"]);
+    assert_eq!(amounts("B", "name", "Return"), ["-57.60"]);
+    // Each of the 14 days is 20 above the cap.
+    assert_eq!(amounts("C", "item", "cap"), ["-280.00"]);
+}
+
 #[tokio::test]
 async fn a_mean_is_weighted_by_volume_and_taken_from_the_meters_registers_where_it_has_them() {
     let Some(office) = Office::open(&["sampled", "summed"].map(|meter| format!("{meter},Elm,{meter},1,"))).await else {

@@ -38,6 +38,7 @@ mod input;
 mod issued_days;
 mod issuers;
 mod item;
+mod lapsed_lines;
 mod left_out;
 mod mailing;
 mod messages;

@@ -44,6 +44,14 @@ impl Charge {
         }
     }
 
+    /// Returns its charge for a whole term in `tariff`.
+    pub(crate) fn term_charge_in<'t>(&self, tariff: &'t Tariff) -> Option<&'t ListedCharge> {
+        let is_it = |charge: &&ListedCharge| {
+            charge.is_by_term() && charge.name == self.name && charge.item() == self.item.amended()
+        };
+        tariff.charges.iter().find(is_it)
+    }
+
     /// Whether it is a line of the same charge for a whole term as `line`, with days in `term`.
     fn adds_to(&self, line: &Self, term: Days) -> bool {
         let is_same_charge = self.name == line.name && self.item.amended() == line.item.amended();
@@ -143,10 +151,7 @@ impl<'a> TermLedger<'a> {
 
     /// Returns the charge of `line` in the tariff of `day`.
     fn listed(self, line: &Charge, day: Date) -> Option<&'a ListedCharge> {
-        let is_it = |charge: &&ListedCharge| {
-            charge.is_by_term() && charge.name == line.name && charge.item() == line.item.amended()
-        };
-        self.tariffs.on(self.place, day)?.charges.iter().find(is_it)
+        line.term_charge_in(self.tariffs.on(self.place, day)?)
     }
 
     fn applies(self, line: &Charge, day: Date) -> bool {

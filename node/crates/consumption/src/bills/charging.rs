@@ -20,7 +20,7 @@ pub(super) struct Building {
     pub households: Households,
     /// Fuel is cut to the period already.
     pub costs: Vec<Cost>,
-    /// Its statements of the runs that share a term.
+    /// Its statements of the runs that share a term, without their lapsed lines.
     pub capped: Vec<Statement>,
     pub power: Vec<(Place, DailyPower)>,
     pub left_out: LeftOut,
@@ -90,10 +90,10 @@ impl Calculator {
         for run in
             others.iter().filter(|other| self.tariffs.share_a_term(self.period, other.period) || may_amend(other))
         {
-            for statement in store.statements_of_buildings(run.id, buildings).await? {
-                all.get_mut(&statement.place.building_key())
-                    .into_iter()
-                    .for_each(|it| it.capped.push(statement.clone()));
+            for mut statement in store.statements_of_buildings(run.id, buildings).await? {
+                let Some(building) = all.get_mut(&statement.place.building_key()) else { continue };
+                statement.remove_lapsed_lines(&self.tariffs, &building.households);
+                building.capped.push(statement);
             }
         }
         for (key, costs) in by_key(store.costs_of(buildings).await?, |cost| cost.building.building_key()) {

@@ -78,7 +78,11 @@ impl<'a> RunsOfBuildings<'a> {
         }
         let of_terms = differences.iter().filter(|difference| difference.amends_a_term());
         let keys: BTreeSet<String> = of_terms.map(|difference| difference.key.clone()).collect();
-        let issued = self.issued_runs.statements(store, &Vec::from_iter(keys), false).await?;
+        let mut issued = self.issued_runs.statements(store, &Vec::from_iter(keys), false).await?;
+        for Issued { statement, .. } in &mut issued {
+            let Some(building) = buildings.get(&statement.place.building_key()) else { continue };
+            statement.remove_lapsed_lines(&calculator.tariffs, &building.households);
+        }
         let mut differences = by_key(differences, |difference| difference.place.building_key());
 
         let mut followed = Vec::new();
