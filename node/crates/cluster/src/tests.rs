@@ -143,6 +143,8 @@ async fn a_node_whose_state_lacks_the_leader_lets_its_client_try_again() {
     let (follower, follower_address) = start(2, folders[1].path()).await;
     leader.consensus().found_cluster(&leader_address).await.unwrap();
     leader.leadership().wait_for(|now| now.mine).await.unwrap();
+    // A leader changes its members only after it has committed an entry of its term.
+    leader.read().await.unwrap();
     leader.consensus().add_learner(NodeId(2), &follower_address).await.unwrap();
     follower.leadership().wait_for(|now| now.leader == Some(NodeId(1))).await.unwrap();
 
