@@ -71,6 +71,12 @@ impl Output {
     fn take(&mut self, front: &[u8], outcome: &mut Outcome) -> Parsed {
         let length = match *front {
             [START, RECEIVED, ..] if matches!(self, Self::Transparent) => return Parsed::Noise,
+            // A header that is cut off, with the next frame behind it: no telegram has either C field. Sound frames add nothing to
+            // the XOR, so the check could pass, and they would be lost as this frame's data.
+            [START, RECEIVED, START, RECEIVED, ..] | [START, RECEIVED, _, START, ..] => {
+                outcome.refuse(Refusal::Damaged);
+                return Parsed::Noise;
+            }
             [START, RECEIVED, length, ..] | [START, MODE_SET, length @ 1, ..] | [START, SETTINGS, length, 0, ..] => {
                 length
             }

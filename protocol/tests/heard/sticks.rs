@@ -135,6 +135,15 @@ fn the_beginning_of_a_frame_that_never_ends_does_not_hide_the_answer_to_a_probe(
 }
 
 #[test]
+fn a_header_that_is_cut_off_hides_no_telegram_of_an_amber_stick() {
+    let with_length = (0..=u8::MAX).map(|length| vec![0xFF, 0x03, length]);
+    for header in with_length.chain([vec![0xFF], vec![0xFF, 0x03]]) {
+        let events = started(Model::Amber).receive(&[header.clone(), frame(Model::Amber).repeat(8)].concat());
+        assert_eq!(heard_count(&events), 8, "{header:02X?}");
+    }
+}
+
+#[test]
 fn a_line_that_is_too_long_or_unknown_is_refused_once() {
     let text = format!("{}\n\r\nStarting\n{RTL_WMBUS}", "x".repeat(2 * MOST_MESSAGE));
     let refused = [Refusal::TooLong(2 * MOST_MESSAGE), Refusal::UnknownForm].map(Event::Refused);
