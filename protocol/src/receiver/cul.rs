@@ -45,9 +45,10 @@ impl Driver for Cul {
 fn take(line: &str, asked: &mut Mode, outcome: &mut Outcome) {
     // The stick writes hex digits in upper case, so the last `b` begins a telegram behind noise.
     let behind_noise = line.rfind('b').and_then(|at| line.get(at..));
-    let telegram = [Some(line), behind_noise].into_iter().flatten().find(|line| Source::of(line) == Some(Source::Cul));
-    if let Some(telegram) = telegram {
-        return outcome.hear(Source::Cul.parse(telegram));
+    let telegrams = [Some(line), behind_noise].into_iter().flatten().filter(|it| Source::of(it) == Some(Source::Cul));
+    // Noise of hex digits gives the whole line the form of a telegram too.
+    if let Some(heard) = telegrams.map(|telegram| Source::Cul.parse(telegram)).min_by_key(Result::is_err) {
+        return outcome.hear(heard);
     }
     let is_unknown_command = line.starts_with("? (br");
     let is_refusal = is_unknown_command || line.ends_with("OFF") || line.ends_with("SMODE");

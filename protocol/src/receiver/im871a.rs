@@ -44,21 +44,60 @@ fn take(front: &[u8], outcome: &mut Outcome) -> Parsed {
     if !matches!((kind, length), (RECEIVED, _) | (CONFIGURED, 0 | 1)) {
         return Parsed::Noise;
     }
-    let size = |flag: u8, bytes: usize| if control & flag == 0 { 0 } else { bytes };
-    let data_end = HEADER + usize::from(length);
-    let rssi_at = data_end + size(HAS_TIME, 4);
-    let Some(frame) = front.get(..rssi_at + size(HAS_RSSI, 1) + size(HAS_CRC, 2)) else { return Parsed::Unfinished };
-    if control & HAS_CRC != 0 && frame.get(1..).and_then(x25::checked).is_none() {
+    let Some(frame) = frame_at(front) else { return Parsed::Unfinished };
+    let is_damaged = if control & HAS_CRC == 0 {
+        overlaps_checked_telegram(front, frame.len())
+    } else {
+        Some(!has_right_crc(frame))
+    };
+    let Some(is_damaged) = is_damaged else { return Parsed::Unfinished };
+    if is_damaged {
         outcome.refuse(Refusal::Damaged);
         return Parsed::Noise;
     }
     if kind == RECEIVED {
+        let data_end = HEADER + usize::from(length);
+        let rssi_at = data_end + size(control, HAS_TIME);
         let rssi = frame.get(rssi_at).filter(|_| control & HAS_RSSI != 0).copied().map(dbm);
         outcome.telegram(Source::Im871a, with_length(frame.get(HEADER..data_end).unwrap_or_default()), rssi);
     } else {
         outcome.mode_set(true);
     }
     Parsed::Taken(frame.len())
+}
+
+/// Returns the number of bytes behind the data that `flag` announces in `control`.
+const fn size(control: u8, flag: u8) -> usize {
+    match control & flag {
+        HAS_TIME => 4,
+        HAS_RSSI => 1,
+        HAS_CRC => 2,
+        _ => 0,
+    }
+}
+
+/// Returns the frame with which `front` begins; `None` while it is unfinished.
+fn frame_at(front: &[u8]) -> Option<&[u8]> {
+    let [_, control, _, length, ..] = *front else { return None };
+    let trailer = size(control, HAS_TIME) + size(control, HAS_RSSI) + size(control, HAS_CRC);
+    front.get(..HEADER + usize::from(length) + trailer)
+}
+
+fn has_right_crc(frame: &[u8]) -> bool {
+    frame.get(1..).and_then(x25::checked).is_some()
+}
+
+/// Whether a telegram with a right CRC begins within the first `length` bytes of `front`; `None` until that is known. Nothing else
+/// tells a frame without a CRC from noise.
+fn overlaps_checked_telegram(front: &[u8], length: usize) -> Option<bool> {
+    for (at, header) in front.get(..length)?.windows(3).enumerate() {
+        let [START, control, message] = *header else { continue };
+        let is_checked_telegram = control & HAS_CRC != 0 && (control & !FLAGS, message) == RECEIVED;
+        if is_checked_telegram && has_right_crc(frame_at(front.get(at..)?)?) {
+            return Some(true);
+        }
+    }
+    Some(false)
 }
 
 /// A straight line through the radio chip's curve.

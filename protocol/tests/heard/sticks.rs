@@ -135,12 +135,26 @@ fn the_beginning_of_a_frame_that_never_ends_does_not_hide_the_answer_to_a_probe(
 }
 
 #[test]
-fn a_header_that_is_cut_off_hides_no_telegram_of_an_amber_stick() {
-    let with_length = (0..=u8::MAX).map(|length| vec![0xFF, 0x03, length]);
-    for header in with_length.chain([vec![0xFF], vec![0xFF, 0x03]]) {
-        let events = started(Model::Amber).receive(&[header.clone(), frame(Model::Amber).repeat(8)].concat());
-        assert_eq!(heard_count(&events), 8, "{header:02X?}");
+fn a_frame_that_is_cut_off_hides_no_telegram() {
+    let of_amber = (0..=u8::MAX).map(|length| (Model::Amber, vec![0xFF, 0x03, length]));
+    let others = [
+        (Model::Amber, bytes("FF03")),
+        (Model::Cul, b"b0".to_vec()),
+        (Model::Cul, b"bb".to_vec()),
+        (Model::Im871a, bytes("A56203")),
+        (Model::Im871a, bytes("A5620331")),
+        (Model::Im871a, bytes("A5020336")),
+    ];
+    for (model, beginning) in of_amber.chain(others) {
+        let events = started(model).receive(&[beginning.clone(), frame(model).repeat(8)].concat());
+        assert_eq!(heard_count(&events), 8, "{model:?} {beginning:02X?}");
     }
+}
+
+#[test]
+fn an_im871a_is_heard_without_a_crc() {
+    let events = started(Model::Im871a).receive(&bytes("A502030F443A63010000900104780306A64700"));
+    assert_eq!(heard_count(&events), 1);
 }
 
 #[test]
