@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result};
 use serde::Serialize;
-use tokio::time::{Instant, MissedTickBehavior, interval, sleep_until};
+use tokio::time::{Instant, MissedTickBehavior, interval_at, sleep_until};
 
 use crate::programs::{cpu_time, resident_bytes};
 
@@ -65,8 +65,8 @@ impl Usage {
 pub async fn watch(processes: &[Watched], until: Instant) -> Result<Usage> {
     let began = Instant::now();
     let before = Look::now(processes)?;
-    let mut memory: Vec<(Duration, Vec<u64>)> = Vec::new();
-    let mut tick = interval(LOOK_EVERY);
+    let mut memory = vec![(Duration::ZERO, memory_of(processes)?)];
+    let mut tick = interval_at(began + LOOK_EVERY, LOOK_EVERY);
     tick.set_missed_tick_behavior(MissedTickBehavior::Skip);
     while Instant::now() < until {
         tokio::select! {
@@ -161,8 +161,7 @@ mod tests {
     #[tokio::test]
     async fn this_process_has_memory_and_a_gone_one_is_named() {
         let own = Watched { name: "this".to_owned(), pid: std::process::id() };
-        let usage =
-            watch(std::slice::from_ref(&own), Instant::now() + Duration::from_millis(50)).await.expect("looked");
+        let usage = watch(&[own], Instant::now()).await.expect("looked");
         assert!(usage.processes.iter().all(|taken| taken.first_bytes > 0 && taken.last_bytes > 0));
         let gone = Watched { name: "ghost".to_owned(), pid: u32::MAX };
         assert!(format!("{:#}", watch(&[gone], Instant::now()).await.expect_err("gone")).starts_with("ghost is gone"));
