@@ -182,6 +182,9 @@ pub struct Request {
 pub struct Answer {
     /// When the last byte was written (or would have been).
     pub at: Stamp,
+    /// When the last byte of its first copy was written, if it was sent twice.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub first_copy_at: Option<Stamp>,
     /// Its number, unique in the ledger.
     pub id: u64,
     /// The request it answers.

@@ -83,6 +83,7 @@ impl Run {
         }));
         if let Some(values) = said {
             self.events.push(Event::Answer(Box::new(Answer {
+                first_copy_at: None,
                 at: at(when + 0.1),
                 id: 10_000 + id,
                 request: id,

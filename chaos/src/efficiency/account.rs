@@ -112,6 +112,7 @@ mod tests {
 
     fn answer(request: u64, at: i64, hex: &str) -> Event {
         Event::Answer(Box::new(Answer {
+            first_copy_at: None,
             at: Stamp { mono: at, wall: at },
             id: request + 100,
             request,

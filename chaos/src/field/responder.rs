@@ -121,6 +121,7 @@ impl Responder {
     fn answer(&self, meter: String, reply: Reply, request: u64, at: Stamp, bytes: &[u8]) -> Answer {
         Answer {
             at,
+            first_copy_at: None,
             id: self.ledger.number(),
             request,
             line: self.line.clone(),
@@ -168,6 +169,7 @@ impl Responder {
         let (mut sent, mut at, mut undelivered) = (before.len(), begins, false);
         let (first_piece, mut has_gap) = (sent + self.timing.piece(), false);
         let (front, rest) = bytes.split_at(bytes.len() / 2);
+        let mut first_copy_at = None;
         for (half, part) in [front, rest].into_iter().enumerate() {
             if heartbeat_inside && half == 1 {
                 let beat = output.send_heartbeat().await;
@@ -183,9 +185,13 @@ impl Responder {
                 has_gap |= sent > first_piece
                     && O::GAP.is_some_and(|gap| Stamp::now() > before.after(gap + self.timing.characters(3)));
             }
+            if half == 0 && front == rest {
+                first_copy_at = Some(at);
+            }
         }
         for answer in &mut answers {
             (answer.at, answer.undelivered, answer.late) = (at, undelivered, at > latest);
+            answer.first_copy_at = first_copy_at;
             answer.disturbed |= has_gap;
         }
         answers.into_iter().for_each(|answer| self.ledger.write(Event::Answer(Box::new(answer))));

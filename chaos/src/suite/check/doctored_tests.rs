@@ -72,6 +72,7 @@ impl Run {
             meter: Some(facts.meter.clone()),
         }));
         self.ledger.push(Event::Answer(Box::new(Answer {
+            first_copy_at: None,
             at: stamp(asked + 30),
             id: id + 1,
             request: id,
@@ -224,6 +225,20 @@ fn a_row_with_another_slot_time_or_column_than_the_accepted_reading_is_untrue() 
         let run = Run::healthy().edit_rows(edit);
         run.assert_breaks("true-values");
         run.assert_breaks("stored-once");
+    }
+}
+
+#[test]
+fn a_reading_has_the_time_of_the_first_copy_of_a_doubled_answer() {
+    for (first_copy_later_by, outcome) in [(0, Outcome::Kept), (200, Outcome::Broken)] {
+        let mut run = Run::healthy();
+        for event in &mut run.ledger {
+            let Event::Answer(answer) = event else { continue };
+            let ended = answer.at.wall / 1_000;
+            answer.first_copy_at = Some(stamp(ended + first_copy_later_by));
+            answer.at = stamp(ended + 400);
+        }
+        assert_eq!(run.verdict("true-values", false).outcome, outcome);
     }
 }
 

@@ -56,6 +56,12 @@ impl Exchange<'_> {
         Span::new(self.at, self.answer.map_or(self.at, |answer| answer.at.wall / 1_000))
     }
 
+    /// Returns the time from the request until the master has the whole answer. A second copy follows after that.
+    pub(super) fn span_of_first_copy(&self) -> Span {
+        let first_copy_at = self.answer.and_then(|answer| answer.first_copy_at);
+        first_copy_at.map_or_else(|| self.span(), |at| Span::new(self.at, at.wall / 1_000))
+    }
+
     /// The reading in the answer, unless that is damaged.
     pub(super) fn values(&self) -> Option<&Values> {
         self.answer.filter(|answer| answer.kind == AnswerKind::Reading && !answer.damaged)?.values.as_ref()

@@ -61,12 +61,12 @@ fn check_polled(evidence: &Evidence, findings: &mut Findings, intervals: &Interv
     let slot_end = intervals.slot_end(&row.meter, row.slot_ms);
     let slot = Span::new(row.slot_ms, if row.kind == SCHEDULED { slot_end } else { Ms::MAX });
     let fits = |Tolerance { asked, early, late }| {
-        answers.iter().map(|it| it.span()).any(|exchange| {
+        answers.iter().map(|it| it.span_of_first_copy()).any(|exchange| {
             slot.widened(asked, asked).has(exchange.from)
                 && Span::at(exchange.to).widened(early, late).has(row.read_at_ms)
         })
     };
-    let span = first.span();
+    let span = first.span_of_first_copy();
     let exemption = if !fits(ALWAYS) {
         evidence.stall(span)
     } else if !fits(IN_TIME) && !evidence.is_under(span, Fault::shakes_cluster) {
