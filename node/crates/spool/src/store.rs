@@ -120,7 +120,8 @@ pub(super) struct Store {
     max_bytes: u64,
     window_ms: u64,
     disk_reserve: u64,
-    /// While less than that is free: what the spool held when it noticed.
+    low_disk_min_bytes: u64,
+    /// While less than `disk_reserve` is free: what the spool held when it noticed.
     low_disk_bytes: Option<u64>,
     quick_repair_bytes: u64,
     segment_records: u64,
@@ -177,6 +178,7 @@ impl Store {
             max_bytes: config.max_bytes.as_u64(),
             window_ms: u64::try_from(config.replay_window.as_millis()).unwrap_or(u64::MAX),
             disk_reserve: config.disk_reserve.as_u64(),
+            low_disk_min_bytes: config.low_disk_min_bytes.as_u64(),
             low_disk_bytes: None,
             quick_repair_bytes: config.quick_repair_bytes.as_u64(),
             segment_records: config.segment_records,
@@ -255,7 +257,7 @@ impl Store {
         let held = self.contents.bytes.saturating_add(self.contents.replayable().bytes);
         // Records and segments go whole, so a limit that followed `held` would fall with each commit.
         self.low_disk_bytes = (free < self.disk_reserve).then(|| self.low_disk_bytes.unwrap_or(held));
-        self.low_disk_bytes.map_or(self.max_bytes, |bytes| bytes.min(self.max_bytes))
+        self.low_disk_bytes.map_or(self.max_bytes, |bytes| bytes.max(self.low_disk_min_bytes).min(self.max_bytes))
     }
 
     fn apply(

@@ -39,6 +39,8 @@ settings! {
         reserve_percent: u32 = 5,
         /// With less free space on the disk the replay window stops growing.
         disk_reserve: ByteSize = ByteSize::gib(1),
+        /// Up to this size the spool grows on such a disk too: deleting so small a window would free no space worth its readings.
+        low_disk_min_bytes: ByteSize = ByteSize::mib(16),
         /// The most records in one durable commit.
         batch_records: usize = 256,
         /// The most records that wait to be made durable; further ones wait at their line.

@@ -50,14 +50,31 @@ async fn a_late_acknowledgement_does_not_undo_a_rewind() {
     assert_eq!(meters(&pull_all(&spool, 0).await), [2, 3]);
 }
 
+/// Settings by which every disk is nearly full, and a spool of two records is large enough to stop growing.
+pub fn on_full_disk(config: &config::Spool) -> config::Spool {
+    let low_disk_min_bytes = ByteSize::b(2 * record(1).encoded_len() as u64);
+    config::Spool { disk_reserve: ByteSize::b(u64::MAX), low_disk_min_bytes, ..config.clone() }
+}
+
 #[tokio::test]
 async fn the_window_stops_growing_on_a_disk_that_is_nearly_full() {
     let dir = tempfile::tempdir().unwrap();
-    let config = config::Spool { disk_reserve: ByteSize::b(u64::MAX), ..config::Spool::default() };
-    let spool = filled(dir.path(), &config, 3).await;
+    let spool = filled(dir.path(), &on_full_disk(&config::Spool::default()), 3).await;
     keep(&spool, 3, None).await.unwrap();
     spool.append(&record(8)).await.unwrap();
     assert_eq!(replayed(&spool).await, [2, 3, 8]);
+}
+
+#[tokio::test]
+async fn a_new_spool_gets_a_window_on_a_disk_that_is_nearly_full() {
+    let dir = tempfile::tempdir().unwrap();
+    let config = config::Spool { disk_reserve: ByteSize::b(u64::MAX), ..config::Spool::default() };
+    let spool = filled(dir.path(), &config, 0).await;
+    for meter in 1..=20 {
+        spool.append(&record(meter)).await.unwrap();
+        keep(&spool, meter, None).await.unwrap();
+    }
+    assert_eq!(replayed(&spool).await, Vec::from_iter(1..=20));
 }
 
 #[tokio::test]

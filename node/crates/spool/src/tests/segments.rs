@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use proptest::test_runner::RngSeed;
 
-use super::replay_window::{filled, keep, replayed};
+use super::replay_window::{filled, keep, on_full_disk, replayed};
 use super::*;
 
 const NOW: u64 = 2_000;
@@ -193,7 +193,7 @@ async fn the_window_keeps_its_size_on_a_disk_that_is_nearly_full() {
         keep(&spool, upto, Some(NOW + upto)).await.unwrap();
     }
     spool.close().await;
-    let spool = filled(dir.path(), &config::Spool { disk_reserve: ByteSize::b(u64::MAX), ..settings() }, 0).await;
+    let spool = filled(dir.path(), &on_full_disk(&settings()), 0).await;
     for meter in 13..=30 {
         spool.append(&record(meter)).await.unwrap();
         keep(&spool, meter, Some(NOW + meter)).await.unwrap();
