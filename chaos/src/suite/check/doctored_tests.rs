@@ -9,8 +9,8 @@ use crate::judge::database::{Details, Missed, Row, SCHEDULED};
 use crate::ledger::{Answer, AnswerKind, Event, MeterFacts, Request, Speaker, Values};
 use crate::suite::fault::Fault;
 use crate::suite::history::{
-    CommandCall, ComparedTables, DAY, FeedGap, FeedRow, History, Ms, Origin, Received, RegisterCall, Span,
-    USER_REGISTER,
+    CommandCall, ComparedTables, DAY, FeedGap, FeedRow, History, Ms, Origin, PlayedEpisode, Received, RegisterCall,
+    Span, USER_REGISTER,
 };
 
 const METERS: u64 = 12;
@@ -208,6 +208,16 @@ fn a_damaged_spool_may_lose_only_as_many_readings_as_the_status_has_reported() {
     }
     let mut run = Run::with(Fault::FlipSpool).lose("no-owner", |row| row.slot_ms == 50_000);
     run.history.spool_losses.insert(0, 60);
+    run.assert_breaks("stored-once");
+}
+
+#[test]
+fn the_reported_loss_of_a_spool_covers_no_reading_of_an_earlier_episode() {
+    let mut run = Run::with(Fault::FlipSpool).lose_before_fault("no-owner");
+    let earlier = PlayedEpisode { span: Span::new(0, FAULT.from), healed: Some(FAULT.from), remaining: String::new() };
+    run.history.episodes.insert(0, earlier);
+    run.history.faults[0].episode = 1;
+    run.history.spool_losses.insert(1, 60);
     run.assert_breaks("stored-once");
 }
 

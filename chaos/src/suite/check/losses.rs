@@ -47,10 +47,13 @@ pub fn is_row_of(row: &Row, entry: &SpoolEntry) -> bool {
     row.key() == entry.row.key() && entry.origin != Origin::Missed && row.as_spooled() == entry.row.as_spooled()
 }
 
-/// The first damage to the spool of `entry` after it was made.
+/// The damage to the spool of `entry` while it may have waited for the database.
 pub fn damage<'a>(history: &'a History, entry: &SpoolEntry) -> Option<&'a Injected> {
     let mut faults = history.faults.iter().filter(|injected| injected.fault.damages_spool());
-    faults.find(|injected| injected.target == entry.node && entry.at <= injected.span.to)
+    faults.find(|injected| {
+        let waiting = history.unconfirmed_since(injected.episode)..=injected.span.to;
+        injected.target == entry.node && waiting.contains(&entry.at)
+    })
 }
 
 /// What excuses the loss of `entry` without a number.
@@ -60,7 +63,7 @@ fn excuse(history: &History, entry: &SpoolEntry) -> Option<Excuse> {
     if removals.any(|(at, _)| history.faults.iter().filter(may_wait).any(|injected| injected.span.has(*at))) {
         return Some(Excuse::LostNode);
     }
-    let damage = damage(history, entry).filter(may_wait)?;
+    let damage = damage(history, entry)?;
     history.faults.iter().filter(|other| other.episode == damage.episode).find_map(|other| match other.fault {
         Fault::FlipLog if other.target == entry.node => Some(Excuse::UncountedLoss),
         fault => fault.reverts_database().then_some(Excuse::LostReplayWindow),
