@@ -11,9 +11,9 @@ CARGO ?= cargo
 DENY = PATH="$(CURDIR)/.tools/bin:$$PATH" cargo-deny --locked
 # Where cargo puts programs.
 TARGET = $(or $(CARGO_TARGET_DIR),target)
-# Where the web console is built, with the Node.js that `.ci/need console` has found or fetched.
-WITH_NODE = export PATH="$(CURDIR)/.tools/node/node_modules/.bin:$$PATH"
-IN_CONSOLE = $(WITH_NODE) && cd node/console
+# The Node.js that `.ci/need node` has fetched, if the system's is too old.
+export PATH := $(CURDIR)/.tools/node/node_modules/.bin:$(PATH)
+IN_CONSOLE = cd node/console
 # Arguments for the demo: make demo ARGS="--exit-after 60s"
 ARGS ?=
 FUZZ_SECONDS ?= 600
@@ -114,11 +114,11 @@ links: needs-lint ## files and anchors that Markdown links to, and the pages tha
 .PHONY: lint
 lint: needs-lint needs-shellcheck console-modules ## Biome, Ruff, mypy and ShellCheck on all files but those in .ci/lint/exempt.txt
 	@$(LINT_PYTHON) -m unittest discover --quiet --start-directory .ci/lint
-	@$(WITH_NODE) && $(LINT_PYTHON) .ci/lint/lint.py
+	@$(LINT_PYTHON) .ci/lint/lint.py
 
 .PHONY: lint-fix
 lint-fix: needs-lint needs-shellcheck console-modules ## formats those files, and applies the safe corrections
-	@$(WITH_NODE) && $(LINT_PYTHON) .ci/lint/lint.py --fix
+	@$(LINT_PYTHON) .ci/lint/lint.py --fix
 
 .PHONY: deny
 deny: needs-deny
@@ -156,10 +156,10 @@ console-check: console-modules ## the tests of the web console, and whether node
 
 .PHONY: console-browser
 console-browser: console-modules build-tests ## the web console in a real browser, on a real cluster (about 15 minutes)
-	$(WITH_NODE) && $(IN_MEMORY) $(SKIP) run "all browser tests" mariadb chromium letters -- npm --prefix node/console run --silent test:browser
+	$(IN_MEMORY) $(SKIP) run "all browser tests" mariadb chromium letters -- npm --prefix node/console run --silent test:browser
 
 .PHONY: console-modules
-console-modules: needs-console
+console-modules: needs-node
 	@$(IN_CONSOLE) && { cmp -s package-lock.json node_modules/.installed || { npm ci --silent && cp package-lock.json node_modules/.installed; }; }
 
 # The test programs of `make test`.
@@ -273,7 +273,7 @@ dist: needs-dist release-hearth ## target/dist: an archive of the stripped heart
 
 .PHONY: pictures
 pictures: needs-mariadb needs-pictures console-modules programs ## the pictures of the README and of the tutorials, taken from the demo (about 6 minutes)
-	$(WITH_NODE) && bash docs/pictures/take
+	bash docs/pictures/take
 
 .PHONY: deb
 deb: needs-packaging release ## Debian packages in target/deb: the node with its systemd unit, and the simulated meters
@@ -471,7 +471,7 @@ tools: needs-compiler needs-curl ## installs what `make test` needs, by apt
 	@$(SKIP) install mariadb galera faketime openid mosquitto letters
 
 .PHONY: tools-slow
-tools-slow: tools needs-lint needs-shellcheck needs-console needs-deny needs-fuzz
+tools-slow: tools needs-lint needs-shellcheck needs-node needs-deny needs-fuzz
 	@$(SKIP) install mysql iproute chaos ser2net chromium interop
 
 needs-%:

@@ -31,7 +31,7 @@ const provider = new Provider(issuer, {
     accountId: id,
     claims: () => ({ sub: id, preferred_username: id, ...read(settings.people)[id] }),
   }),
-  pkce: { methods: ['S256'], required: () => true },
+  pkce: { required: () => true },
   cookies: { keys: ['of a test'] },
 });
 

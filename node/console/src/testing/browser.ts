@@ -1,7 +1,7 @@
 // The little of a browser that modules look at when they are loaded: unit tests run without one.
-const url = new URL("https://node.test/today");
-Object.assign(globalThis, {
-  navigator: { language: "en" },
-  location: url,
-  document: { documentElement: { dataset: {} } },
-});
+import { vi } from "vitest";
+
+vi.stubGlobal("navigator", { language: "en" });
+vi.stubGlobal("location", new URL("https://node.test/today"));
+vi.stubGlobal("document", { documentElement: { dataset: {} } });
+vi.stubGlobal("localStorage", undefined);
