@@ -81,7 +81,7 @@ async fn child() {
     let mut purged = state.last_purged_log_id.map_or(0, |purged| purged.index);
     let mut term = log.read_vote().await.unwrap().map_or(0, |vote| vote.leader_id.term).max(1);
     say(format_args!("writing"));
-    for round in 1_u64.. {
+    for round in 1..u64::MAX {
         if round % 2 == 0 {
             term += 1;
             log.save_vote(&Vote::new(term, 1)).await.unwrap();

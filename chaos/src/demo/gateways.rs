@@ -89,7 +89,7 @@ impl Gateways {
     async fn transmit(&self, heard: &[RefCell<Vec<Heard>>]) {
         let (devices, began) = (&self.town.district, wall_now() as i64);
         let every = i64::from(self.town.config.interval_s) * 500;
-        for counter in 1_u32.. {
+        for counter in 1..=u32::MAX {
             for (place, device) in (0..).zip(devices) {
                 let at = began + i64::from(counter - 1) * every + place * every / devices.len() as i64;
                 sleep(Duration::from_millis((at + LATENCY_MS).cast_unsigned().saturating_sub(wall_now()))).await;
@@ -113,7 +113,7 @@ impl Gateways {
 
     async fn post(&self, gateway: &str, heard: &RefCell<Vec<Heard>>, token: &str) {
         let uplink = Uplink::new(&self.contexts, token, POST_LIMIT);
-        for turn in 0.. {
+        for turn in 0..usize::MAX {
             sleep(POST_EVERY).await;
             let (nodes, began) = (self.processes.running(), wall_now() as i64);
             let (body, numbers): (String, Vec<_>) = heard.borrow().iter().take(BATCH_MAX).cloned().unzip();

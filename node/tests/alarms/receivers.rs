@@ -10,7 +10,6 @@ use std::thread;
 use std::time::Duration;
 
 use rumqttc::{AsyncClient, Event, MqttOptions, Packet, QoS};
-use rustls::crypto::ring;
 use rustls::pki_types::PrivateKeyDer;
 use rustls::{ServerConfig, ServerConnection, StreamOwned};
 use serde_json::Value;
@@ -79,7 +78,7 @@ impl Certificate {
         std::fs::write(&file, made.pem()).expect("written");
         std::fs::write(&key_file, key.serialize_pem()).expect("written");
         let key = PrivateKeyDer::try_from(key.serialize_der()).expect("a key");
-        let settings = ServerConfig::builder_with_provider(Arc::new(ring::default_provider()))
+        let settings = ServerConfig::builder_with_provider(security::tls::provider())
             .with_safe_default_protocol_versions()
             .and_then(|builder| builder.with_no_client_auth().with_single_cert(vec![made.der().clone()], key));
         Self { file, key_file, settings: Arc::new(settings.expect("settings")) }

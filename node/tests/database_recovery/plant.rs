@@ -10,7 +10,7 @@ use protocol::api::admin::meters_client::MetersClient;
 use protocol::api::admin::{ImportLinesRequest, ImportMetersRequest, LineSpec, MeterSpec, Problem, StatusReply};
 use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
-use redb::{ReadableDatabase as _, TableDefinition};
+use redb::{ReadableDatabase as _, ReadableTable as _, TableDefinition};
 
 use crate::field;
 use crate::harness::{Node, cluster, complaint, eventually, run};

@@ -4,7 +4,6 @@ use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use rustls::crypto::ring;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::{ClientConfig, RootCertStore};
@@ -46,7 +45,7 @@ pub async fn encrypted(
     let mut trusted = RootCertStore::empty();
     let authorities = std::fs::read(data_dir.join("certificates/authorities.pem"))?;
     trusted.add_parsable_certificates(CertificateDer::pem_slice_iter(&authorities).flatten());
-    let config = ClientConfig::builder_with_provider(Arc::new(ring::default_provider()));
+    let config = ClientConfig::builder_with_provider(security::tls::provider());
     let config = config.with_safe_default_protocol_versions().expect("versions");
     let mut config = config.with_root_certificates(trusted).with_no_client_auth();
     config.alpn_protocols = vec![protocol.to_vec()];

@@ -8,7 +8,6 @@ use std::process::{Child, ChildStdout, Command, Stdio};
 use reqwest::header::{COOKIE, LOCATION, SET_COOKIE};
 use reqwest::redirect::Policy;
 use reqwest::{Certificate, Client, Response};
-use rustls::crypto::ring;
 use serde_json::{Value, json};
 use url::Url;
 
@@ -122,7 +121,7 @@ struct Browser {
 impl Browser {
     fn new(authority: &[u8]) -> Self {
         // The program of the nodes chooses its cryptography itself; here it is the same for all tests.
-        let _ = ring::default_provider().install_default();
+        let _ = security::tls::provider().as_ref().clone().install_default();
         let authority = Certificate::from_pem(authority).expect("a certificate");
         let client = Client::builder().tls_certs_only([authority]).redirect(Policy::none()).no_proxy().build();
         Self { client: client.expect("a client"), cookies: BTreeMap::new() }

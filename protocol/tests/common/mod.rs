@@ -22,7 +22,7 @@ pub(crate) fn text<'a>(value: &'a Value, key: &str) -> &'a str {
 /// Bytes written as hex.
 pub(crate) fn bytes(hex: &str) -> Vec<u8> {
     let digits: Vec<u8> = hex.chars().filter_map(|c| c.to_digit(16)).map(|digit| digit as u8).collect();
-    digits.chunks_exact(2).filter_map(|pair| Some(pair.first()? << 4 | pair.last()?)).collect()
+    digits.as_chunks().0.iter().map(|[high, low]| high << 4 | low).collect()
 }
 
 /// A decimal fraction as an integer of millionths.

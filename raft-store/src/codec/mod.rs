@@ -36,6 +36,7 @@ use std::io::{self, BufWriter, Write};
 
 use bincode::config;
 use bincode::error::EncodeError;
+use digest_io::IoWrapper;
 pub use envelope::{CodecError, HEADER_LEN, Header, Kind, MAGIC, open, seal, verify};
 use layout::HasLayout;
 use sha2::{Digest as _, Sha256};
@@ -76,9 +77,9 @@ impl std::fmt::Display for Digest {
 /// # Errors
 /// The state is longer than [`STATE_LIMIT`].
 pub fn digest(state: &State) -> io::Result<Digest> {
-    let mut hash = Sha256::new();
+    let mut hash = IoWrapper(Sha256::new());
     write_state(state, &mut hash)?;
-    Ok(Digest(hash.finalize().into()))
+    Ok(Digest(hash.0.finalize().into()))
 }
 
 /// Writes the bytes of [`encode_state`] without holding them in memory.

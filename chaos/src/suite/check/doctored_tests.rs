@@ -216,7 +216,7 @@ fn the_reported_loss_of_a_spool_covers_no_reading_of_an_earlier_episode() {
     let mut run = Run::with(Fault::FlipSpool).lose_before_fault("no-owner");
     let earlier = PlayedEpisode { span: Span::new(0, FAULT.from), healed: Some(FAULT.from), remaining: String::new() };
     run.history.episodes.insert(0, earlier);
-    run.history.faults[0].episode = 1;
+    run.history.faults.first_mut().expect("a fault").episode = 1;
     run.history.spool_losses.insert(1, 60);
     run.assert_breaks("stored-once");
 }

@@ -64,7 +64,8 @@ mod tests {
     #[test]
     fn unreadable_messages_are_blamed_unless_a_gateway_of_the_meter_delivers() {
         let gateways = vec![(100, [1].into()), (900, [2].into())];
-        let source = SourceCoverage { known_since: 50, gateways, unreadable: vec![101..=700] };
+        let unreadable = 101..=700;
+        let source = SourceCoverage { known_since: 50, gateways, unreadable: vec![unreadable] };
         assert_eq!([1, 2, 3].map(|meter| source.is_unreadable(meter, 500)), [true, false, true]);
         assert!(!source.is_unreadable(1, 800));
     }

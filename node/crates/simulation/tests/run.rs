@@ -141,7 +141,7 @@ fn propose(world: &World, through: NodeId, entry: Entry) -> oneshot::Receiver<(R
 }
 
 async fn send_commands(world: &World) {
-    for number in 0_u64.. {
+    for number in 0..u64::MAX {
         drop(propose(world, world.random_member(), command(number.to_string())));
         sleep(random_ms(0..1_500)).await;
     }

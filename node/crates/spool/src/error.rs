@@ -72,7 +72,7 @@ pub(super) fn is_damage(error: &Error) -> bool {
     match error {
         Error::Io(error) => matches!(error.kind(), InvalidData | UnexpectedEof),
         Error::Corrupted(_) | Error::RepairAborted | Error::TransactionPoisoned => true,
-        Error::TableDoesNotExist(_) | Error::TableTypeMismatch { .. } | Error::TypeDefinitionChanged { .. } => true,
+        Error::TableDoesNotExist(_) | Error::TableTypeMismatch(_) | Error::TypeDefinitionChanged(_) => true,
         Error::TableIsMultimap(_) | Error::TableIsNotMultimap(_) => true,
         _ => false,
     }

@@ -304,7 +304,7 @@ impl Store {
                 return Ok(ChangeResult::Refused(SpoolError::NeverStored { upto, last: contents.last }));
             }
             CursorChange::Acknowledge { upto, keep: None } if self.version < WINDOW_VERSION => {
-                for deleted in records.extract_from_if(..=upto, |_, _| true)? {
+                for deleted in records.extract_if(..=upto, |_, _| true)? {
                     contents.bytes = contents.bytes.saturating_sub(record_bytes(deleted?.1.value()));
                     contents.records = contents.records.saturating_sub(1);
                 }

@@ -82,6 +82,6 @@ impl Window<'_, '_> {
     }
 
     fn delete_upto(&mut self, last: u64) -> Result<(), Error> {
-        Ok(self.records.extract_from_if(..=last, |_, _| true)?.try_for_each(|deleted| deleted.map(drop))?)
+        Ok(self.records.extract_if(..=last, |_, _| true)?.try_for_each(|deleted| deleted.map(drop))?)
     }
 }

@@ -22,10 +22,7 @@ pub fn printed(plain: &str) -> Option<&str> {
     let (begin, rest) = plain.split_at_checked(PRINTED)?;
     let is_followed = plain.len() == SECONDARY_ADDRESS || rest.get(..3).is_some_and(has_maker);
     let (before, end) = plain.split_at_checked(plain.len() - PRINTED)?;
-    Some(begin)
-        .filter(|_| is_followed)
-        .filter(is_number)
-        .or_else(|| Some(end).filter(|_| has_maker(before)).filter(is_number))
+    is_followed.then_some(begin).filter(is_number).or_else(|| has_maker(before).then_some(end).filter(is_number))
 }
 
 /// The number and the manufacturer in the secondary address of a heat meter.

@@ -2,7 +2,6 @@
 
 use std::net::IpAddr;
 
-use argon2::password_hash::SaltString;
 use argon2::{Argon2, PasswordHash, PasswordHasher as _, PasswordVerifier as _};
 use protocol::coded;
 use raft_store::state::access::{Secret, User};
@@ -54,10 +53,7 @@ impl Admin {
             return Err(coded!(error::PasswordLengthWrong { length, least, most: PASSWORD_MAX }).invalid_argument());
         }
         run_blocking(move || {
-            let mut salt = [0; 16];
-            getrandom::fill(&mut salt).map_err(|error| Status::internal(error.to_string()))?;
-            let salt = SaltString::encode_b64(&salt).map_err(|error| Status::internal(error.to_string()))?;
-            let hash = Argon2::default().hash_password(password.as_bytes(), &salt);
+            let hash = Argon2::default().hash_password(password.as_bytes());
             hash.map(|hash| Secret(hash.to_string())).map_err(|error| Status::internal(error.to_string()))
         })
         .await

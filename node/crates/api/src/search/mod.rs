@@ -94,7 +94,7 @@ impl MeterSearch {
                 found.next = Some(last);
                 break;
             }
-            found.meters.extend(Some(id).filter(|_| is_found));
+            found.meters.extend(is_found.then_some(id));
             last = id;
         }
         found

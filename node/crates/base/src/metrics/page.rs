@@ -3,10 +3,10 @@
 #[cfg(test)]
 mod tests;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fmt::Debug;
 
-use prometheus_client::encoding::text::encode;
+use prometheus_client::encoding::prometheus_text::encode;
 use prometheus_client::encoding::{EncodeCounterValue, EncodeGaugeValue};
 use prometheus_client::metrics::counter::ConstCounter;
 use prometheus_client::metrics::family::Family;
@@ -117,7 +117,7 @@ impl Metrics {
         let mut text = String::new();
         // Writing into a String cannot fail.
         let _ = encode(&mut text, &registry);
-        prometheus_text(&text)
+        text
     }
 
     fn meters(&self, hearth: &mut Group<'_>) {
@@ -301,17 +301,4 @@ fn process(process: &mut Group<'_>, facts: &NodeFacts) {
 
 fn seconds(ms: u64) -> f64 {
     ms as f64 / 1_000.0
-}
-
-/// OpenMetrics in the older text format, which all programs for monitoring know: there, a counter is described under the name
-/// that its values have.
-fn prometheus_text(openmetrics: &str) -> String {
-    let types = openmetrics.lines().filter_map(|line| line.strip_prefix("# TYPE "));
-    let counters: BTreeSet<&str> = types.filter_map(|described| described.strip_suffix(" counter")).collect();
-    let line = |line: &str| match line.splitn(4, ' ').collect::<Vec<_>>()[..] {
-        ["#", kind, name, rest] if counters.contains(name) => format!("# {kind} {name}_total {rest}\n"),
-        ["#", "EOF"] => String::new(),
-        _ => format!("{line}\n"),
-    };
-    openmetrics.lines().map(line).collect()
 }

@@ -35,7 +35,7 @@ fn header(name: &str, value: &str) -> Option<(HeaderName, HeaderValue)> {
 pub(super) fn store(headers: &HeaderMap, url: &mut Url) {
     let pairs = headers.iter().map(|(name, value)| (name, String::from_utf8_lossy(value.as_bytes())));
     let fragment = PREFIX.to_owned() + &form_urlencoded::Serializer::new(String::new()).extend_pairs(pairs).finish();
-    url.set_fragment(Some(fragment.as_str()).filter(|_| !headers.is_empty()));
+    url.set_fragment((!headers.is_empty()).then_some(fragment.as_str()));
 }
 
 /// Takes the headers out of `url`.

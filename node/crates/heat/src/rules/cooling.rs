@@ -71,7 +71,7 @@ fn against_past(window: &Window<'_>, cross_checks: CrossChecks<'_>) -> Vec<Optio
     let has_temperatures = (0..window.len()).any(|number| window.cooling_max(number).is_some());
     let index = |number| match window.neighbours.on(number).cooling_index {
         _ if has_temperatures && !window.neighbours.share_supply => window.cooling_max(number),
-        index => index.or(Some(1.0).filter(|_| !window.neighbours.share_supply)),
+        index => index.or((!window.neighbours.share_supply).then_some(1.0)),
     };
     let coolings = window.series(|number, _| Some(window.heated(number)?.cooling()? / index(number)?));
     let usual = past.usual(&coolings);

@@ -33,7 +33,7 @@ fn declared_separator(text: &str) -> Option<(char, &str)> {
     let (word, declared) = first.trim_start_matches('"').split_at_checked(4)?;
     let separator = declared.chars().next().filter(|_| word.eq_ignore_ascii_case("sep="))?;
     let is_crlf = text.get(first.len()..).is_some_and(|end| end.starts_with("\r\n"));
-    Some((separator, if is_crlf { rest.get(1..)? } else { rest })).filter(|_| separator != '"')
+    (separator != '"').then_some((separator, if is_crlf { rest.get(1..)? } else { rest }))
 }
 
 fn likely_separator(text: &str, is_heading: &dyn Fn(&str) -> bool) -> char {

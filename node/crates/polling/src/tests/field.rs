@@ -227,7 +227,7 @@ impl Field {
 
     fn is_reply_late(&self) -> bool {
         let is_read = self.requests.borrow().last().is_some_and(|request| request.kind == RequestKind::Read);
-        is_read && self.late_reads.fetch_update(Ordering::SeqCst, Ordering::SeqCst, |left| left.checked_sub(1)).is_ok()
+        is_read && self.late_reads.try_update(Ordering::SeqCst, Ordering::SeqCst, |left| left.checked_sub(1)).is_ok()
     }
 
     /// How long a request and its answer are on the line, with 33 bit times between.

@@ -47,7 +47,12 @@ pub fn to_services(authorities: Option<&Path>) -> Result<ClientConfig, TlsError>
     Ok(config.with_root_certificates(trusted).with_no_client_auth())
 }
 
-fn provider() -> Arc<CryptoProvider> {
+/// The cryptography of all TLS connections.
+#[expect(
+    deprecated,
+    reason = "ring has no post-quantum key exchange; the alternative, AWS-LC, is a large C library to build"
+)]
+pub fn provider() -> Arc<CryptoProvider> {
     Arc::new(ring::default_provider())
 }
 

@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use proptest::test_runner::RngSeed;
 use redb::backends::InMemoryBackend;
-use redb::{Database, StorageBackend};
+use redb::{BackendError, Database, StorageBackend};
 
 use super::*;
 use crate::Keep;
@@ -60,7 +60,7 @@ async fn append_until_killed(dir: &Path) {
     let writer = |task: u64| {
         let spool = spool.clone();
         tokio::spawn(async move {
-            for count in 0.. {
+            for count in 0..u64::MAX {
                 let meter = u64::from(std::process::id()) * 1_000_000 + task * 100_000 + count;
                 let sequence = spool.append(&record(meter)).await.unwrap();
                 print("stored", sequence, meter);
@@ -148,25 +148,25 @@ struct Disk {
 }
 
 impl Disk {
-    fn check(&self) -> Result<(), io::Error> {
-        if self.fails.load(Ordering::SeqCst) { Err(io::Error::other("the disk is gone")) } else { Ok(()) }
+    fn check(&self) -> Result<(), BackendError> {
+        if self.fails.load(Ordering::SeqCst) { Err(io::Error::other("the disk is gone").into()) } else { Ok(()) }
     }
 }
 
 impl StorageBackend for Disk {
-    fn len(&self) -> Result<u64, io::Error> {
+    fn len(&self) -> Result<u64, BackendError> {
         self.memory.len()
     }
-    fn read(&self, offset: u64, out: &mut [u8]) -> Result<(), io::Error> {
+    fn read(&self, offset: u64, out: &mut [u8]) -> Result<(), BackendError> {
         self.memory.read(offset, out)
     }
-    fn set_len(&self, len: u64) -> Result<(), io::Error> {
+    fn set_len(&self, len: u64) -> Result<(), BackendError> {
         self.check().and_then(|()| self.memory.set_len(len))
     }
-    fn sync_data(&self) -> Result<(), io::Error> {
+    fn sync_data(&self) -> Result<(), BackendError> {
         self.check().and_then(|()| self.memory.sync_data())
     }
-    fn write(&self, offset: u64, data: &[u8]) -> Result<(), io::Error> {
+    fn write(&self, offset: u64, data: &[u8]) -> Result<(), BackendError> {
         self.memory.write(offset, data)
     }
 }

@@ -60,7 +60,7 @@ impl<'a> Register<'a> {
         };
         let is_first =
             Counter::ALL.into_iter().find(|counter| row.heading(counter.name()).is_some()) == Some(self.counter);
-        let shared = Some("energy_unit").filter(|_| is_first || self.counter == Counter::CoolingEnergy && !has_unit);
+        let shared = (is_first || self.counter == Counter::CoolingEnergy && !has_unit).then_some("energy_unit");
         [Some(own), shared].into_iter().flatten().find(|column| row.heading(column).is_some())
     }
 
