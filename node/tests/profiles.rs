@@ -135,7 +135,7 @@ async fn meter(telegram: &str) -> String {
 
 fn bytes(hex: &str) -> Vec<u8> {
     let digits: Vec<u32> = hex.chars().filter_map(|c| c.to_digit(16)).collect();
-    digits.chunks_exact(2).map(|pair| (pair[0] << 4 | pair[1]) as u8).collect()
+    digits.as_chunks().0.iter().map(|[high, low]| (high << 4 | low) as u8).collect()
 }
 
 async fn import(node: &Node, lines: &[(&str, &str)], profiles: &[(&str, &str)]) -> Vec<String> {
