@@ -25,7 +25,8 @@ pub(super) fn parse(text: &str) -> Result<HeaderMap, Message> {
 
 fn header(name: &str, value: &str) -> Option<(HeaderName, HeaderValue)> {
     let name = HeaderName::try_from(name).ok()?;
-    let mut value = HeaderValue::try_from(value).ok()?;
+    // As text, only ASCII would be accepted.
+    let mut value = HeaderValue::from_bytes(value.as_bytes()).ok()?;
     value.set_sensitive(true);
     let is_reserved = SET_BY_HTTP.contains(&name.as_str()) || SIGNATURE_HEADERS.contains(&name.as_str());
     (!is_reserved).then_some((name, value))
