@@ -155,8 +155,10 @@ mod tests {
         let notices = [notice(5, EventKind::Opened), notice(6, EventKind::Acknowledged)];
         let mail = text(&notices);
         assert!(mail.contains("Message-ID: <c0ffee-5-6@hearth>"), "{mail}");
-        // As RFC 2047 encodes it.
-        assert!(mail.contains("[north]_2_messages,_the_first:") && mail.contains("duty@example.com"), "{mail}");
+        assert!(
+            mail.contains("Subject: [north] 2 messages, the first:") && mail.contains("duty@example.com"),
+            "{mail}"
+        );
         assert!(mail.contains("critical: 20 meters") && mail.contains("acknowledged: 20 meters"), "{mail}");
     }
 }
