@@ -1,7 +1,7 @@
 //! A line that was down over freezes, a meter that kept them: real processes, a real MariaDB, a CJ/T 188 meter that is asked
 //! for its months, and the accounts afterwards.
 //!
-//! Nobody waits for a month to end: the meter's duty is proposed as one that began ten weeks ago, by the peers' own call,
+//! Nobody waits for a month to end: the meter's duty is proposed as one that began three freezes ago, by the peers' own call,
 //! and the accounts are opened that far back.
 
 use std::collections::BTreeMap;
@@ -12,7 +12,7 @@ use std::sync::{Arc, LazyLock};
 
 use crate::harness::{Node, eventually, free_port, run};
 use crate::server::Server;
-use jiff::{Timestamp, ToSpan, ZonedDateTime, tz::TimeZone};
+use jiff::{Timestamp, ToSpan, ZonedDateTime, civil::Date, tz::TimeZone};
 use protocol::api::peer::ProposeRequest;
 use protocol::api::peer::cluster_client::ClusterClient;
 use protocol::cjt188::body::{Heat, Shown, Status, Total};
@@ -32,7 +32,8 @@ const PROFILE: &str = "name = 'keeps-months'\ndialect = 'cjt188'\nsource = 'a te
                        [[column]]\nquantity = 'energy'\nfield = 'energy'\ndecimals = 2\n";
 /// kWh at the last settlements, the latest first.
 const KEPT: [u32; 4] = [300, 200, 100, 0];
-const WEEKS: i64 = 10;
+/// The monthly freezes that the line is down over.
+const FREEZES: usize = 3;
 const SETTINGS: &str = "[polling]\nspread_percent = 0\nreconnect_max = \"300ms\"\n\n\
                         [ledger]\nevery = \"500ms\"\n\n[backfill]\nask_every = \"500ms\"\n";
 
@@ -44,6 +45,13 @@ fn now() -> ZonedDateTime {
 fn settlement_day() -> u8 {
     static DAY: LazyLock<u8> = LazyLock::new(|| if (8..=22).contains(&now().day()) { 1 } else { 15 });
     *DAY
+}
+
+/// Returns the day before the oldest of the last [`FREEZES`] settlements, so that their number does not depend on today's date.
+fn duty_begin() -> ZonedDateTime {
+    let is_settlement = |day: &Date| day.day().unsigned_abs() == settlement_day();
+    let oldest = now().date().series(-1.day()).filter(is_settlement).nth(FREEZES - 1).expect("a date");
+    (oldest - 1.day()).at(12, 0, 0, 0).to_zoned_datetime(TimeZone::UTC).expect("a moment")
 }
 
 fn civil(time: &ZonedDateTime) -> CivilTime {
@@ -179,7 +187,7 @@ async fn node(dir: &Path, server: &Server, entries: &[Entry], since: &str) -> No
 async fn freezes_that_a_line_was_down_over_come_from_the_meters_months_and_are_counted_as_backfilled() {
     let dir = tempfile::tempdir().expect("a scratch directory");
     let Some(server) = Server::start(&dir.path().join("database")) else { return };
-    let since = now().checked_sub(WEEKS.weeks()).expect("a moment");
+    let since = duty_begin();
     let words = since.strftime("%Y-%m-%d %H:%M:%S").to_string();
     let (port, day) = (free_port(), settlement_day());
     let schedule = format!("every 6h; daily 00:00; monthly {day} 00:00");
@@ -194,12 +202,12 @@ async fn freezes_that_a_line_was_down_over_come_from_the_meters_months_and_are_c
         let counted = run(&["ledger", "--from", &from, "-o", "json", "--at", &node.address()]);
         serde_json::from_slice::<serde_json::Value>(&counted.stdout).ok()?.get("total")?.get(name)?.as_u64()
     };
-    // The ledger closes the past in steps: until the last one, slots are unaccounted and more freezes may be missed.
-    let all_missed = || async { (total("unaccounted")? == 0).then(|| months("missed")).filter(|missed| *missed >= 2) };
-    let missed = eventually("the freezes are missed while the line is down", all_missed).await;
+    // The ledger closes the past in steps, so the freezes are missed one after the other.
+    let all_missed = || async { (months("missed") == FREEZES).then_some(()) };
+    eventually("the freezes are missed while the line is down", all_missed).await;
 
     serve(port);
-    let filled = || async { (months("backfilled") == missed).then_some(()) };
+    let filled = || async { (months("backfilled") == FREEZES).then_some(()) };
     eventually("the freezes are backfilled", filled).await;
     assert_eq!(months("missed"), 0);
 
@@ -208,9 +216,9 @@ async fn freezes_that_a_line_was_down_over_come_from_the_meters_months_and_are_c
     let rows = server.sql(energies).expect("rows");
     let rows: Vec<_> = rows.lines().map(str::to_owned).collect();
     let expected = KEPT.iter().map(|kwh| format!("{kwh}\t4096\t0\t{day}\t{day:02} 00:00\t1"));
-    assert_eq!(rows, expected.take(missed).collect::<Vec<_>>());
+    assert_eq!(rows, expected.take(FREEZES).collect::<Vec<_>>());
     let marks = "SELECT COUNT(*) FROM missed x JOIN reading r USING (meter_id, slot, kind)";
     assert_eq!(server.sql(marks).as_deref(), Some("0\n"), "no mark stands beside a reading");
 
-    assert_eq!((total("backfilled"), total("unaccounted")), (Some(missed as u64), Some(0)));
+    assert_eq!((total("backfilled"), total("unaccounted")), (Some(FREEZES as u64), Some(0)));
 }
