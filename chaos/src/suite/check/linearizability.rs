@@ -103,7 +103,8 @@ fn conflicts(calls: &[RegisterCall], time: &dyn Fn(Ms) -> String) -> Vec<(Ms, St
     // Each of two clusters has a call that precedes a call of the other: neither can come first.
     let precedes = |one: &Cluster, other: &Cluster| one.first_return < other.last_called.called;
     for held in clusters.values().filter(|cluster| precedes(cluster, cluster)) {
-        let mut others = clusters.values().filter(|other| other.write.value != held.write.value);
+        // The initial value 0 replaces nothing: a conflict with it is reported where it is the held value.
+        let mut others = clusters.values().filter(|other| ![0, held.write.value].contains(&other.write.value));
         if let Some(other) = others.find(|other| precedes(held, other) && precedes(other, held)) {
             let (read, newer) = (held.last_called, other.write.value);
             let (begun, seen) = (time(other.last_called.called), time(other.first_return));
@@ -131,6 +132,22 @@ mod tests {
                 let rest: Vec<_> = calls.iter().filter(|call| !std::ptr::eq(*call, next)).cloned().collect();
                 may_be_next && (next.is_write || next.value == value) && has_linearization(&rest, next.value)
             })
+    }
+
+    #[test]
+    fn an_initial_value_that_comes_back_is_named_as_the_stale_one() {
+        let call = |is_write, value, called| RegisterCall {
+            register: String::new(),
+            node: "node-1".to_owned(),
+            is_write,
+            value,
+            called,
+            returned: Some(called + 1),
+        };
+        let calls = [call(true, 3, 10), call(false, 3, 20), call(false, 0, 30)];
+        let found = conflicts(&of_era(calls.iter(), Ms::MIN, Ms::MAX), &|moment| moment.to_string());
+        let text = "node-1 answered 0, which the register had held before 20; 3 had replaced it, and was seen by 11";
+        assert_eq!(found, [(30, text.to_owned())]);
     }
 
     #[test]
