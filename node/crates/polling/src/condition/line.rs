@@ -10,6 +10,9 @@ use protocol::meter::MeterId;
 
 use super::bus_time::BusTime;
 
+/// The number of silent meters that show a line to be down although others were skipped. A single one may be broken itself.
+const SILENT_MIN: usize = 2;
+
 /// All times are Unix ms.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Condition {
@@ -68,6 +71,8 @@ enum LastSlot {
         reason: MissReason,
         /// The first slot that was missed in a row.
         since: u64,
+        /// The slot that was missed for `reason`.
+        slot: u64,
     },
 }
 
@@ -164,8 +169,8 @@ impl LineState {
     pub(super) fn missed(&mut self, meter: MeterId, slot: u64, reason: MissReason) {
         self.set(meter, |last| match last {
             LastSlot::Unread { .. } if reason == MissReason::SilentBackoff || reason.is_skipped() => last,
-            LastSlot::Unread { since, .. } => LastSlot::Unread { reason, since },
-            LastSlot::New | LastSlot::Read => LastSlot::Unread { reason, since: slot },
+            LastSlot::Unread { since, .. } => LastSlot::Unread { reason, since, slot },
+            LastSlot::New | LastSlot::Read => LastSlot::Unread { reason, since: slot, slot },
         });
     }
 
@@ -179,7 +184,7 @@ impl LineState {
 
     pub(super) fn silent(&self) -> impl Iterator<Item = SilentMeter> + '_ {
         self.meters.iter().filter_map(|(meter, last)| match last {
-            LastSlot::Unread { reason, since } if !reason.is_skipped() => {
+            LastSlot::Unread { reason, since, .. } if !reason.is_skipped() => {
                 Some(SilentMeter { meter: *meter, reason: *reason, since: *since })
             }
             _ => None,
@@ -206,10 +211,24 @@ impl LineState {
         }
     }
 
-    /// All meters are silent on an open channel, and none of them has sent a valid frame: why, and since when.
+    /// Whether no meter was read in its last slot, and enough of them were asked to blame the line. Timeouts can use up a line's time,
+    /// so that some meters are skipped in every slot.
+    fn is_silent(&self) -> bool {
+        let MeterTotals { known, unread, silent } = self.totals;
+        if silent == 0 || unread < known {
+            return false;
+        }
+        let last_answer = self.answered.map_or(0, |(at, _)| at);
+        let is_asked_in_vain = |last: &&LastSlot| match last {
+            LastSlot::Unread { reason, slot, .. } => !reason.is_skipped() && *slot > last_answer,
+            LastSlot::New | LastSlot::Read => false,
+        };
+        silent == known || self.meters.values().filter(is_asked_in_vain).count() >= SILENT_MIN
+    }
+
+    /// The line is silent on an open channel, and no meter has sent a valid frame: why, and since when.
     fn no_valid_answer(&self) -> Option<(DownReason, u64)> {
-        let MeterTotals { known, silent, .. } = self.totals;
-        if known == 0 || silent < known {
+        if !self.is_silent() {
             return None;
         }
         let mut reasons = self.silent().map(|silent| silent.reason);

@@ -76,6 +76,31 @@ fn a_line_on_which_nobody_answers_is_down_until_one_does() {
 }
 
 #[test]
+fn a_line_is_down_although_its_timeouts_leave_no_time_to_ask_all_meters() {
+    let mut line = LineState::new(0);
+    line.set_meters(meters(1, 4));
+    meters(1, 4).for_each(|meter| line.read(meter, 15));
+    meters(2, 2).for_each(|meter| line.missed(meter, 20, MissReason::NoTime));
+    line.missed(MeterId(1), 20, MissReason::NO_ANSWER);
+    line.missed(MeterId(4), 20, MissReason::NoTime);
+    assert_eq!(line.condition().down, None, "one meter may be broken itself");
+    line.missed(MeterId(2), 30, MissReason::NO_ANSWER);
+    assert_eq!(line.condition().down.map(|down| down.code), Some("no-answer"));
+    line.read(MeterId(3), 45);
+    assert_eq!(line.condition().down, None);
+}
+
+#[test]
+fn broken_meters_do_not_make_a_line_down_whose_other_meters_are_skipped() {
+    let mut line = LineState::new(0);
+    line.set_meters(meters(1, 4));
+    meters(1, 2).for_each(|meter| line.read(meter, 15));
+    meters(3, 2).for_each(|meter| line.missed(meter, 10, MissReason::NO_ANSWER));
+    meters(1, 4).for_each(|meter| line.missed(meter, 20, MissReason::SpoolPressure));
+    assert_eq!((line.condition().down, line.condition().silent), (None, 2));
+}
+
+#[test]
 fn lines_beyond_the_limit_are_counted() {
     let conditions = Conditions::new(Metrics::default());
     let troubled_line = |line: u64| {
