@@ -17,6 +17,9 @@ pub(crate) async fn plant(dir: &Path, settings: &str) -> Option<(Server, Vec<Nod
     let settings = format!("[mysql]\nendpoints = [\"{}\"]\nexport_page_rows = 100\n\n{settings}", server.url());
     let nodes = cluster(dir, 1, &settings).await;
     import_lines(&nodes[0], 2).await;
+    // A meter shows the node of its line, so two answers about it differ if the line is assigned between them.
+    let holds_lines = async || (nodes[0].status(false).await?.lines?.held == 2).then_some(());
+    eventually("both lines are held", holds_lines).await;
     let takes_rows = || async {
         let database = nodes[0].status(false).await?.database?;
         (database.state() == DatabaseState::Ok).then_some(())
