@@ -208,6 +208,57 @@ async fn a_correction_settles_a_term_without_the_later_days_that_the_account_has
     assert_eq!(amounts("C", "item", "cap"), ["-280.00"]);
 }
 
+/// Returns a tariff with bands of heat for a whole year. A month of `readings` has about 3 MWh.
+fn banded(head: &str, price: u32) -> String {
+    format!(
+        "{head}\ncurrency = 'DKK'\n[[charge]]\nname = 'Network'\nbasis = 'heat'\nunit = 'MWh'\nper = 'year'\n\
+         bands = [{{ up_to = 100, price = {price} }}, {{ price = 1 }}]"
+    )
+}
+
+#[tokio::test]
+async fn a_late_price_of_a_term_is_charged_by_the_correction_of_each_run_that_has_its_days() {
+    let Some(office) = Office::open(&["a", "b", "c"].map(|meter| format!("{meter},Elm,{meter},1,"))).await else {
+        return;
+    };
+    let clerk = &office.admin;
+    clerk.write("file.csv", &readings());
+    clerk.run("billing import readings file.csv --reason 'previous system'");
+    clerk.write("file.csv", "community,building,household,account\nElm,a,1,A\nElm,b,1,B\nElm,c,1,C\n");
+    clerk.run("billing import households file.csv");
+    let import = |head: &str, price: u32| {
+        clerk.write("list.toml", &banded(head, price));
+        clerk.run("tariff import list.toml --yes");
+    };
+    import("name = 'town'\nfrom = 2025-01-01", 100);
+    import("name = 'shops'\nfor = 'class=shop'\nfrom = 2025-01-01", 110);
+    import("name = 'own'\nfor = 'building=c'\nfrom = 2025-03-01", 100);
+    for month in 1..=4 {
+        clerk.run(&format!("billing draft --month 2025-0{month}"));
+        clerk.run(&format!("billing issue {month} --yes"));
+    }
+    // From March on, A has a new price, B another class, and C's price is replaced.
+    import("name = 'town'\nfrom = 2025-03-01", 105);
+    clerk.run("household set community=Elm building=b household=1 --from 2025-03-01 --class shop");
+    import("name = 'own'\nfor = 'building=c'\nfrom = 2025-03-01", 90);
+
+    let correct = |run: u32| {
+        let draft = clerk.json(&format!("billing correct {run}"));
+        let id = pick(&draft, "id");
+        let doubts = Vec::from_iter(items(&draft["totals"]["doubts"]).iter().map(|it| pick(it, "what/code")));
+        assert!(!doubts.contains(&"correction-needed".to_owned()), "run {run}: {draft}");
+        if !doubts.is_empty() {
+            clerk.run(&format!("billing confirm {id} --all --reason 'as the contract says'"));
+        }
+        clerk.run(&format!("billing issue {id} --yes"));
+        clerk.list(&format!("billing statements {id}"), "statements", "account total")
+    };
+    assert_eq!(correct(2), ["A|280.00", "B|280.00", "C|280.00"]);
+    assert_eq!(correct(3), ["A|325.50", "B|341.00", "C|279.00"]);
+    assert_eq!(correct(4), ["A|315.00", "B|330.00", "C|270.00"]);
+    assert!(!clerk.run("billing list").contains("out of date"));
+}
+
 #[tokio::test]
 async fn a_mean_is_weighted_by_volume_and_taken_from_the_meters_registers_where_it_has_them() {
     let Some(office) = Office::open(&["sampled", "summed"].map(|meter| format!("{meter},Elm,{meter},1,"))).await else {

@@ -29,7 +29,7 @@ pub enum BuildingEntry {
 }
 
 impl BillingStore {
-    fn drafted(&self, run: &Run) -> Result<String, DatabaseError> {
+    pub(crate) fn drafted(&self, run: &Run) -> Result<String, DatabaseError> {
         Ok(self.session.moment(run.drafted_at)?.as_sql(false))
     }
 

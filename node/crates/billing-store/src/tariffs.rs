@@ -1,6 +1,6 @@
 //! The table `tariff_entry`.
 
-use billing::{Tariff, Tariffs};
+use billing::{Run, Tariff, Tariffs};
 use prost::Message as _;
 use sql::connection::{DatabaseError, day_value};
 
@@ -29,14 +29,25 @@ impl BillingStore {
     }
 
     pub async fn tariffs(&mut self) -> Result<Tariffs, DatabaseError> {
-        let sql = "SELECT message FROM tariff_entry WHERE NOT removes \
-                   AND entry_id IN (SELECT MAX(entry_id) FROM tariff_entry GROUP BY name, from_day) ORDER BY entry_id";
-        let all =
-            self.select_if_there(sql, Vec::new(), |row| Tariff::parse(&message_cell(row, "message")?).ok()).await?;
-        let mut tariffs = Tariffs::new(all);
+        let mut tariffs = Tariffs::new(self.tariffs_by_entries("TRUE").await?);
         if tariffs.select_by_class() {
             tariffs.classes = self.classes().await?.into();
         }
         Ok(tariffs)
+    }
+
+    /// Returns the tariffs that were in force when `run` was drafted.
+    pub async fn tariffs_as_drafted(&mut self, run: &Run) -> Result<Vec<Tariff>, DatabaseError> {
+        let condition = format!("entered_at <= {}", self.drafted(run)?);
+        self.tariffs_by_entries(&condition).await
+    }
+
+    /// Returns the tariffs that the entries which meet the SQL `condition` leave in force, in the order in which they were set.
+    async fn tariffs_by_entries(&mut self, condition: &str) -> Result<Vec<Tariff>, DatabaseError> {
+        let sql = format!(
+            "SELECT message FROM tariff_entry WHERE NOT removes \
+             AND entry_id IN (SELECT MAX(entry_id) FROM tariff_entry WHERE {condition} GROUP BY name, from_day) ORDER BY entry_id"
+        );
+        self.select_if_there(&sql, Vec::new(), |row| Tariff::parse(&message_cell(row, "message")?).ok()).await
     }
 }

@@ -14,6 +14,7 @@ use crate::households::Households;
 use crate::information;
 use crate::issued_days::is_among;
 use crate::item::Item;
+use crate::later_prices::IssuedPrices;
 use crate::place::Place;
 use crate::price_list::Band;
 use crate::prices::{Pricing, by_time, shown_periods};
@@ -70,7 +71,10 @@ fn statement(terms: Terms<'_>, slices: &[Slice<'_>]) -> Option<Statement> {
     };
     let issued_lines = issued.iter().flat_map(|other| &other.charges).filter(|line| !amends_own_days(line));
     let issued_lines = Vec::from_iter(issued_lines);
-    let ledger = TermLedger { tariffs: terms.tariffs, place: first.place, issued: &issued_lines };
+    let period = Days { from: first.days.from, to: last.days.to };
+    let later_prices = IssuedPrices::after(terms.later_prices, &key, period);
+    let ledger =
+        TermLedger { tariffs: terms.tariffs, place: first.place, issued: &issued_lines, later_prices: &later_prices };
     let billing = Billing { ledger, slices, issued: &issued };
     let own_problems = |slice: &Slice<'_>| Vec::from_iter(slice.problems.iter().cloned().chain(problem(terms, slice)));
     let mut found = Vec::from_iter(slices.iter().flat_map(own_problems));
@@ -96,7 +100,7 @@ fn statement(terms: Terms<'_>, slices: &[Slice<'_>]) -> Option<Statement> {
         place: first.place.clone(),
         account: first.account.to_owned(),
         name: last.name.to_owned(),
-        period: Days { from: first.days.from, to: last.days.to },
+        period,
         days: slices.iter().map(|slice| slice.days.count().unsigned_abs()).sum(),
         area: last.area,
         heat_kwh: kwh(Counter::Energy),

@@ -16,6 +16,7 @@ use crate::days::Days;
 use crate::devices::rating_factor;
 use crate::issued_days::{IssuedDays, is_among};
 use crate::item::Item;
+use crate::later_prices::IssuedPrices;
 use crate::place::Place;
 use crate::row::Row;
 use crate::run::Run;
@@ -46,6 +47,15 @@ pub struct Carrying {
     charges: Vec<Charge>,
     /// The lines that add to a whole term. Their amounts depend on all its other lines.
     of_terms: Vec<Charge>,
+}
+
+/// The statements in force that a term is settled against when a line is carried.
+#[derive(Debug, Clone, Copy)]
+pub struct IssuedTerms<'a> {
+    /// Those of each difference that [amends a term](Difference::amends_a_term).
+    pub statements: &'a [Issued],
+    /// The prices of those that are later than the carrying run.
+    pub later_prices: &'a [IssuedPrices],
 }
 
 impl Difference {
@@ -296,7 +306,7 @@ impl Statement {
     }
 
     /// Adds the lines of `carrying`. With its `issued` statements, the charges for a whole term are settled again.
-    fn add_carried(&mut self, tariffs: &Tariffs, carrying: Carrying, issued: Option<&[Issued]>) {
+    fn add_carried(&mut self, tariffs: &Tariffs, carrying: Carrying, issued: Option<IssuedTerms<'_>>) {
         let Some(Money { currency, .. }) = self.amount.clone().filter(|_| carrying != Carrying::default()) else {
             return;
         };
@@ -307,9 +317,10 @@ impl Statement {
         self.charges
             .extend(charges.into_iter().map(|charge| Charge { amount: money(charge.amount, &currency), ..charge }));
         if let Some(issued) = issued.filter(|_| amends_a_term) {
-            let own = issued.iter().filter(|other| other.statement.key == self.key);
+            let own = issued.statements.iter().filter(|other| other.statement.key == self.key);
             let lines = Vec::from_iter(own.flat_map(|other| &other.statement.charges));
-            let ledger = TermLedger { tariffs, place: &self.place, issued: &lines };
+            let later_prices = IssuedPrices::after(issued.later_prices, &self.key, self.period);
+            let ledger = TermLedger { tariffs, place: &self.place, issued: &lines, later_prices: &later_prices };
             self.problems.extend(ledger.amend(&mut self.charges, of_terms).err());
         }
         self.taxes = taxes(tariffs, &self.place, &self.charges, &currency);
@@ -345,9 +356,8 @@ impl Statement {
     }
 }
 
-/// Adds to the statements of one building what they can carry. The rest becomes a doubt for each issued run. `issued` has the
-/// statements in force of each difference that [amends a term](Difference::amends_a_term).
-pub fn carry(tariffs: &Tariffs, differences: Vec<Difference>, issued: &[Issued], statements: &mut [Statement]) {
+/// Adds to the statements of one building what they can carry. The rest becomes a doubt for each issued run.
+pub fn carry(tariffs: &Tariffs, differences: Vec<Difference>, issued: IssuedTerms<'_>, statements: &mut [Statement]) {
     let mut by_key = BTreeMap::<String, Carrying>::new();
     let mut left = BTreeMap::<u64, Vec<Difference>>::new();
     for difference in differences {

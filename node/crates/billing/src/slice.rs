@@ -14,6 +14,7 @@ use crate::costs::Cost;
 use crate::days::Days;
 use crate::households::Household;
 use crate::item::Item;
+use crate::later_prices::IssuedPrices;
 use crate::left_out::LeftOut;
 use crate::place::Place;
 use crate::prices::Portion;
@@ -35,6 +36,8 @@ pub struct Terms<'a> {
     pub has_whole_buildings: bool,
     /// The building's statements in the issued runs that [share a term](Tariffs::share_a_term) with this one.
     pub issued: &'a [Statement],
+    /// The prices of those of them that begin after this run begins.
+    pub later_prices: &'a [IssuedPrices],
     /// The sums of the balances below a place that is above the buildings.
     pub below: &'a [Balance],
     /// The building's cost items.
@@ -61,6 +64,7 @@ impl<'a> Terms<'a> {
             tariffs,
             has_whole_buildings,
             issued: &[],
+            later_prices: &[],
             below: &[],
             costs: &[],
             advances: &[],

@@ -11,6 +11,7 @@ use rust_decimal::{Decimal, RoundingStrategy};
 
 use crate::days::Days;
 use crate::households::Household;
+use crate::later_prices::IssuedPrices;
 use crate::place::Place;
 use crate::price_list::ListedCharge;
 use crate::slice::Slice;
@@ -27,6 +28,8 @@ pub(crate) struct TermLedger<'a> {
     pub place: &'a Place,
     /// The lines of its statements in other runs.
     pub issued: &'a [&'a Charge],
+    /// The prices at which those of later days were issued.
+    pub later_prices: &'a [&'a IssuedPrices],
 }
 
 impl Charge {
@@ -204,12 +207,14 @@ impl<'a> TermLedger<'a> {
         })
     }
 
-    /// Joins the `lines` of one term that follow one another with the same price. One whose tariff is gone has that of `present`.
+    /// Joins the `lines` of one term that follow one another with the same price. One of a later statement has the price that it was
+    /// issued at, and another whose tariff is gone has that of `present`.
     fn by_price(self, mut lines: Vec<&Charge>, present: &'a ListedCharge) -> Vec<PricedDays<'a>> {
         lines.sort_by_key(|line| line.days);
         let mut parts = Vec::<PricedDays<'a>>::new();
         for line in lines {
-            let charge = self.listed(line, line.days.from).unwrap_or(present);
+            let as_issued = self.later_prices.iter().find_map(|prices| prices.charge(self.place, line));
+            let charge = as_issued.or_else(|| self.listed(line, line.days.from)).unwrap_or(present);
             let sums = Sums::of_lines([line]);
             match parts.last_mut().filter(|last| last.charge.basis == charge.basis && last.charge.bands == charge.bands)
             {

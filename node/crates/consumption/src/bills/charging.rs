@@ -1,10 +1,11 @@
 //! From the rows of some buildings to their statements: for a draft, and for an issued run that is calculated again to compare.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use billing::{
-    BUILDING, Balance, Cost, CostKind, Counter, DailyPower, Days, Decimal, Households, LeftOut, Place, PlaceKey, Row,
-    Run, Statement, Terms,
+    BUILDING, Balance, Cost, CostKind, Counter, DailyPower, Days, Decimal, Households, IssuedPrices, LeftOut, Place,
+    PlaceKey, Row, Run, Statement, Tariffs, Terms,
 };
 use billing_store::BillingStore;
 use raft_store::state::registry::PLACES;
@@ -22,6 +23,8 @@ pub(super) struct Building {
     pub costs: Vec<Cost>,
     /// Its statements of the runs that share a term, without their lapsed lines.
     pub capped: Vec<Statement>,
+    /// The prices of those of them that begin after the period begins.
+    pub later_prices: Vec<IssuedPrices>,
     pub power: Vec<(Place, DailyPower)>,
     pub left_out: LeftOut,
 }
@@ -37,6 +40,7 @@ impl Building {
         Terms {
             below,
             issued: &self.capped,
+            later_prices: &self.later_prices,
             costs: &self.costs,
             power: &self.power,
             outdoor: &calculator.outdoor,
@@ -90,9 +94,17 @@ impl Calculator {
         for run in
             others.iter().filter(|other| self.tariffs.share_a_term(self.period, other.period) || may_amend(other))
         {
-            for mut statement in store.statements_of_buildings(run.id, buildings).await? {
+            let statements = store.statements_of_buildings(run.id, buildings).await?;
+            let is_later = |statement: &Statement| self.period.from < statement.period.from;
+            let as_drafted =
+                if statements.iter().any(is_later) { store.tariffs_as_drafted(run).await? } else { Vec::new() };
+            let tariffs = Arc::new(Tariffs { all: as_drafted, classes: Arc::clone(&self.tariffs.classes) });
+            for mut statement in statements {
                 let Some(building) = all.get_mut(&statement.place.building_key()) else { continue };
                 statement.remove_lapsed_lines(&self.tariffs, &building.households);
+                if is_later(&statement) {
+                    building.later_prices.extend(IssuedPrices::of(&statement, &tariffs));
+                }
                 building.capped.push(statement);
             }
         }

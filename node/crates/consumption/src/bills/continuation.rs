@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use billing::{Advance, Baseline, Days, Difference, Issued, Place, PlaceKey, Row, Run, Statement};
+use billing::{Advance, Baseline, Days, Difference, Issued, IssuedTerms, Place, PlaceKey, Row, Run, Statement};
 use billing_store::{AdvanceSpan, BillingStore};
 use jiff::civil::Date;
 use protocol::codes::remark;
@@ -87,7 +87,9 @@ impl<'a> RunsOfBuildings<'a> {
 
         let mut followed = Vec::new();
         for (key, mut own) in by_key(statements, |statement| statement.place.building_key()) {
-            billing::carry(&calculator.tariffs, differences.remove(&key).unwrap_or_default(), &issued, &mut own);
+            let later_prices = buildings.get(&key).map_or(&[][..], |building| &building.later_prices);
+            let terms = IssuedTerms { statements: &issued, later_prices };
+            billing::carry(&calculator.tariffs, differences.remove(&key).unwrap_or_default(), terms, &mut own);
             if let Some(building) = buildings.get(&key) {
                 let baseline = Baseline {
                     before: before.get(&key).map_or(&[], Vec::as_slice),
