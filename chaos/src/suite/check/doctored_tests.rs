@@ -253,27 +253,6 @@ fn a_reading_has_the_time_of_the_first_copy_of_a_doubled_answer() {
 }
 
 #[test]
-fn an_answer_just_before_a_freeze_may_have_the_time_of_its_end() {
-    const ANSWERED: Ms = 38_630;
-    const END: Ms = 50_000;
-    for (fault, began, read_at, outcome) in [
-        (Fault::Freeze, ANSWERED + 1, END, Outcome::Kept),
-        (Fault::Freeze, ANSWERED + 1, END + 2_000, Outcome::Broken),
-        (Fault::Freeze, ANSWERED + 2_000, END, Outcome::Broken),
-        (Fault::Kill, ANSWERED + 1, END, Outcome::Broken),
-    ] {
-        let stamp_late = |row: &mut Row| {
-            if row.read_at_ms == ANSWERED + 1 {
-                row.read_at_ms = read_at;
-            }
-        };
-        let mut run = Run::with(fault).edit_rows(stamp_late).with_lying_node();
-        run.history.faults.iter_mut().for_each(|injected| injected.span = Span::new(began, END));
-        assert_eq!(run.verdict("true-values", false).outcome, outcome, "{fault:?} from {began}, read at {read_at}");
-    }
-}
-
-#[test]
 fn rows_under_an_id_that_no_meter_has_are_untrue() {
     let mut run = Run::healthy();
     let mut copies = Vec::from_iter(run.history.tables.rows.iter().take(25).cloned());

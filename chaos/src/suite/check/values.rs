@@ -62,9 +62,8 @@ fn check_polled(evidence: &Evidence, findings: &mut Findings, intervals: &Interv
     let slot = Span::new(row.slot_ms, if row.kind == SCHEDULED { slot_end } else { Ms::MAX });
     let fits = |Tolerance { asked, early, late }| {
         answers.iter().map(|it| it.span_of_first_copy()).any(|exchange| {
-            let mut heard = [exchange.to].into_iter().chain(end_of_freeze_after(evidence, exchange.to));
             slot.widened(asked, asked).has(exchange.from)
-                && heard.any(|moment| Span::at(moment).widened(early, late).has(row.read_at_ms))
+                && Span::at(exchange.to).widened(early, late).has(row.read_at_ms)
         })
     };
     let span = first.span_of_first_copy();
@@ -80,13 +79,6 @@ fn check_polled(evidence: &Evidence, findings: &mut Findings, intervals: &Interv
         row.slot_ms,
         format!("{row} was asked for at {} ms, and given at {} ms", span.from, span.to),
     );
-}
-
-/// Returns the end of a freeze that began before a node had to read the answer given at `answered`. It hears that answer only then.
-fn end_of_freeze_after(evidence: &Evidence, answered: Ms) -> Option<Ms> {
-    let unread = Span::at(answered).widened(0, IN_TIME.late);
-    let mut freezes = evidence.history.faults.iter().filter(|injected| injected.fault == Fault::Freeze);
-    freezes.find(|freeze| unread.has(freeze.span.from)).map(|freeze| freeze.span.to)
 }
 
 /// Whether the row has the answer's telegram, all that the meter said in it, and nothing else.
