@@ -52,9 +52,9 @@ pub struct Carrying {
 /// The statements in force that a term is settled against when a line is carried.
 #[derive(Debug, Clone, Copy)]
 pub struct IssuedTerms<'a> {
-    /// Those of each difference that [amends a term](Difference::amends_a_term).
+    /// The statements of each difference that [amends a term](Difference::amends_a_term).
     pub statements: &'a [Issued],
-    /// The prices of those that are later than the carrying run.
+    /// The prices of the statements that are later than the carrying run.
     pub later_prices: &'a [IssuedPrices],
 }
 

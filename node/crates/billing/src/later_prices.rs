@@ -21,13 +21,13 @@ pub struct IssuedPrices {
 }
 
 impl IssuedPrices {
-    /// Returns those of `statement`; `None` if it has no charge for a whole term.
+    /// Returns the prices of `statement`; `None` if it has no charge for a whole term.
     pub fn of(statement: &Statement, tariffs: &Arc<Tariffs>) -> Option<Self> {
         let has_term = statement.days > 0 && statement.charges.iter().any(|line| line.term.is_some());
         has_term.then(|| Self { key: statement.key.clone(), days: statement.period, tariffs: Arc::clone(tariffs) })
     }
 
-    /// Returns those of `all` that follow the statement with `key`, which has `days`.
+    /// Returns the prices in `all` that follow the statement with `key`, which has `days`.
     pub(crate) fn after<'a>(all: &'a [Self], key: &str, days: Days) -> Vec<&'a Self> {
         all.iter().filter(|other| other.key == key && days.from < other.days.from).collect()
     }
