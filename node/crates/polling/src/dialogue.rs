@@ -14,7 +14,6 @@
 use std::io;
 use std::time::Duration;
 
-use base::clock::cluster_now;
 use protocol::dialin::{HeartbeatFilter, Pattern};
 use protocol::exchange::{Answer, Exchange, LineFault, MeterDialogue, PortMode, Step, Target, Timing};
 use protocol::scan::{Scan, Step as ScanStep};
@@ -27,6 +26,7 @@ use super::miss_evidence::LastAnswer;
 use super::permit::{Denied, Permission};
 use super::transport::Channel;
 use crate::planted::with_right_checksum;
+use crate::stalls::{StalledTime, Stalls};
 use crate::trace::LineTrace;
 
 /// Why a dialogue ended that neither its meter nor its scan ended.
@@ -63,6 +63,7 @@ pub(super) struct DialogueRules<'a> {
     /// How long the whole dialogue may take.
     pub(super) limit: Duration,
     pub(super) trace: LineTrace<'a>,
+    pub(super) stalls: &'a Stalls,
 }
 
 /// One dialogue on an open channel.
@@ -84,6 +85,8 @@ pub(super) struct LineDialogue<'a> {
     unit_messages: Vec<Pattern>,
     /// When the last bytes came that were more than messages of the DTU.
     answered_at: Option<UnixMillis>,
+    /// How long the node had been stalled when it sent the last request.
+    stalled_at_request: StalledTime,
     /// The pause that was reported since bytes came last.
     gap: Option<Duration>,
     last_answer: LastAnswer,
@@ -117,6 +120,7 @@ impl<'a> LineDialogue<'a> {
         Self {
             unit_messages: channel.unit_messages(),
             answered_at: None,
+            stalled_at_request: rules.stalls.stalled_time(),
             channel,
             out_of_time_at: now + rules.limit,
             rules,
@@ -202,6 +206,8 @@ impl<'a> LineDialogue<'a> {
     }
 
     /// Returns when the meter was heard last. A dialogue can end a whole timeout later, as when a heartbeat has broken the frame.
+    ///
+    /// A node that is stalled after its request finds the response only when it resumes, so that stall is deducted.
     pub(super) const fn answered_at(&self) -> Option<UnixMillis> {
         self.answered_at
     }
@@ -347,10 +353,11 @@ impl<'a> LineDialogue<'a> {
         if left.is_zero() {
             return Err(Stop::OutOfTime);
         }
-        let DialogueRules { permit, deadline, trace, .. } = &self.rules;
+        let DialogueRules { permit, deadline, trace, stalls, .. } = &self.rules;
         let denied = |why| Stop::Interrupted(Interrupted::Denied { why, asked: self.has_asked });
         permit.check(duration, *deadline).map_err(denied)?;
         self.channel.drain(|stale| trace.received(stale))?;
+        self.stalled_at_request = stalls.stalled_time();
         // Draining takes its time where a line babbles.
         permit.check(duration, *deadline).map_err(denied)?;
         self.channel.write(bytes, left.min(permit.margin())).await?;
@@ -382,7 +389,7 @@ impl<'a> LineDialogue<'a> {
         self.rules.trace.received(bytes);
         self.last_answer.add(bytes);
         if !Pattern::skip_leading(&self.unit_messages, bytes).is_empty() {
-            self.answered_at = Some(cluster_now());
+            self.answered_at = Some(self.rules.stalls.now_without_stalls_since(self.stalled_at_request));
         }
         let waited = self.last_bytes_at.elapsed();
         (self.has_heard, self.last_bytes_at, self.gap) = (true, Instant::now(), None);

@@ -22,6 +22,7 @@ use crate::exchanges::{Answered, Exchanges, after_second_read, second_read};
 use crate::miss_evidence::HeardInstead;
 use crate::permit::{Denied, Permission};
 use crate::scan::{ScanUpdate, service};
+use crate::stalls::Stalls;
 use crate::trace::{Purpose, Traces};
 use crate::transport::{Channel, channel_advice, speak_margin, timing};
 use crate::watchdog::OpenChannels;
@@ -66,6 +67,8 @@ pub struct StandaloneLine {
     exchanges: Exchanges,
     validation: ValidationRules,
     traces: Traces,
+    /// Never watched: the readings of a standalone line are not stored.
+    stalls: Stalls,
 }
 
 /// What a scan looks for.
@@ -96,6 +99,7 @@ impl StandaloneLine {
             permission: SoleUser { margin: speak_margin(&spec, &settings, &config::Units::default()) },
             exchanges: Exchanges::new(&spec.endpoint),
             traces: Traces::new(&config::Trace::default()),
+            stalls: Stalls::default(),
             spec,
             channel,
             catalogue,
@@ -165,10 +169,16 @@ impl StandaloneLine {
     }
 
     fn dialogue(&mut self) -> LineDialogue<'_> {
-        let Self { channel, permission, traces, spec, .. } = self;
+        let Self { channel, permission, traces, stalls, spec, .. } = self;
         let trace = traces.of_line(LineId(0), Purpose::Scan);
-        let rules =
-            DialogueRules { permit: &*permission, timing: timing(spec), deadline: None, limit: EXCHANGE_LIMIT, trace };
+        let rules = DialogueRules {
+            permit: &*permission,
+            timing: timing(spec),
+            deadline: None,
+            limit: EXCHANGE_LIMIT,
+            trace,
+            stalls,
+        };
         LineDialogue::new(channel, rules)
     }
 

@@ -113,7 +113,8 @@ impl LineTask {
         let channel = link.open().await.map_err(|down| Interrupted::LineDown(io::Error::other(down.why)))?;
         let limit = EXCHANGE_LIMIT;
         let trace = context.traces.of_line(held.line, purpose);
-        let rules = DialogueRules { permit: &*permit, timing: *timing, deadline, limit, trace };
+        let rules =
+            DialogueRules { permit: &*permit, timing: *timing, deadline, limit, trace, stalls: &context.stalls };
         Ok((LineDialogue::new(channel, rules), CommandUpdates { commands, updates, context, timing }))
     }
 
@@ -275,9 +276,10 @@ impl LineTask {
         shown(cluster_now().0, &self.validation.zone)
     }
 
+    /// Returns how far a meter's clock was off, if it has `shown` this time in the last exchange.
     fn clock_off(&self, shown: CivilTime) -> Option<Duration> {
         let off =
-            meant(shown, &self.validation.zone).into_iter().flatten().map(|meant| meant.abs_diff(cluster_now().0));
+            meant(shown, &self.validation.zone).into_iter().flatten().map(|meant| meant.abs_diff(self.answered_at.0));
         off.min().map(Duration::from_millis)
     }
 

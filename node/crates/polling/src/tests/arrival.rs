@@ -17,7 +17,7 @@ use raft_store::state::registry::Endpoint;
 
 use super::channels::{answers, mbus, server};
 use super::field::{Field, PseudoTerminal, SimMeter};
-use super::test_node::{ME, TestNode, reason, soon};
+use super::test_node::{ME, TestNode, is_reading, reason, soon};
 use crate::HeldLine;
 use crate::dialogue::{DialogueRules, Interrupted, LineDialogue};
 use crate::permit::{Denied, Permit};
@@ -68,7 +68,14 @@ impl TestLine {
         deadline: Option<UnixMillis>,
     ) -> Result<Answer, Interrupted> {
         let trace = self.node.traces.of_line(self.held.line, Purpose::Listen);
-        let rules = DialogueRules { permit: &self.permit, timing: self.timing, deadline, limit: self.limit, trace };
+        let rules = DialogueRules {
+            permit: &self.permit,
+            timing: self.timing,
+            deadline,
+            limit: self.limit,
+            trace,
+            stalls: &self.node.stalls,
+        };
         let channel = self.link.open().await.expect("it is served");
         soon(LineDialogue::new(channel, rules).carry_through(dialogue)).await
     }
@@ -398,6 +405,39 @@ async fn an_answer_that_came_before_the_dialogue_s_limit_is_taken_after_it() {
     let slow = Slow { has_asked: false, is_answered: false, limit: line.limit };
     let ending = line.carry_through(slow, None).await;
     assert_eq!(ending.expect("it is answered"), ACCEPTED);
+}
+
+#[tokio::test]
+async fn a_reading_has_the_time_of_its_answer_though_the_node_was_stalled_when_it_came() {
+    const STALL: Duration = Duration::from_secs(3);
+    const TOLERANCE_MS: u64 = 1_000;
+    let (requested, mut requests) = tokio::sync::mpsc::unbounded_channel();
+    let (endpoint, _heard, _said) = gateway(b"", move |request| {
+        if request[1] != 0x40 {
+            let (stall_began, has_stalled) = mpsc::channel();
+            // Both fail only for a later request, when the test has ended.
+            let _ = requested.send(stall_began);
+            let _ = has_stalled.recv();
+        }
+        mbus(request, 4711)
+    });
+    let mut node = TestNode::new(|_| {}).with_lease();
+    let line = node.cluster.add_line(endpoint, |spec| spec.extra_answer_ms = PATIENT_MS);
+    let meter = node.cluster.add_meter(line, Address::MbusPrimary(1), 4);
+    node.cluster.assign(line, ME);
+    let stalls = node.stalls.clone();
+    tokio::spawn(async move { stalls.watch().await });
+    let started_at = cluster_now();
+    node.start();
+
+    // The runtime has one thread, so the whole node stands still while the gateway answers.
+    let stall_began = soon(requests.recv()).await.unwrap();
+    let stalled_at = cluster_now();
+    stall_began.send(()).unwrap();
+    thread::sleep(STALL);
+
+    let record = node.record(|r| r.meter == meter.0 && is_reading(r)).await;
+    assert!((started_at.0..=stalled_at.0 + TOLERANCE_MS).contains(&record.read_at()), "{stalled_at:?}: {record:?}");
 }
 
 /// Asks three questions. The first is not answered; the answer to the second comes only after the deadline. If nothing

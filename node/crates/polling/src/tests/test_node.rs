@@ -35,6 +35,7 @@ use crate::missing_freezes::WantedFreezes;
 use crate::proposer::{Proposal, Proposer};
 use crate::pushed::PushedSlots;
 use crate::scan::ScanRequests;
+use crate::stalls::Stalls;
 use crate::trace::Traces;
 use crate::watchdog::OpenChannels;
 
@@ -252,6 +253,8 @@ pub(super) struct TestNode {
     pub(super) units: ConnectedUnits,
     pub(super) stop: CancellationToken,
     pub(super) traces: Traces,
+    /// Only a test that watches them sees any.
+    pub(super) stalls: Stalls,
     pub(super) scan_requests: ScanRequests,
     pub(super) measured: MeasuredReadTimes,
     pub(super) wanted_freezes: WantedFreezes,
@@ -288,6 +291,7 @@ impl TestNode {
             metrics,
             stop,
             traces,
+            stalls: Stalls::default(),
             scan_requests,
             units,
             measured: MeasuredReadTimes::default(),
@@ -334,7 +338,7 @@ impl TestNode {
             meter_clocks: MeterClocks::new(self.metrics.clone()),
             wanted_freezes: self.wanted_freezes.clone(),
             pushed: PushedSlots::default(),
-            stalls: crate::stalls::Stalls::default(),
+            stalls: self.stalls.clone(),
             handovers: self.cluster.handovers.clone(),
         };
         tokio::spawn(LineSupervisor::new(context).run(self.stop.clone()))
