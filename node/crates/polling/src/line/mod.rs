@@ -101,10 +101,13 @@ pub(super) struct LineTask {
     listen_first: Option<Duration>,
     late_replies: LateReplies,
     start_after: Duration,
-    /// Whether a due poll goes next: the last task read a moving valve, or sent one command of many. And so do all due polls until
-    /// they had as much time as that took.
+    /// Whether a due poll goes next: the last task read a moving valve, sent one command of many, or sent a command in vain. And so
+    /// do all due polls until they had as much time as that took.
     polls_are_next: bool,
     polls_until: Instant,
+    /// Whether single commands wait for those polls too. They do after one of them got no valid answer: commands for a silent meter would
+    /// otherwise keep all other meters from being read, and the line from being found silent.
+    single_commands_wait: bool,
     /// When the answer of the last exchange came, which is the time of its reading.
     answered_at: UnixMillis,
     /// Meters that last acknowledged and sent no data.
@@ -155,6 +158,7 @@ impl LineTask {
             start_after,
             polls_are_next: false,
             polls_until: Instant::now(),
+            single_commands_wait: false,
             answered_at: UnixMillis::default(),
             without_data: BTreeSet::new(),
             is_pushed_to: false,
@@ -364,7 +368,9 @@ impl LineTask {
 
     fn next_due_task(&mut self) -> Option<NextTask> {
         let command = self.commands.due_action();
-        if let Some(task) = command.as_ref().filter(|task| !task.is_patient) {
+        let polls_are_next = self.polls_are_next || Instant::now() < self.polls_until;
+        let single_commands_wait = polls_are_next && self.single_commands_wait;
+        if let Some(task) = command.as_ref().filter(|task| !task.is_patient && !single_commands_wait) {
             return Some(NextTask::Command(task.clone()));
         }
         let poll = match self.schedule.next(cluster_now()) {
@@ -373,7 +379,6 @@ impl LineTask {
         };
         let read_back = self.commands.due_read_back().map(NextTask::ReadBack);
         let patient = command.map(NextTask::Command).or(read_back);
-        let polls_are_next = self.polls_are_next || Instant::now() < self.polls_until;
         match (poll, patient) {
             (Some(due), patient) if polls_are_next || patient.is_none() => Some(NextTask::Poll(due)),
             (_, patient) => patient,

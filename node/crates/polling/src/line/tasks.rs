@@ -84,16 +84,19 @@ impl CommandUpdates<'_> {
 
 impl LineTask {
     pub(super) async fn carry_out(&mut self, task: NextTask) {
-        self.polls_are_next = match &task {
-            NextTask::ReadBack(_) => true,
-            NextTask::Command(task) => task.is_patient,
-            NextTask::Poll(_) | NextTask::Scan | NextTask::Backfill(_) => false,
-        };
+        self.polls_are_next = false;
         let begun = Instant::now();
         match task {
             NextTask::Poll(due) => self.poll(due).await,
-            NextTask::Command(task) => self.send_command(task).await,
-            NextTask::ReadBack(task) => self.read_back(task).await,
+            NextTask::Command(task) => {
+                let is_patient = task.is_patient;
+                self.send_command(task).await;
+                self.polls_are_next = is_patient || self.single_commands_wait;
+            }
+            NextTask::ReadBack(task) => {
+                self.read_back(task).await;
+                self.polls_are_next = true;
+            }
             NextTask::Scan => self.scan_turn().await,
             NextTask::Backfill(request) => self.ask_for_freeze(request).await,
         }
@@ -206,7 +209,7 @@ impl LineTask {
     }
 
     async fn send_command(&mut self, task: CommandTask) {
-        let CommandTask { meter, command, action, requested_at, deadline, attempt, .. } = task;
+        let CommandTask { meter, command, action, requested_at, deadline, attempt, is_patient, .. } = task;
         let Some(target) = self.target(meter) else {
             let text = "its meter is not on this line any more: ask again".to_owned();
             return self.commands.end(command, Outcome::Failed(text));
@@ -224,6 +227,7 @@ impl LineTask {
             },
             action => self.exchange(&request, Exchange::perform(&request.target, action)).await,
         };
+        self.single_commands_wait = !is_patient && matches!(result, Ok((Answer::Lost(_), _)));
         match result {
             Ok((Answer::Lost(fault), heard)) if fault.lacks_main_register() => {
                 let text = format!("{}: {}", fault.name(), heard.detail);
@@ -250,7 +254,7 @@ impl LineTask {
     }
 
     async fn read_back(&mut self, task: CommandTask) {
-        let CommandTask { meter, command, read_back_at, .. } = task;
+        let CommandTask { meter, command, read_back_at, is_patient, .. } = task;
         let Some(mut target) = self.target(meter) else {
             let text = "its meter left the line before it was read back: read it".to_owned();
             return self.commands.end(command, Outcome::Unknown(text));
@@ -263,6 +267,7 @@ impl LineTask {
             .await
             .ok()
             .map(|(answer, _)| answer);
+        self.single_commands_wait = !is_patient && matches!(answer, Some(Answer::Lost(_)));
         let clock_off = match &answer {
             Some(Answer::Reading(reading)) => reading.meter_time.and_then(|shown| self.clock_off(shown)),
             _ => None,

@@ -122,6 +122,32 @@ async fn however_many_commands_wait_for_a_silent_meter_those_for_others_are_carr
 }
 
 #[tokio::test]
+async fn due_polls_take_turns_with_commands_that_get_no_answer() {
+    const SILENT: u8 = 1;
+    const HEALTHY: u8 = 2;
+    let mut node = TestNode::new(|config| {
+        config.commands.attempts = u32::MAX;
+        config.commands.attempt_pause = Duration::ZERO;
+    })
+    .with_lease();
+    let field = Field::new([(SILENT, SimMeter { mute: true, ..SimMeter::new(10) }), (HEALTHY, SimMeter::new(10))]);
+    let line = node.cluster.add_line(field.serve_tcp(0), |_| {});
+    let silent = node.cluster.add_meter(line, Address::MbusPrimary(SILENT), 3_600);
+    node.cluster.add_meter(line, Address::MbusPrimary(HEALTHY), 1);
+    node.cluster.apply(&Entry::SetMeterEnabled { at: cluster_now(), name: "meter 1".to_owned(), enabled: false });
+    node.cluster.submit(silent, Action::ReadNow, LONG);
+    node.cluster.assign(line, ME);
+    node.start();
+
+    let has_poll_between_attempts = |requests: &Vec<Request>| {
+        let mut rest = requests.iter();
+        [SILENT, HEALTHY, SILENT].into_iter().all(|meter| rest.any(|request| request.meter == meter))
+    };
+    let mut requests = field.requests.subscribe();
+    assert!(soon(requests.wait_for(has_poll_between_attempts)).await.is_ok());
+}
+
+#[tokio::test]
 async fn a_valve_that_waits_for_a_second_person_does_not_move_before_the_batch_is_resumed() {
     let mut node = TestNode::new(|_| {}).with_lease();
     let field = Field::new((1..=2).map(|n| (n, SimMeter::new(10))));
