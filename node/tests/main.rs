@@ -15,6 +15,7 @@ mod certificates;
 mod chinese_valves;
 mod cloud;
 mod cluster;
+mod cluster_time;
 mod codes;
 mod command_history;
 mod connect;

@@ -24,6 +24,7 @@ try {
   await page.waitForSelector(".figures");
   await page.waitForSelector(".needs[aria-busy=false]");
   await page.waitForSelector(".problems li", { hidden: true });
+  await page.waitForSelector(".now-curves:not(.waiting)");
   await take("console.png", 1000, ".findings");
   await page.locator(".findings a::-p-text(Low ΔT)").click();
   await page.waitForSelector("aside ::-p-text(Compare with neighbours)");

@@ -15,10 +15,10 @@ use tonic::codegen::Service;
 use tonic::server::NamedService;
 use tonic::{Code, Status};
 
-use super::Admin;
 use super::lists::UPLOAD_BYTES_MAX;
 use super::names::{find_line, find_meter};
 use super::request_names::FRAME_HEAD_BYTES;
+use super::{Admin, cluster_time};
 
 /// These calls write their own audit entry, which has the action.
 const SUBMITS: &str = "/hearth.admin.v1.Commands/Submit";
@@ -53,11 +53,13 @@ where
         let caller = request.extensions().get::<Caller>().cloned().unwrap_or_default();
         let admin = self.admin.for_caller(caller);
         let service = self.service;
-        if admin.area().is_none() {
-            return Box::pin(service(admin).call(request));
-        }
         Box::pin(async move {
             let path = request.uri().path().to_owned();
+            cluster_time::wait_before(&path).await;
+            if admin.area().is_none() {
+                let answer = service(admin).call(request);
+                return answer.await;
+            }
             let answer = match admin.with_checked_names(request).await {
                 Ok(request) => {
                     let answer = service(admin.clone()).call(request);

@@ -25,6 +25,7 @@ mod backups;
 mod billing;
 mod client_stream;
 mod cluster;
+mod cluster_time;
 mod commands;
 mod conditions;
 mod database;

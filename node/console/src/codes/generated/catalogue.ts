@@ -689,6 +689,7 @@ export const ERRORS: Table = {
   "queue-too-short": [{ zh: "未结束的指令有 {open} 条，再加 {new} 条将超过上限 {most}：请减少热表", de: "{open} Befehle sind offen, und {new} weitere überschreiten die Grenze von {most}: Wählen Sie weniger Zähler" }],
   "line-has-meters": [{ zh: "线路 {line} 上还有 {meters} 块热表：请先删除或移走", de: "Linie {line} hat {meters} Zähler: Entfernen Sie diese zuerst, oder verlegen Sie sie auf eine andere Linie" }],
   "text-wrong": [{ zh: "无法识别 {kind|term} “{text}”，应为：{expected}", de: "{kind|term} „{text}“ wird nicht verstanden: Erwartet wird {expected}" }],
+  "time-unknown": [{ zh: "该节点尚未获得集群时间，无法确定指令的截止时间；未作任何更改，请重试", de: "Dieser Knoten kennt die Zeit des Clusters noch nicht und kann keine Frist für den Befehl setzen: Nichts wurde geändert, versuchen Sie es erneut" }],
   "no-leader": [{ zh: "无法联系主节点，未作任何更改，请重试", de: "Kein Leader ist erreichbar: Nichts wurde geändert, versuchen Sie es erneut" }],
   "outcome-unknown": [{ zh: "结果未知：更改可能已执行，请先核对再重试", de: "Das Ergebnis ist unbekannt: Die Änderung wurde vielleicht ausgeführt. Sehen Sie nach, bevor Sie es erneut versuchen" }],
   "node-stopping": [{ zh: "该节点正在停机，请使用其他节点", de: "Dieser Knoten wird gerade gestoppt: Verwenden Sie einen anderen" }],

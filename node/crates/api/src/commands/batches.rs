@@ -58,7 +58,7 @@ impl Admin {
         if !asked.plan.is_empty() && asked.plan != reply.plan {
             return Err(coded!(error::PlanChanged { plan: asked.plan }).failed_precondition());
         }
-        let at = cluster_now();
+        let at = crate::cluster_time::of_submission()?;
         let (meters, deadline) = (plan.batch_meters, at.plus(deadline_ms));
         let selector = asked.selector;
         let batch = NewBatch { meters, action: plan.action, deadline, key, asked_by, selector, interval_ms };

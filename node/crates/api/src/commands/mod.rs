@@ -181,7 +181,7 @@ impl Admin {
         };
         let meter = find_meter(&state, &asked.meter).inspect_err(audit)?;
         let action = parse_action(meter.address.dialect(), &asked.action)?;
-        let at = cluster_now();
+        let at = crate::cluster_time::of_submission()?;
         let deadline = at.plus(deadline_ms(asked.deadline_ms, Duration::ZERO, &self.config.commands)?);
         let (meters, selector) = (vec![meter.id], String::new());
         let batch = NewBatch { meters, action, deadline, key, asked_by, selector, interval_ms: 0 };
