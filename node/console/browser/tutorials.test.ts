@@ -190,6 +190,10 @@ describe("on the live screen", () => {
     await page.waitForSelector(".alarm-dot.is-critical");
     await reads(page, ".now-alarms", "Station Harbour: supply temperature below 50 °C");
     expect(await page.$$(".now-alarms ::-p-text(cold-supply)")).toHaveLength(1);
+    // In the first days of a month the town has readings to bill, and the page has no such button.
+    const hideNextStep = await page.$(`.first-bill ::-p-text(${tutorial.named("We do not bill")})`);
+    await hideNextStep?.click();
+    await page.waitForSelector(".first-bill", { hidden: true });
     await tutorial.linger();
     await tutorial.picture("tutorial-now");
     await press(page, "Station Harbour", ".now-alarms");
