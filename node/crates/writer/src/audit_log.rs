@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use cluster::Cluster;
-use raft_store::state::Entry;
+use raft_store::state::{Entry, State};
 use reading_store::ActRow;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
@@ -45,22 +45,27 @@ async fn move_new_acts(cluster: &Cluster, history: &History) {
 
 /// Moves the oldest acts to the database.
 pub(super) async fn move_acts(cluster: &Cluster, history: &History) -> Result<(), HistoryError> {
-    let state = cluster.state().state;
-    // A restored state may have given numbers that the database has already: they are corrected first.
-    if !cluster.cold_start().is_over() || state.recovery.unverified.is_some() {
-        return Err(HistoryError::Unavailable("the cluster is not compared with its database yet".to_owned()));
+    if !cluster.cold_start().is_over() {
+        return Err(HistoryError::Unverified);
     }
-    let record = &state.record;
-    let rows: Vec<ActRow> =
-        record.acts.iter().take(COPIED_AT_ONCE).map(|(number, act)| ActRow::of(*number, act)).collect();
-    let Some(last) = rows.last().map(|row| row.number) else { return Ok(()) };
-    let upto = match history.store(HistoryRows::Acts(rows)).await {
-        Ok(()) => last,
-        Err(HistoryError::NoDatabase) => record.next.saturating_sub(KEPT),
+    let state = cluster.state().state;
+    let Some(first) = storable_acts(&state)?.next() else { return Ok(()) };
+    let upto = match history.store(HistoryRows::Acts).await {
+        Ok(stored) => stored.last_act,
+        Err(HistoryError::NoDatabase) => Some(state.record.next.saturating_sub(KEPT)),
         Err(error) => return Err(error),
     };
-    if record.acts.range(..=upto).next().is_some() {
+    if let Some(upto) = upto.filter(|upto| *upto >= first.number) {
         cluster.propose(Entry::ForgetActs { upto }).await?;
     }
     Ok(())
+}
+
+/// Returns the rows of the oldest acts of `state`, as many as are copied at once.
+pub(super) fn storable_acts(state: &State) -> Result<impl Iterator<Item = ActRow>, HistoryError> {
+    // A restored state may have given numbers that the database has already: they are corrected first.
+    if state.recovery.unverified.is_some() {
+        return Err(HistoryError::Unverified);
+    }
+    Ok(state.record.acts.iter().take(COPIED_AT_ONCE).map(|(number, act)| ActRow::of(*number, act)))
 }

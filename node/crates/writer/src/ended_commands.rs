@@ -42,7 +42,7 @@ async fn move_ended(cluster: &Cluster, history: &History, keep_ended: Duration) 
     let row = |command: &Command| CommandRow::of(&state.commands.detach(command));
     let rows = ended.iter().filter_map(row).collect();
     match history.store(HistoryRows::Commands(rows)).await {
-        Ok(()) | Err(HistoryError::NoDatabase) => {
+        Ok(_) | Err(HistoryError::NoDatabase) => {
             let commands: Vec<CommandId> = ended.iter().map(|command| command.id).collect();
             if let Err(error) = cluster.propose(Entry::ForgetCommands { at: now, commands }).await {
                 tracing::warn!(%error, "stored commands were not removed from the replicated state: retrying");

@@ -154,7 +154,7 @@ impl Flusher {
         loop {
             match self.history.store(HistoryRows::Checkpoint).await {
                 Err(HistoryError::RegistryBehind) => {}
-                stored => return stored.map(|()| nodes_down.into_iter().flatten().collect()),
+                stored => return stored.map(|_| nodes_down.into_iter().flatten().collect()),
             }
         }
     }

@@ -5,7 +5,7 @@ use std::time::Duration;
 use base::config;
 use cluster::ProposeError;
 use raft_store::planted::Bug;
-use reading_store::{ActRow, CheckpointRows, CommandRow, DatabaseError};
+use reading_store::{CommandRow, DatabaseError};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::timeout;
 
@@ -21,6 +21,8 @@ pub(super) enum HistoryError {
     Unavailable(String),
     #[error("lines and meters are still being copied to the database")]
     RegistryBehind,
+    #[error("the cluster is not compared with its database yet")]
+    Unverified,
 }
 
 impl From<ProposeError> for HistoryError {
@@ -40,17 +42,25 @@ impl From<&DatabaseError> for HistoryError {
 pub(super) enum HistoryRows {
     /// Ended commands, for the table `command`.
     Commands(Vec<CommandRow>),
-    /// What users did, for the table `audit`.
-    Acts(Vec<ActRow>),
+    /// What users did, for the table `audit`. The acts are taken from the replicated state when the job has its turn, so that
+    /// those recorded while it waited need no second turn.
+    Acts,
     /// What ends a flush: changed lines and meters, `reading_latest`, a logged checkpoint, and the high-water marks.
     Checkpoint,
+}
+
+/// What a job has committed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub(super) struct Stored {
+    /// The number of the last act; `None` if the job has stored no act.
+    pub(super) last_act: Option<u64>,
 }
 
 /// Rows for the leader's connection.
 #[derive(Debug)]
 pub(super) struct HistoryJob {
     rows: HistoryRows,
-    done: oneshot::Sender<Result<(), HistoryError>>,
+    done: oneshot::Sender<Result<Stored, HistoryError>>,
 }
 
 impl HistoryJob {
@@ -59,16 +69,11 @@ impl HistoryJob {
         self.done.is_closed()
     }
 
-    /// Returns the rows to commit; `None` for [`HistoryRows::Checkpoint`].
-    pub(super) fn rows(&self) -> Option<CheckpointRows<'_>> {
-        match &self.rows {
-            HistoryRows::Commands(commands) => Some(CheckpointRows::Commands(commands)),
-            HistoryRows::Acts(acts) => Some(CheckpointRows::Acts(acts)),
-            HistoryRows::Checkpoint => None,
-        }
+    pub(super) const fn rows(&self) -> &HistoryRows {
+        &self.rows
     }
 
-    pub(super) fn answer(self, stored: Result<(), HistoryError>) {
+    pub(super) fn answer(self, stored: Result<Stored, HistoryError>) {
         // Who asked may have stopped waiting, and will ask again.
         let _ = self.done.send(stored);
     }
@@ -93,7 +98,7 @@ impl History {
     }
 
     /// Stores `rows`, and returns after the commit, or fails within `mysql.statement_timeout`. Storing a row again changes nothing.
-    pub(super) async fn store(&self, rows: HistoryRows) -> Result<(), HistoryError> {
+    pub(super) async fn store(&self, rows: HistoryRows) -> Result<Stored, HistoryError> {
         if !self.has_database {
             return Err(HistoryError::NoDatabase);
         }
@@ -105,7 +110,8 @@ impl History {
             answer.await.map_err(|_| gone())?
         };
         if is_hasty {
-            return timeout(Duration::from_secs(1), stored).await.map(drop).or(Ok(()));
+            let _ = timeout(Duration::from_secs(1), stored).await;
+            return Ok(Stored::default());
         }
         let late = || HistoryError::Unavailable(format!("the database took longer than {:?}", self.limit));
         timeout(self.limit, stored).await.unwrap_or_else(|_| Err(late()))

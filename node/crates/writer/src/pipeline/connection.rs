@@ -19,7 +19,7 @@ use cluster::Applied;
 use raft_store::planted::Bug;
 use raft_store::state::level::FeatureLevel;
 use reading_store::recovery::raise_marks;
-use reading_store::{Clocks, DatabaseError, RecordWriter, Session};
+use reading_store::{ActRow, CheckpointRows, Clocks, DatabaseError, RecordWriter, Session};
 use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep, sleep_until};
 use tokio_util::sync::CancellationToken;
@@ -30,7 +30,8 @@ use super::preparation::{self, Preparation};
 use super::registry_sync::RegistrySync;
 use super::retries::tolerate_refused_rows;
 use super::write_loop::WriteLoop;
-use crate::history::{HistoryError, HistoryJob};
+use crate::audit_log::storable_acts;
+use crate::history::{HistoryError, HistoryJob, HistoryRows, Stored};
 
 /// The interval at which the database's checkpoint and clock are checked, also while nothing is written.
 const CHECK_EVERY: Duration = Duration::from_secs(5);
@@ -103,6 +104,10 @@ impl Connection {
                 level = self.open(&mut writer).await?;
             }
             drop(state);
+            // A job that has waited for the last write goes next: nothing replays an audit row that a promoted replica lacks.
+            if let Ok(job) = self.archive.try_recv() {
+                self.store(&mut writer, job).await?;
+            }
             self.report.write_ended();
             tokio::select! {
                 has_batches = self.readings.receive() => if !has_batches {
@@ -152,18 +157,34 @@ impl Connection {
             return Ok(());
         }
         self.report.write_begins();
-        let stored = if let Some(rows) = job.rows() {
-            commit(&mut self.checkpoints, &mut writer.session, rows).await
-        } else {
-            self.follow_state(writer).await?;
-            if self.registry.has_changes() {
-                job.answer(Err(HistoryError::RegistryBehind));
-                return Ok(());
+        let mut stored = Stored::default();
+        let committed = match job.rows() {
+            HistoryRows::Commands(commands) => {
+                commit(&mut self.checkpoints, &mut writer.session, CheckpointRows::Commands(commands)).await
             }
-            self.end_flush(&mut writer.session).await
+            HistoryRows::Acts => {
+                let state = self.applied.borrow().state.clone();
+                let acts: Vec<ActRow> = match storable_acts(&state) {
+                    Ok(acts) => acts.collect(),
+                    Err(error) => {
+                        job.answer(Err(error));
+                        return Ok(());
+                    }
+                };
+                stored.last_act = acts.last().map(|act| act.number);
+                commit(&mut self.checkpoints, &mut writer.session, CheckpointRows::Acts(&acts)).await
+            }
+            HistoryRows::Checkpoint => {
+                self.follow_state(writer).await?;
+                if self.registry.has_changes() {
+                    job.answer(Err(HistoryError::RegistryBehind));
+                    return Ok(());
+                }
+                self.end_flush(&mut writer.session).await
+            }
         };
-        job.answer(stored.as_ref().copied().map_err(HistoryError::from));
-        tolerate_refused_rows(stored).map(drop)
+        job.answer(committed.as_ref().map(|()| stored).map_err(HistoryError::from));
+        tolerate_refused_rows(committed).map(drop)
     }
 
     async fn end_flush(&mut self, session: &mut Session) -> Result<(), DatabaseError> {

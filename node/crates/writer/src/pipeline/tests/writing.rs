@@ -6,6 +6,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use base::config::Mysql;
 use prost::Message as _;
 use protocol::meter::{Address, LineId, MeterId};
+use raft_store::state::record::{Act, RecordedAct};
+use raft_store::state::recovery::Unverified;
 use raft_store::state::registry::{Endpoint, Line, LineSpec, Meter, MeterSchedule, Parity, StopBits};
 use reading_store::CommandRow;
 
@@ -281,6 +283,38 @@ async fn ended_commands_are_stored_once_when_the_answer_comes() {
     writer.stop().await;
     let error = archive.store(HistoryRows::Commands(vec![row])).await.unwrap_err().to_string();
     assert!(error.contains("does not lead any more"), "{error}");
+}
+
+/// Adds the act `number` to the state that `writer` follows.
+fn record_act(writer: &TestWriter, number: u64) {
+    let act = RecordedAct::done(UnixMillis(NINE), Act::default(), Act::default().what);
+    writer.applied.send_modify(|applied| drop(Arc::make_mut(&mut applied.state).record.acts.insert(number, act)));
+}
+
+#[tokio::test]
+async fn acts_that_are_recorded_while_their_job_waits_are_stored_with_it() {
+    let Some(place) = TestDatabase::shared().await else { return };
+    let writer = TestWriter::start(&config(place.config()), &[]);
+    record_act(&writer, 1);
+    let history = writer.archive.clone();
+    let mut storing = Box::pin(history.store(HistoryRows::Acts));
+    assert!(futures::poll!(&mut storing).is_pending());
+    record_act(&writer, 2);
+    assert_eq!(storing.await.unwrap().last_act, Some(2));
+    assert_eq!(place.sql("SELECT act_id FROM audit ORDER BY act_id").await, ["1", "2"]);
+    writer.stop().await;
+}
+
+#[tokio::test]
+async fn no_act_of_an_unverified_state_is_stored() {
+    let Some(place) = TestDatabase::shared().await else { return };
+    let writer = TestWriter::start(&config(place.config()), &[]);
+    record_act(&writer, 1);
+    let unverified = Unverified { from_index: 1, last_command: 0, is_restored: true };
+    writer.applied.send_modify(|applied| Arc::make_mut(&mut applied.state).recovery.unverified = Some(unverified));
+    assert_eq!(writer.archive.store(HistoryRows::Acts).await, Err(HistoryError::Unverified));
+    assert_eq!(place.sql("SELECT COUNT(*) FROM audit").await, ["0"]);
+    writer.stop().await;
 }
 
 /// Returns settings in which every pull has one record, and two pulls may be in memory.
