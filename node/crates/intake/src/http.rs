@@ -253,13 +253,20 @@ fn parameter(head: &Parts, name: &str) -> Option<String> {
     pairs.find(|(key, _)| key == name).map(|(_, value)| value.into_owned())
 }
 
+/// Reads `body` into a buffer that is no larger than the room that was taken for it.
 async fn read(body: Body) -> Result<Vec<u8>, Refused> {
-    let (mut parts, mut bytes) = (body.into_data_stream(), Vec::new());
+    let announced = usize::try_from(body.size_hint().lower()).unwrap_or(usize::MAX);
+    let mut bytes = Vec::with_capacity(announced.min(BODY_BYTES_MAX));
+    let mut parts = body.into_data_stream();
     while let Some(part) = parts.next().await {
         let part = part
             .map_err(|error| Refused::new(StatusCode::BAD_REQUEST, "body-broken", format!("{error}: send it again")))?;
-        if bytes.len() + part.len() > BODY_BYTES_MAX {
+        let needed = bytes.len() + part.len();
+        if needed > BODY_BYTES_MAX {
             return Err(Refused::too_large());
+        }
+        if needed > bytes.capacity() {
+            bytes.reserve_exact(needed.next_power_of_two().min(BODY_BYTES_MAX) - bytes.len());
         }
         bytes.extend_from_slice(&part);
     }
@@ -278,5 +285,22 @@ pub fn text(bytes: Vec<u8>) -> String {
         Ok(text) if text.starts_with('\u{FEFF}') => text.replacen('\u{FEFF}', "", 1),
         Ok(text) => text,
         Err(other) => other.into_bytes().into_iter().map(char::from).collect(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::convert::Infallible;
+
+    use futures::stream;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn the_buffer_of_a_body_in_parts_stays_within_the_limit() {
+        let parts = std::iter::repeat_n(vec![b'x'; 100_000], 41).map(Ok::<_, Infallible>);
+        let bytes = read(Body::from_stream(stream::iter(parts))).await.expect("within the limit");
+        assert_eq!(bytes.len(), 4_100_000);
+        assert_eq!(bytes.capacity(), BODY_BYTES_MAX);
     }
 }
