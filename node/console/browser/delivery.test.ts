@@ -102,7 +102,8 @@ test("a resident's link opens that account on a phone, and nothing else", async 
   expect(await textOf(page)).not.toMatch(/A102|1-000002|400 kWh/);
   await isUsable(page);
 
-  const status = async (address: string) => (await (await visitor.newPage()).goto(address))?.status();
+  // In the same page: that a browser has once opened a link must give it no access.
+  const status = async (address: string) => (await page.goto(address))?.status();
   const file = await page.$eval("li a", (link) => link.href);
   expect(file).toBe(`${linkOf("a")}/1-000001.pdf`);
   visitor.allow("404");

@@ -5,6 +5,7 @@ import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
+import * as timeline from "./timeline";
 
 /** Built by `make programs`. */
 export const HEARTH = process.env.HEARTH_BIN ?? new URL("../../../target/debug/hearth", import.meta.url).pathname;
@@ -91,6 +92,7 @@ export class Demo {
   }
 
   hearth(...args: string[]): string {
+    timeline.note(`runs hearth ${args.slice(0, 2).join(" ")}`);
     return execFileSync(HEARTH, args, { env: Demo.environment(this.outer), encoding: "utf8", timeout: COMMAND_TIMEOUT_MS });
   }
 

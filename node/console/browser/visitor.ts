@@ -4,9 +4,10 @@
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import puppeteer, { type Browser, type Page } from "puppeteer-core";
-import { afterAll, afterEach, beforeAll, expect } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, expect } from "vitest";
 import { serveFrom } from "./built";
 import { Demo, PASSWORD, USER } from "./demo";
+import * as timeline from "./timeline";
 
 const CHROMIUM = process.env.CHROMIUM ?? "/usr/bin/chromium";
 const AXE = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
@@ -37,7 +38,10 @@ export function browses<Cluster extends { stop(): Promise<void> }>(start: () => 
     await browser?.close();
     await visitor.demo?.stop();
   });
-  afterEach(async () => {
+  beforeEach(timeline.begin);
+  afterEach(async ({ task }) => {
+    const failure = task.result?.errors?.[0];
+    if (failure) failure.message += `\n${timeline.report(browser)}`;
     const statuses = allowed.splice(0);
     const seen = complaints.filter((text) => !statuses.some((status) => text.includes(`status of ${status}`)));
     // An open page goes on asking, and would complain during the next test.
@@ -46,7 +50,9 @@ export function browses<Cluster extends { stop(): Promise<void> }>(start: () => 
     expect(seen).toEqual([]);
   });
   visitor.newPage = async () => {
+    timeline.note("opens a page");
     const page = await (await browser.createBrowserContext()).newPage();
+    page.on("framenavigated", (frame) => timeline.note(`is at ${URL.parse(frame.url())?.pathname.slice(0, 30)}`));
     complaints = [];
     page.on("pageerror", (error) => complaints.push(String(error)));
     // The browser notes every refused request as an error, also those that show whether somebody is logged in. It also cancels
@@ -127,6 +133,7 @@ export async function click(page: Page, selector: string): Promise<void> {
   };
   try {
     await page.locator(selector).map(hit).wait();
+    timeline.note(`has clicked ${/::-p-text\((.*)\)$/.exec(selector)?.[1] ?? selector}`);
   } catch (cause) {
     throw new Error(`${selector} is missing, disabled or covered`, { cause });
   }
@@ -170,6 +177,7 @@ export const textOf = (page: Page, selector = "main"): Promise<string> => page.$
 
 /** Everybody can use what is on the page now, in light and dark. */
 export async function isUsable(page: Page): Promise<void> {
+  timeline.note("checks accessibility");
   // The page's own rules forbid it to run foreign scripts; the debugger may.
   await page.evaluate(AXE);
   for (const theme of ["light", "dark"]) {
