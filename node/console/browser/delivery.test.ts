@@ -102,7 +102,7 @@ test("a resident's link opens that account on a phone, and nothing else", async 
   expect(await textOf(page)).not.toMatch(/A102|1-000002|400 kWh/);
   await isUsable(page);
 
-  // In the same page: that a browser has once opened a link must give it no access.
+  // Opens an address in the same page, so the test also fails if the first link has left a session behind.
   const status = async (address: string) => (await page.goto(address))?.status();
   const file = await page.$eval("li a", (link) => link.href);
   expect(file).toBe(`${linkOf("a")}/1-000001.pdf`);

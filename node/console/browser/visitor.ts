@@ -10,6 +10,8 @@ import { Demo, PASSWORD, USER } from "./demo";
 import * as timeline from "./timeline";
 
 const CHROMIUM = process.env.CHROMIUM ?? "/usr/bin/chromium";
+/** The length to which the report of a failed test shortens a path. */
+const PATH_CHARACTERS_SHOWN = 30;
 const AXE = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 
 export interface Browsing<Cluster> {
@@ -52,7 +54,7 @@ export function browses<Cluster extends { stop(): Promise<void> }>(start: () => 
   visitor.newPage = async () => {
     timeline.note("opens a page");
     const page = await (await browser.createBrowserContext()).newPage();
-    page.on("framenavigated", (frame) => timeline.note(`is at ${URL.parse(frame.url())?.pathname.slice(0, 30)}`));
+    page.on("framenavigated", (frame) => timeline.note(`is at ${URL.parse(frame.url())?.pathname.slice(0, PATH_CHARACTERS_SHOWN)}`));
     complaints = [];
     page.on("pageerror", (error) => complaints.push(String(error)));
     // The browser notes every refused request as an error, also those that show whether somebody is logged in. It also cancels
