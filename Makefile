@@ -18,7 +18,7 @@ IN_CONSOLE = cd node/console
 ARGS ?=
 FUZZ_SECONDS ?= 600
 # The commit of the release that `make bench-compare` measures against.
-PREVIOUS_RELEASE ?= f77a23fc
+PREVIOUS_RELEASE ?= 592e1062
 # The corpus: telegrams of real meters, which are not part of the project.
 HEARTH_FRAMES ?= ../shared/frames
 # Fails for a program that cannot be installed, unless HEARTH_TEST_SKIP allows to skip its tests.
