@@ -966,8 +966,8 @@ fn sealed(kind: Kind, version: u16, payload: &[u8]) -> Vec<u8> {
 fn a_newer_version_is_named_with_the_remedy() {
     let error = codec::decode_entry(&sealed(Kind::Entry, 3, &[])).unwrap_err();
     assert_eq!(error.to_string(), "entry version 3 is newer than 2, the newest known: upgrade this node");
-    let error = codec::decode_state(&sealed(Kind::State, 13, &[])).unwrap_err();
-    assert_eq!(error.to_string(), "state version 13 is newer than 12, the newest known: upgrade this node");
+    let error = codec::decode_state(&sealed(Kind::State, 14, &[])).unwrap_err();
+    assert_eq!(error.to_string(), "state version 14 is newer than 13, the newest known: upgrade this node");
 }
 
 #[test]

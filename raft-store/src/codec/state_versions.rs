@@ -15,6 +15,7 @@
 //!   version 11  the same, and the outlets
 //!   version 12  the same, what the spools have lost, alarm rules, reminders among the events of alarms, and the commands
 //!               that are kept for a replay
+//!   version 13  the same, and the parts that `v13_state.rs` lists
 //! ```
 //!
 //! A state is written in the first version that has everything it has: one state has one sequence of bytes, and an older
@@ -44,6 +45,7 @@ use super::v11_outlets::Outlets;
 use super::v12_alarm_rules::AlarmRules;
 use super::v12_command_replay::CommandReplay;
 use super::v12_spools::Spools;
+use super::v13_state::Version13;
 use super::{CodecError, Kind, Versioned, from_bytes, v1_raft, v1_state, write_layout};
 use crate::state::level::FeatureLevel;
 use crate::state::{State, access, alarms, batch, fleet, radio, record, restores, spools};
@@ -110,6 +112,7 @@ fn version(state: &State) -> u16 {
     let has_doubts = state.restores != restores::Restores::default() || !state.radio.lost_keys.is_empty();
     let has_reminders = || state.alarms.events.values().any(|event| event.kind == alarms::EventKind::Reminder);
     match () {
+        () if state.level >= FeatureLevel::SAFE_DEFAULTS => 13,
         () if state.level >= FeatureLevel::ALARM_RULES && (!state.alarm_rules.all.is_empty() || has_reminders()) => 12,
         () if state.level >= FeatureLevel::SPOOL_LOSSES && state.spools != spools::Spools::default() => 12,
         () if state.level >= FeatureLevel::COMMAND_REPLAY && !state.command_replay.commands.is_empty() => 12,
@@ -162,11 +165,29 @@ fn complete(
     Ok(())
 }
 
+/// Writes the part of `state` that `version` appends to the version before it.
+fn write_addition(out: &mut impl Write, state: &State, version: u16) -> Result<(), EncodeError> {
+    match version {
+        2 => write_layout(out, state.commands.batches.to_layout()),
+        3 => write_layout(out, (state.access.to_layout(), state.record.to_layout())),
+        4 => write_layout(out, state.alarms.to_layout()),
+        5 => write_layout(out, state.fleet.to_layout()),
+        6 => write_layout(out, version_6(state)),
+        7 => write_layout(out, state.access.identities.to_layout()),
+        8 => write_layout(out, state.valve_rules.to_layout()),
+        9 => write_layout(out, version_9(state)),
+        10 => write_layout(out, version_10(state)),
+        11 => write_layout(out, state.outlets.to_layout()),
+        12 => write_layout(out, version_12(state)),
+        _ => write_layout(out, Version13::of(state)),
+    }
+}
+
 macro_rules! versions {
     ($($kind:ident: $type:ty = $layout:ty, $value:ident => $state:expr;)+) => {$(
         impl Versioned for $type {
             const KIND: Kind = Kind::$kind;
-            const NEWEST: u16 = 12;
+            const NEWEST: u16 = 13;
 
             fn version(&self) -> u16 {
                 let $value = self;
@@ -175,38 +196,8 @@ macro_rules! versions {
 
             fn write_payload(&self, out: &mut impl Write) -> Result<(), EncodeError> {
                 let $value = self;
-                let (first, batches) = (self.to_layout(), $state.commands.batches.to_layout());
-                let access = || ($state.access.to_layout(), $state.record.to_layout());
-                match self.version() {
-                    1 => write_layout(out, first),
-                    2 => write_layout(out, (first, batches)),
-                    3 => write_layout(out, (first, batches, access())),
-                    4 => write_layout(out, (first, batches, access(), $state.alarms.to_layout())),
-                    version => {
-                        let version_5 = (first, batches, access(), $state.alarms.to_layout(), $state.fleet.to_layout());
-                        match version {
-                            5 => write_layout(out, version_5),
-                            6 => write_layout(out, (version_5, version_6(&$state))),
-                            version => {
-                                let version_7 = (version_5, version_6(&$state), $state.access.identities.to_layout());
-                                match version {
-                                    7 => write_layout(out, version_7),
-                                    8 => write_layout(out, (version_7, $state.valve_rules.to_layout())),
-                                    9 => write_layout(out, (version_7, $state.valve_rules.to_layout(), version_9(&$state))),
-                                    version => {
-                                        let valve_rules = $state.valve_rules.to_layout();
-                                        let version_10 = (version_7, valve_rules, version_9(&$state), version_10(&$state));
-                                        match version {
-                                            10 => write_layout(out, version_10),
-                                            11 => write_layout(out, (version_10, $state.outlets.to_layout())),
-                                            _ => write_layout(out, (version_10, $state.outlets.to_layout(), version_12(&$state))),
-                                        }
-                                    }
-                                }
-                            }
-                        }
-                    }
-                }
+                write_layout(out, self.to_layout())?;
+                (2..=self.version()).try_for_each(|added_by| write_addition(out, &$state, added_by))
             }
 
             fn from_payload(version: u16, payload: &[u8]) -> Result<Self, CodecError> {
@@ -215,6 +206,7 @@ macro_rules! versions {
                 let mut of_version_10 = None;
                 let mut of_version_11 = None;
                 let mut of_version_12 = None;
+                let mut of_version_13 = None;
                 let (first, batches, access, alarms, fleet, added) = match version {
                     1 => return HasLayout::from_layout(from_bytes::<$layout>(Self::KIND, payload)?),
                     2 => {
@@ -258,10 +250,15 @@ macro_rules! versions {
                             type Whole11 = (Whole9, Version10, Outlets);
                             let (earlier, later, outlets) = if version == 11 {
                                 from_bytes::<Whole11>(Self::KIND, payload)?
-                            } else {
+                            } else if version == 12 {
                                 let (earlier, newest) = from_bytes::<(Whole11, Version12)>(Self::KIND, payload)?;
                                 of_version_12 = Some(newest);
                                 earlier
+                            } else {
+                                let read = from_bytes::<(Whole11, Version12, Version13)>(Self::KIND, payload)?;
+                                of_version_12 = Some(read.1);
+                                of_version_13 = Some(read.2);
+                                read.0
                             };
                             of_version_10 = Some(later);
                             of_version_11 = Some(outlets);
@@ -283,6 +280,9 @@ macro_rules! versions {
                     $state.command_replay = HasLayout::from_layout(command_replay)?;
                     $state.alarm_rules = HasLayout::from_layout(alarm_rules)?;
                     $state.spools = HasLayout::from_layout(spools)?;
+                }
+                if let Some(newest) = of_version_13 {
+                    newest.complete(&mut $state)?;
                 }
                 check_version(&$state, version)?;
                 Ok($value)

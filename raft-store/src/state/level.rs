@@ -59,8 +59,10 @@ impl FeatureLevel {
     pub const OUTLET_LOGINS: Self = Self::SPOOL_LOSSES;
     /// State version 12: the commands that are written again after a rollback of the database.
     pub const COMMAND_REPLAY: Self = Self::SPOOL_LOSSES;
+    /// State version 13, and the entries that change what it adds.
+    pub const SAFE_DEFAULTS: Self = Self(9);
     /// The highest level that this release reads.
-    pub const NEWEST: Self = Self::SPOOL_LOSSES;
+    pub const NEWEST: Self = Self::SAFE_DEFAULTS;
 
     /// The level of a node that reports `number`, which is 0 if it reports none.
     pub fn reported(number: u32) -> Self {
