@@ -331,7 +331,8 @@ impl Node {
         ];
         background
             .extend(shared.public_certificate.clone().map(|it| spawn_until(&stop, it.follow_files(metrics.clone()))));
-        background.extend(dialin_ports.into_iter().map(|port| tokio::spawn(port.run(stop.clone()))));
+        let dialin_ports = dialin_ports.into_iter().map(|port| port.in_cluster(cluster.clone()));
+        background.extend(dialin_ports.map(|port| tokio::spawn(port.run(stop.clone()))));
         let (name, address, labels) = (config.node.name.clone(), config.advertise(), config.node.labels.clone());
         let (first, data_dir) = (NewNode { name, address, labels }, config.node.data_dir.clone());
         background.push(tokio::spawn(found(cluster.clone(), identity, first, data_dir, stop.clone())));

@@ -288,24 +288,24 @@ async fn a_stopping_node_sends_its_units_to_others_and_its_next_life_begins_with
 }
 
 #[tokio::test]
-async fn whoever_claims_to_be_a_unit_is_told_of_and_the_unit_is_read_again_when_he_stops() {
+async fn a_second_device_with_the_id_of_a_live_unit_is_refused_by_every_node_and_reported() {
     let dir = tempfile::tempdir().expect("a scratch directory");
     let (nodes, ports) = cluster(dir.path()).await;
     let unit = Unit::calling(vec![ports[0]]);
-    held_by(&nodes[0], 1).await;
+    let before = held_by(&nodes[1], 1).await;
     goes_on(&nodes[0], 1).await;
-    // He answers nothing, and takes the place of the unit again and again.
     let mut told = None;
-    while told.is_none() {
-        let mut stream = TcpStream::connect(ports[0]).await.expect("the port of node 1");
+    for port in [ports[0], ports[1]].into_iter().cycle() {
+        let mut stream = TcpStream::connect(port).await.expect("a node's port");
         stream.write_all(WORD).await.expect("sent");
-        // The unit calls again, and gets its place back.
-        let mut piece = [0; 256];
-        let taken = async { while matches!(stream.read(&mut piece).await, Ok(1..)) {} };
-        tokio::time::timeout(harness::PATIENCE, taken).await.expect("the unit never comes back");
-        let problems = nodes[1].ready().await.problems;
-        told = problems.into_iter().find(|problem| problem.code == "unit-contested");
+        let request = tokio::time::timeout(harness::PATIENCE, stream.read(&mut [0; 256])).await;
+        assert!(!matches!(request.expect("it is refused"), Ok(1..)), "the second device was taken for the unit");
+        told = nodes[1].ready().await.problems.into_iter().find(|problem| problem.code == "unit-contested");
+        if told.is_some() {
+            break;
+        }
     }
+    assert_eq!(held_by(&nodes[1], 1).await.epoch, before.epoch);
     let told = told.expect("a problem").what;
     assert!(told.contains(UNIT) && told.contains("127.0.0.1"), "{told}");
     goes_on(&nodes[0], 1).await;

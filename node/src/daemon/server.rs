@@ -30,6 +30,7 @@ use polling::trace::TraceService;
 use protocol::api::DESCRIPTORS;
 use protocol::api::peer::cluster_server::ClusterServer;
 use protocol::api::peer::conditions_server::ConditionsServer;
+use protocol::api::peer::dtus_server::DtusServer;
 use protocol::api::peer::flusher_server::FlusherServer;
 use protocol::api::peer::handover_server::HandoverServer;
 use protocol::api::peer::history_server::HistoryServer;
@@ -189,6 +190,7 @@ fn add_node_services(routes: Routes, identity: &Identity, shared: &Shared) -> Ro
         .add_service(ReceptionServer::new(shared.intake.clone()))
         .add_service(JournalServer::new(journal))
         .add_service(FlusherServer::new(shared.flushes.clone()))
+        .add_service(DtusServer::new(shared.connected_units.clone()))
         .add_service(handovers)
 }
 

@@ -1,9 +1,10 @@
 //! Settings of the ports on which units call in, and what the units of each send.
 
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
 
+use ipnet::IpNet;
 use protocol::dialin::packet::Layout;
 use protocol::dialin::{Heartbeat, Pattern, UnitFormat, Wrapper};
 use serde::{Deserialize, Serialize};
@@ -15,6 +16,8 @@ settings! {
     pub struct DialIn {
         /// The address and port. Required.
         listen: SocketAddr = SocketAddr::from(([0, 0, 0, 0], 0)),
+        /// The networks and addresses that DTUs may connect from, such as `10.20.0.0/16`. Empty: any.
+        allow_from: Vec<String> = Vec::new(),
         /// Patterns of the registration message; the first match wins: `{id:8d}{phone:11d}`, `AA 01 {id:11a} 0D`.
         register: Vec<String> = Vec::new(),
         /// Patterns of heartbeats.
@@ -80,6 +83,12 @@ fn heartbeats(key: &'static str, texts: &[String], echo: bool) -> Result<Vec<Hea
     texts.iter().map(heartbeat).collect()
 }
 
+fn network(text: &str) -> Result<IpNet, WrongSetting> {
+    let network = text.parse().or_else(|_| text.parse::<IpAddr>().map(IpNet::from));
+    let remedy = "has to be a network such as \"10.20.0.0/16\", or an IP address";
+    network.map_err(|_| WrongSetting::new("dialin.allow_from", format!("{text:?}"), remedy))
+}
+
 impl DialIn {
     /// What the units of this port send around and between the answers of their meters.
     pub fn unit_format(&self) -> Result<Arc<UnitFormat>, WrongSetting> {
@@ -100,6 +109,11 @@ impl DialIn {
         Ok(Arc::new(UnitFormat { register, heartbeats: all, prefix, wrapper }))
     }
 
+    /// Returns the networks of `allow_from`.
+    pub fn allowed_networks(&self) -> Result<Vec<IpNet>, WrongSetting> {
+        self.allow_from.iter().map(|text| network(text)).collect()
+    }
+
     pub(super) fn check(&self) -> Result<(), WrongSetting> {
         if self.listen.port() == 0 {
             let remedy = "has to name the port on which units call, as in \"0.0.0.0:7500\"";
@@ -107,6 +121,7 @@ impl DialIn {
         }
         at_least_one("dialin.units_max", self.units_max)?;
         at_least_one("dialin.per_address_max", self.per_address_max)?;
+        self.allowed_networks()?;
         self.unit_format().map(|_| ())
     }
 }
@@ -147,6 +162,7 @@ mod tests {
             assert!(complaint(&format!("wrapper = \"7b\"\n{words}")).contains("M-Bus meters acknowledge"), "{words}");
         }
         assert!(complaint("wrapper = \"7b\"\nunits_max = 0").contains("at least 1"));
+        assert!(complaint("wrapper = \"7b\"\nallow_from = [\"10.0.0.0/33\"]").contains("allow_from = \"10.0.0.0/33\""));
         assert!(DialIn::default().check().expect_err("no port").to_string().starts_with("dialin.listen"));
     }
 }

@@ -9,6 +9,7 @@
 //! The leader gives a unit's line to the node that the unit is connected to. Only the owner of the line writes frames
 //! to its meters. The node itself answers only what is meant for the unit: registrations, packets, heartbeats.
 
+mod duplicates;
 mod port;
 mod presence_reporter;
 #[cfg(test)]
@@ -74,8 +75,8 @@ pub struct ConnectedUnits {
 struct UnitTable {
     units: BTreeMap<String, Arc<Unit>>,
     unknown: RecentUnits,
-    /// Units whose connection was closed for another one.
-    replaced: RecentUnits,
+    /// Units that had two connections, one of which was closed.
+    doubled: RecentUnits,
     /// Numbers the connections since the start of this node.
     last_connection: u64,
     connections_by_address: BTreeMap<IpAddr, usize>,
@@ -127,7 +128,13 @@ impl ConnectedUnits {
         std::mem::take(&mut self.table().pushes)
     }
 
-    /// A unit has registered. An earlier connection of the same unit is closed: it is most likely half open.
+    /// Probes the connection of the unit `id`. Returns the number of its receptions, unless it is closed or overdue.
+    fn probe(&self, id: &str) -> Option<u64> {
+        let unit = self.table().units.get(id).cloned()?;
+        unit.probe()
+    }
+
+    /// A unit has registered. An earlier connection of the same unit is closed: it has shown no sign of life.
     fn add(&self, id: &str, peer: SocketAddr, stream: TcpStream, decoder: UnitDecoder) -> Arc<Unit> {
         let mut table = self.table();
         table.last_connection += 1;
@@ -142,17 +149,22 @@ impl ConnectedUnits {
         unit
     }
 
-    /// Closes a connection because its unit has another one. Once in a while that is normal: the network had cut it off. Again and
-    /// again it means that two devices have the same number.
+    /// Closes a connection because its unit has another one.
     fn replace(&self, earlier: &Unit) {
         if earlier.closed.is_cancelled() {
             return;
         }
         earlier.closed.cancel();
+        self.count_double(&earlier.id, earlier.peer);
+    }
+
+    /// Counts that the connection from `peer` is closed because the unit `id` has another one. Once in a while that is normal: the
+    /// network had cut it off. Again and again it means that two devices have the same number.
+    fn count_double(&self, id: &str, peer: SocketAddr) {
         let mut table = self.table();
-        table.replaced.forget_before(cluster_now().0.saturating_sub(CONTESTED_WITHIN_MS));
-        table.replaced.add(&earlier.id, &earlier.peer.to_string(), UNKNOWN_KEPT);
-        let contested = table.replaced.units.iter().filter(|unit| unit.calls >= CONTESTED_FROM);
+        table.doubled.forget_before(cluster_now().0.saturating_sub(CONTESTED_WITHIN_MS));
+        table.doubled.add(id, &peer.to_string(), UNKNOWN_KEPT);
+        let contested = table.doubled.units.iter().filter(|unit| unit.calls >= CONTESTED_FROM);
         let contested = contested.take(UNKNOWN_SHOWN).cloned().collect();
         drop(table);
         self.metrics.unit_replaced(contested);

@@ -4,6 +4,7 @@
 //!   connected --within register_limit--> registered --> carries bytes of the line, until
 //!       |                                    |             idle_limit passes without a byte, the unit hangs up or
 //!       |                                    |             connects again, or the line closes its channel
+//!       |                                    +-- its id has a live connection: closed
 //!       +-- sends something else: closed     +-- has no line within register_limit: remembered, closed
 //! ```
 //!
@@ -16,6 +17,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use base::config::DialIn;
+use cluster::Cluster;
+use ipnet::IpNet;
 use protocol::dialin::{UnitDecoder, UnitEvent, UnitFormat};
 use rustix::net::sockopt::set_tcp_user_timeout;
 use tokio::net::{TcpListener, TcpStream};
@@ -24,6 +27,7 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout};
 use tokio_util::sync::CancellationToken;
 
+use super::duplicates::has_live_connection;
 use super::unit::Unit;
 use super::{ConnectedUnits, LinesByUnit};
 
@@ -42,6 +46,10 @@ pub struct DialInPort {
     listener: TcpListener,
     shared: Arc<PortContext>,
     places: Arc<Semaphore>,
+    /// The networks that units may connect from. Empty: any.
+    allowed: Vec<IpNet>,
+    /// Its other nodes may have the first connection of a unit.
+    cluster: Option<Cluster>,
 }
 
 /// What the connections of one port share.
@@ -55,9 +63,16 @@ struct PortContext {
 impl DialInPort {
     pub async fn bind(settings: DialIn, units: ConnectedUnits) -> io::Result<Self> {
         let format = settings.unit_format().map_err(io::Error::other)?;
+        let allowed = settings.allowed_networks().map_err(io::Error::other)?;
         let listener = TcpListener::bind(settings.listen).await?;
         let places = Arc::new(Semaphore::new(settings.units_max.min(Semaphore::MAX_PERMITS)));
-        Ok(Self { listener, shared: Arc::new(PortContext { settings, format, units }), places })
+        Ok(Self { listener, shared: Arc::new(PortContext { settings, format, units }), places, allowed, cluster: None })
+    }
+
+    /// Lets the port ask the other nodes of `cluster` for a unit's live connection. It is bound before the node has a cluster.
+    #[must_use]
+    pub fn in_cluster(self, cluster: Cluster) -> Self {
+        Self { cluster: Some(cluster), ..self }
     }
 
     #[cfg(test)]
@@ -90,6 +105,10 @@ impl DialInPort {
         // Closing must not wait for bytes that were not sent yet.
         let _ = stream.set_zero_linger();
         let units = &self.shared.units;
+        let address = peer.ip().to_canonical();
+        if !self.allowed.is_empty() && !self.allowed.iter().any(|network| network.contains(&address)) {
+            return refused(&self.shared, peer, "its address is not in dialin.allow_from");
+        }
         let most = self.shared.settings.per_address_max;
         let place = Arc::clone(&self.places).try_acquire_owned().ok();
         let is_open = *units.is_open().borrow();
@@ -99,30 +118,61 @@ impl DialInPort {
             return units.metrics.unit_refused();
         };
         let (shared, stop) = (Arc::clone(&self.shared), stop.clone());
+        let cluster = self.cluster.clone();
         connections.spawn(async move {
-            serve(&shared, stream, peer, stop).await;
+            serve(&shared, cluster.as_ref(), stream, peer, stop).await;
             drop(place);
         });
     }
 }
 
-async fn serve(port: &PortContext, stream: TcpStream, peer: SocketAddr, stop: CancellationToken) {
+async fn serve(
+    port: &PortContext,
+    cluster: Option<&Cluster>,
+    stream: TcpStream,
+    peer: SocketAddr,
+    stop: CancellationToken,
+) {
     let mut is_open = port.units.is_open();
-    let registered = tokio::select! {
+    let admitted = tokio::select! {
         () = stop.cancelled() => return,
         () = node_closed(&mut is_open) => return,
-        registered = timeout(port.settings.register_limit, register(port, stream, peer)) => registered,
+        admitted = admit(port, cluster, &stream, peer) => admitted,
     };
-    match registered {
-        Ok(Ok((unit, decoder, data))) => {
-            let ended = UnitConnection { port, unit: &unit, decoder }.run(data, is_open, stop).await;
-            let why = ended.err().map_or_else(|| "closed by this node".to_owned(), |error| error.to_string());
-            tracing::debug!(unit = %unit.id, %peer, %why, "unit disconnected");
-            port.units.remove(&unit);
-        }
-        Ok(Err(error)) => refused(port, peer, &error.to_string()),
-        Err(_) => refused(port, peer, &format!("not registered within {:?}", port.settings.register_limit)),
+    let Registration { id, decoder, events } = match admitted {
+        Ok(registration) => registration,
+        Err(error) => return refused(port, peer, &error.to_string()),
+    };
+    let unit = port.units.add(&id, peer, stream, decoder.clone());
+    let ended = UnitConnection { port, unit: &unit, decoder }.run(events, is_open, stop).await;
+    let why = ended.err().map_or_else(|| "closed by this node".to_owned(), |error| error.to_string());
+    tracing::debug!(unit = %unit.id, %peer, %why, "unit disconnected");
+    port.units.remove(&unit);
+}
+
+/// What a unit has said first.
+struct Registration {
+    id: String,
+    decoder: UnitDecoder,
+    /// What it sent after its id.
+    events: Vec<UnitEvent>,
+}
+
+/// Waits until the unit has registered, and until its id is known to have no live connection.
+async fn admit(
+    port: &PortContext,
+    cluster: Option<&Cluster>,
+    stream: &TcpStream,
+    peer: SocketAddr,
+) -> io::Result<Registration> {
+    let limit = port.settings.register_limit;
+    let too_late = |_| io::Error::new(io::ErrorKind::TimedOut, format!("not registered within {limit:?}"));
+    let registration = timeout(limit, register(port, stream)).await.map_err(too_late)??;
+    if has_live_connection(&port.units, cluster, &registration.id).await {
+        port.units.count_double(&registration.id, peer);
+        return Err(io::Error::other(format!("unit {} has a live connection", registration.id)));
     }
+    Ok(registration)
 }
 
 /// Ends when this node takes no units any more.
@@ -136,25 +186,18 @@ fn refused(port: &PortContext, peer: SocketAddr, why: &str) {
     port.units.metrics.unit_refused();
 }
 
-/// Waits until the unit has said its id. Returns also what it sent after that.
-async fn register(
-    port: &PortContext,
-    stream: TcpStream,
-    peer: SocketAddr,
-) -> io::Result<(Arc<Unit>, UnitDecoder, Vec<UnitEvent>)> {
+/// Waits until the unit has said its id.
+async fn register(port: &PortContext, stream: &TcpStream) -> io::Result<Registration> {
     stream.set_nodelay(true)?;
     stream.set_zero_linger()?;
     let unacked = u32::try_from(port.units.settings.unacked_limit.as_millis()).unwrap_or(u32::MAX);
-    set_tcp_user_timeout(&stream, unacked)?;
+    set_tcp_user_timeout(stream, unacked)?;
     let mut decoder = UnitDecoder::new(Arc::clone(&port.format));
     loop {
-        let mut events = decoder.decode(&read(&stream).await?).into_iter();
+        let mut events = decoder.decode(&read(stream).await?).into_iter();
         match events.next() {
             None => {}
-            Some(UnitEvent::Registered(id)) => {
-                let unit = port.units.add(&id, peer, stream, decoder.clone());
-                return Ok((unit, decoder, events.collect()));
-            }
+            Some(UnitEvent::Registered(id)) => return Ok(Registration { id, decoder, events: events.collect() }),
             Some(_) => return Err(io::Error::new(io::ErrorKind::InvalidData, "not a registration of this port")),
         }
     }
@@ -207,6 +250,7 @@ impl UnitConnection<'_> {
                 bytes = read(&self.unit.stream) => {
                     let events = self.decoder.decode(&bytes?);
                     self.handle(events).await?;
+                    self.unit.note_reception();
                     idle_until = Instant::now() + self.port.settings.idle_limit;
                 }
                 () = self.unit.exchange_ended.notified() => self.handle(Vec::new()).await?,

@@ -5,8 +5,9 @@
 //!   units by the replicated state ----+
 //! ```
 //!
-//! A unit can be connected to two nodes for a while: an old connection may be half open. The one that was reported last
-//! counts. The node that finds its own reported connection replaced by another node's closes it.
+//! A unit can be connected to two nodes for a while: an old connection may be half open. The second one is admitted
+//! only if the first shows no sign of life, so the one that was reported last counts.
+//! The node that finds its own reported connection replaced by another node's closes it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

@@ -160,7 +160,7 @@ async fn the_echo_of_a_heartbeat_waits_while_a_meter_is_asked() {
 }
 
 #[tokio::test]
-async fn a_unit_that_connects_again_replaces_its_earlier_connection() {
+async fn a_unit_that_connects_again_replaces_its_silent_connection() {
     let port = digits_port("").await;
     let mut first = port.connect(b"00000001").await;
     let mut unit = port.attached("00000001").await;
@@ -172,6 +172,43 @@ async fn a_unit_that_connects_again_replaces_its_earlier_connection() {
     let unit = port.attached("00000001").await;
     unit.write(b"ask").await.unwrap();
     assert_eq!(receive(&mut second, 3).await, b"ask");
+}
+
+#[tokio::test]
+async fn a_second_connection_with_the_id_of_a_live_one_is_refused() {
+    let port = digits_port("").await;
+    let mut first = port.connect(b"00000001").await;
+    let unit = port.attached("00000001").await;
+    let mut second = port.connect(b"00000001").await;
+    let heartbeats = async {
+        loop {
+            first.write_all(b"ping").await.unwrap();
+            receive(&mut first, 4).await;
+        }
+    };
+    tokio::select! {
+        () = wait_for_close(&mut second) => {}
+        _ = heartbeats => {}
+    }
+    assert!(!unit.is_closed());
+    assert_eq!((port.number("units_connected"), port.number("units_refused_total")), (1, 1));
+}
+
+#[tokio::test]
+async fn only_units_of_the_allowed_networks_connect() {
+    let port = digits_port("allow_from = [\"127.0.0.0/31\", \"127.0.0.9\"]").await;
+    let from = async |address: &str, id: &[u8]| {
+        let socket = tokio::net::TcpSocket::new_v4().unwrap();
+        socket.bind(address.parse().unwrap()).unwrap();
+        let mut stream = socket.connect(port.address).await.ok()?;
+        stream.write_all(id).await.ok().map(|()| stream)
+    };
+    if let Some(mut outside) = from("127.0.0.2:0", b"00000002").await {
+        wait_for_close(&mut outside).await;
+    }
+    let _inside = [from("127.0.0.1:0", b"00000001").await, from("127.0.0.9:0", b"00000009").await];
+    let _units = [port.attached("00000001").await, port.attached("00000009").await];
+    assert_eq!((port.number("units_connected"), port.number("units_refused_total")), (2, 1));
 }
 
 #[tokio::test]

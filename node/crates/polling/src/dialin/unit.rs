@@ -19,10 +19,16 @@ use base::clock::cluster_now;
 use protocol::cjt188::push::PushDetector;
 use protocol::dialin::{Pattern, UnitDecoder};
 use rustix::net::connect_unspec;
+use rustix::net::sockopt::{set_socket_keepalive, set_tcp_keepidle, set_tcp_keepintvl};
 use tokio::net::TcpStream;
 use tokio::sync::{Notify, mpsc};
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 use tokio_util::sync::CancellationToken;
+
+use super::duplicates::Activity;
+
+/// The pause before and between the TCP keepalive packets of a connection that is probed.
+const KEEPALIVE_EVERY: Duration = Duration::from_secs(1);
 
 #[derive(Debug)]
 pub(super) struct Unit {
@@ -43,6 +49,9 @@ pub(super) struct Unit {
     delayed_echo: Mutex<Option<Vec<u8>>>,
     pub(super) exchange_ended: Notify,
     pushes: Mutex<PushDetector>,
+    activity: Mutex<Activity>,
+    /// Another connection claims its id, and waits for a sign of life on this one.
+    is_probed: AtomicBool,
 }
 
 impl Unit {
@@ -60,6 +69,8 @@ impl Unit {
             delayed_echo: Mutex::default(),
             exchange_ended: Notify::new(),
             pushes: Mutex::default(),
+            activity: Mutex::new(Activity::since(Instant::now())),
+            is_probed: AtomicBool::new(false),
         }
     }
 
@@ -73,6 +84,30 @@ impl Unit {
 
     pub(super) fn pushes(&self) -> MutexGuard<'_, PushDetector> {
         self.pushes.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn activity(&self) -> MutexGuard<'_, Activity> {
+        self.activity.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Notes that bytes have arrived. That ends a probe, whose packets would cost mobile data.
+    pub(super) fn note_reception(&self) {
+        self.activity().note_reception(Instant::now());
+        if self.is_probed.swap(false, Ordering::SeqCst) {
+            let _ = set_socket_keepalive(&self.stream, false);
+        }
+    }
+
+    /// Has TCP find out whether the connection is half open, in which case it ends within `units.unacked_limit` and a second.
+    /// Returns the number of its receptions, unless it is closed or overdue.
+    pub(super) fn probe(&self) -> Option<u64> {
+        if !self.is_probed.swap(true, Ordering::SeqCst) {
+            // An error here means that the connection has ended already.
+            let _ = set_tcp_keepidle(&self.stream, KEEPALIVE_EVERY)
+                .and(set_tcp_keepintvl(&self.stream, KEEPALIVE_EVERY))
+                .and(set_socket_keepalive(&self.stream, true));
+        }
+        self.activity().unless_overdue(Instant::now()).filter(|_| !self.closed.is_cancelled())
     }
 
     /// Whether a meter behind the unit is being asked.

@@ -95,8 +95,7 @@ fn contested_units(node: &Node) -> Option<Problem> {
         "unit {unit} connected {calls} times while it was connected already, the last time {} closed its connection from {peer}",
         node_text(node)
     );
-    let remedy =
-        "find the other device with this number, and give it another one: its answers are taken for those of the unit";
+    let remedy = "find the other device with this number, and give it another one: whichever connects first is taken for the unit";
     let (units, id, name) = (units.len(), node.id, &node.name);
     Some(warning(coded!(problem::UnitContested { unit, units, peer, node: id, name }), what, remedy))
 }
