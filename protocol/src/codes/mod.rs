@@ -131,6 +131,11 @@ fn render(text: &str, parameters: &Parameters) -> String {
     template::render(text, |name| parameters.get(name).cloned().unwrap_or_default())
 }
 
+/// Returns `text` with a space for each character that ends a line or controls a terminal.
+pub fn one_line(text: &str) -> String {
+    text.replace(|letter: char| letter.is_control() || matches!(letter, '\u{2028}' | '\u{2029}'), " ")
+}
+
 /// `1 line`, `2 lines`, for texts outside the catalogue.
 pub fn counted(number: impl Into<u64>, singular: &str) -> String {
     match number.into() {

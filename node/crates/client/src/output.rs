@@ -5,6 +5,7 @@ use std::sync::OnceLock;
 
 use comfy_table::{CellAlignment, ContentArrangement, Table, presets};
 use protocol::api::filled::Filled;
+use protocol::codes::one_line;
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -120,7 +121,7 @@ impl Out {
             _ if self.is_repeated => self.screen(json, text),
             Format::Json => write(&format!("{:#}", json())),
             Format::Yaml => write(&yaml(&json())?),
-            Format::Table | Format::Wide => write(&text()),
+            Format::Table | Format::Wide => write(&printable(&text())),
         }
     }
 
@@ -137,7 +138,7 @@ impl Out {
         match self.format {
             Format::Json => write(&json().to_string()),
             Format::Yaml => write(&format!("---\n{}", yaml(&json())?)),
-            Format::Table | Format::Wide => write(&text()),
+            Format::Table | Format::Wide => write(&printable(&text())),
             Format::Csv => put(&csv_stream_lines(csv::item_table(&json()))),
         }
     }
@@ -145,7 +146,7 @@ impl Out {
     /// Writes one item of a stream; on a terminal it replaces the one before.
     pub fn screen(self, json: impl FnOnce() -> Value, text: impl FnOnce() -> String) -> Result<(), Failure> {
         let is_replaced = matches!(self.format, Format::Table | Format::Wide) && std::io::stdout().is_terminal();
-        self.item(json, || if is_replaced { format!("\x1b[H\x1b[2J{}", text()) } else { text() })
+        if is_replaced { write(&format!("\x1b[H\x1b[2J{}", printable(&text()))) } else { self.item(json, text) }
     }
 }
 
@@ -182,7 +183,13 @@ fn put(text: &str) -> Result<(), Failure> {
 /// One thing for people: a line for each field that has a value.
 pub fn fields(fields: &[(&str, String)]) -> String {
     let given = fields.iter().filter(|(_, value)| !value.is_empty());
-    given.map(|(name, value)| format!("{name:<12} {value}")).collect::<Vec<_>>().join("\n")
+    let field = |(name, value): &(&str, String)| format!("{name:<12} {}", value.replace('\n', "\n             "));
+    given.map(field).collect::<Vec<_>>().join("\n")
+}
+
+/// Returns the lines of `text` without what controls a terminal. Texts of users and of devices are among them.
+fn printable(text: &str) -> String {
+    Vec::from_iter(text.lines().map(one_line)).join("\n")
 }
 
 /// A table for people. The columns named in `right` are aligned to the right.
@@ -206,6 +213,12 @@ pub fn table_of(header: &[String], right: &[&str], rows: impl IntoIterator<Item 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_stored_note_neither_controls_the_terminal_nor_passes_for_a_field() {
+        let shown = printable(&fields(&[("note", "\x1b[2Jgone\r\nseverity     critical".to_owned())]));
+        assert_eq!(shown, "note          [2Jgone\n             severity     critical");
+    }
 
     #[test]
     fn yaml_has_the_same_fields_as_json_and_texts_stay_texts() {

@@ -1,5 +1,6 @@
 //! A notice in words for people, and as JSON for programs.
 
+use protocol::codes::one_line;
 use raft_store::state::alarms::{Alarm, EventKind};
 use serde_json::{Value, json};
 use status::names::plant_time;
@@ -38,7 +39,7 @@ pub fn title(notice: &Notice) -> String {
         EventKind::Ended if is_over(alarm) => "over".to_owned(),
         EventKind::Ended => "part of a larger alarm".to_owned(),
     };
-    format!("{state}: {}", alarm.trouble.what)
+    format!("{state}: {}", one_line(&alarm.trouble.what))
 }
 
 fn is_over(alarm: &Alarm) -> bool {
@@ -56,7 +57,7 @@ pub fn lines(notice: &Notice) -> Vec<String> {
     let mut lines = vec![title(notice)];
     let mut line = |name: &str, value: String| {
         if !value.is_empty() {
-            lines.push(format!("  {name:<11} {value}"));
+            lines.push(format!("  {name:<11} {}", one_line(&value)));
         }
     };
     line("where", place(alarm));

@@ -15,7 +15,7 @@ use messages::{message, silence_message, state_name, visible};
 use protocol::api::admin as api;
 use protocol::api::admin::alarms_server::Alarms;
 use protocol::coded;
-use protocol::codes::{Message, alarm, cause, finding, problem};
+use protocol::codes::{Message, alarm, cause, finding, one_line, problem};
 use raft_store::state::alarms::{Alarm, AlarmChange, Event, EventKind, Severity, Silence, Trouble};
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::PLACES;
@@ -128,7 +128,7 @@ impl Admin {
         if numbers.is_empty() || numbers.len() > NUMBERS_MAX {
             return Err(coded!(error::AlarmCountWrong { most: NUMBERS_MAX, count: numbers.len() }).invalid_argument());
         }
-        let note = short_text("note", note)?;
+        let note = short_text("note", &note)?;
         let by = self.caller.name();
         let state = self.read().await?.state;
         numbers.iter().try_for_each(|number| self.alarm(&state, *number).map(|_| ()))?;
@@ -142,8 +142,11 @@ impl Admin {
     async fn silence_alarms(&self, request: api::SilenceAlarmsRequest) -> Result<api::AlarmSilence, Status> {
         let api::SilenceAlarmsRequest { code, selector, until, reason } = request;
         let reason = if reason.is_empty() { self.caller.reason.clone() } else { reason };
-        let (made_at, by, reason) = (cluster_now(), self.caller.name(), short_text("reason", reason)?);
+        let (made_at, by, reason) = (cluster_now(), self.caller.name(), short_text("reason", &reason)?);
         check_code(&code)?;
+        if code.is_empty() && selector.is_empty() && reason.is_empty() {
+            return Err(coded!(error::SilenceNeedsReason).invalid_argument());
+        }
         if until <= made_at.0 {
             return Err(coded!(error::SilenceInPast).invalid_argument());
         }
@@ -253,12 +256,13 @@ impl Admin {
     }
 }
 
-pub(super) fn short_text(name: &str, text: String) -> Result<String, Status> {
+/// Returns a note or a reason as one line: it goes into mails, chats and terminals, where a line of its own would pass for hearth's.
+pub(super) fn short_text(name: &str, text: &str) -> Result<String, Status> {
     let length = text.chars().count();
     if length > TEXT_MAX {
         return Err(coded!(error::FieldTooLong { field: name, characters: length, most: TEXT_MAX }).invalid_argument());
     }
-    Ok(text)
+    Ok(one_line(text).trim().to_owned())
 }
 
 fn one_of(name: &str, value: &str, known: &[&str]) -> Result<(), Status> {

@@ -120,7 +120,7 @@ impl Admin {
         request: api::AcknowledgeFindingRequest,
     ) -> Result<api::Finding, Status> {
         let id = request.id;
-        let note = short_text("note", request.note)?;
+        let note = short_text("note", &request.note)?;
         let open_alarm =
             |finding: &api::Finding| finding.alarm.as_ref().filter(|it| it.ended_at == 0).map(|it| it.number);
         let mut finding = self.finding(id, "").await?;
@@ -144,7 +144,7 @@ impl Admin {
         let result =
             billing::choice("result", &request.result, &VisitResult::ALL.map(|result| (result.name(), result)));
         let result = result.map_err(Message::invalid_argument)?;
-        let note = short_text("note", request.note)?;
+        let note = short_text("note", &request.note)?;
         let required = self.cluster.state().state.level.require(FeatureLevel::INVENTORY, "recording a visit");
         required.map_err(|refused| refused.message().failed_precondition())?;
         let api::Finding { id, meter, alarm, .. } = self.finding(request.id, "").await?;

@@ -4,6 +4,7 @@ mod rule;
 
 use base::clock::cluster_now;
 use clap::Subcommand;
+use clap::builder::NonEmptyStringValueParser;
 use client::failure::Failure;
 use client::format::{labels_text, utc_time};
 use client::output::{List, Out};
@@ -58,13 +59,17 @@ pub enum Command {
     /// Suppress notifications for some alarms for a time; they stay listed
     ///
     /// An alarm that is still open when the silence ends is sent then. Give a reason with --reason.
+    #[command(group = clap::ArgGroup::new("scope").required(true).multiple(true).args(["selector", "code", "all"]))]
     Silence {
         /// Only at this location, such as station=S1,building=12* or line=L7; without it everywhere
-        #[arg(long = "for", value_name = "SELECTOR", default_value = "", hide_default_value = true)]
-        selector: String,
+        #[arg(long = "for", value_name = "SELECTOR", value_parser = NonEmptyStringValueParser::new())]
+        selector: Option<String>,
         /// Only this code, for example line-silent; without it all
-        #[arg(long, default_value = "", hide_default_value = true)]
-        code: String,
+        #[arg(long, value_parser = NonEmptyStringValueParser::new())]
+        code: Option<String>,
+        /// Every alarm of the plant; needs --reason
+        #[arg(long, conflicts_with_all = ["selector", "code"])]
+        all: bool,
         /// Duration, such as 30m, 4h or 7d
         #[arg(long, value_name = "TIME", value_parser = parse_duration_ms)]
         time: u64,
@@ -104,7 +109,9 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             let reply = alarms.acknowledge(request).await.map_err(Failure::of_change)?.into_inner();
             out.list(&List::of("alarms", &reply.alarms), || alarms_text(&reply.alarms, out.is_wide()))
         }
-        Command::Silence { selector, code, time } => {
+        Command::Silence { selector, code, time, all: _ } => {
+            let selector = selector.unwrap_or_default();
+            let code = code.unwrap_or_default();
             let until = cluster_now().plus(time).0;
             let request = api::SilenceAlarmsRequest { code, selector, until, reason: String::new() };
             let silence = alarms.silence(request).await.map_err(Failure::of_change)?.into_inner();
