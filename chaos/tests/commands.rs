@@ -87,7 +87,10 @@ async fn one_command_for_many_meters_touches_exactly_those_that_were_shown() {
     let none = scene.answer(&["command", "list"]).await;
     assert_eq!(none["commands"].as_array().map(Vec::len), Some(0));
 
-    let all = scene.answer(&["command", "submit", "--for", "name=*", "valve-close", "--yes", "--wait"]).await;
+    let close_all = ["command", "submit", "--for", "name=*", "valve-close", "--yes", "--wait"];
+    let said = String::from_utf8(scene.run(&close_all).await.stderr).unwrap();
+    assert!(said.contains("needs a reason") && said.contains("it is the heating season"), "{said}");
+    let all = scene.answer(&[&close_all[..], &["--reason", "pipe repair"]].concat()).await;
     assert_eq!((state(&all, "verified"), all["meters"].as_u64()), (METERS, Some(METERS)), "{all:#}");
     let by_admin =
         scene.answer(&["command", "list", "--by", "admin", "--state", "verified", "--for", "line=cjt"]).await;
@@ -114,6 +117,27 @@ async fn one_command_for_many_meters_touches_exactly_those_that_were_shown() {
     assert!(state(&cancelled, "cancelled") >= 4 && state(&cancelled, "queued") == 0, "{cancelled:#}");
     let ended = scene.run(&["command", "watch", &id, "--batch"]).await;
     assert_eq!(ended.status.code(), Some(1), "cancelled commands did not succeed");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn open_all_after_a_paced_close_all_leaves_no_valve_to_close() {
+    let Some(hearth) = hearth() else { return };
+    let dir = tempfile::tempdir().unwrap();
+    let scene = TestPlant::start(hearth, dir.path()).await;
+    let to_all = ["command", "submit", "--for", "name=*", "--yes"];
+    let paced = ["valve-close", "--per-minute", "1", "--reason", "pipe repair"];
+    let first = scene.answer(&[&to_all[..], &paced].concat()).await["id"].to_string();
+    scene.run(&["command", "watch", &first]).await;
+
+    let opened = scene.run(&[&to_all[..], &["valve-open", "--wait"]].concat()).await;
+    let said = String::from_utf8(opened.stderr).unwrap();
+    assert!(said.contains("replaced 6 older valve commands that had not started"), "{said}");
+    let opened: Value = serde_json::from_slice(&opened.stdout).unwrap();
+    assert_eq!((state(&opened, "verified"), opened["replaced"].as_u64()), (METERS, Some(METERS - 1)), "{opened:#}");
+    let closing = scene.answer(&["command", "list", "--batch", &first, "--state", "cancelled"]).await;
+    let details = closing["commands"].as_array().unwrap().iter().map(|command| command["detail"].as_str().unwrap());
+    assert_eq!(details.filter(|detail| detail.starts_with("replaced by command ")).count(), 6, "{closing:#}");
+    assert_eq!(scene.answer(&["command", "list", "--open"]).await["commands"], Value::Array(Vec::new()));
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -1,6 +1,6 @@
-//! The rules for closing valves bind every node, whichever one was told.
+//! The rules for closing valves, and the order of valve commands, bind every node, whichever one was told.
 
-use protocol::api::admin::{ControlBatchRequest, GetBatchRequest, SubmitCommandRequest};
+use protocol::api::admin::{ControlBatchRequest, GetBatchRequest, GetCommandRequest, SubmitCommandRequest};
 use serde_json::Value;
 
 use crate::harness::{Node, cluster_of, complaint, eventually, import_lines, run};
@@ -51,4 +51,44 @@ async fn what_one_node_or_an_administrator_demands_holds_on_the_other_nodes() {
     assert!(close(&nodes[1]).await.expect_err("no reason").contains("needs a reason"));
     let audit = String::from_utf8(run(&["--at", &nodes[0].address(), "audit", "-o", "csv"]).stdout).expect("text");
     assert_eq!(audit.matches("valve-rules-set").count(), 3, "{audit}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_close_that_awaits_approval_gives_way_to_an_open_across_a_failover_or_else_expires() {
+    const SETTINGS: &str = "[commands]\nsecond_person_to_close = true\n";
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let mut nodes = cluster_of(dir.path(), &[SETTINGS; 3].map(str::to_owned)).await;
+    import_lines(&nodes[0], 1).await;
+    eventually("three voters at the newest level", || async {
+        let status = nodes[0].status(false).await?;
+        (status.feature_level >= 9 && status.nodes.iter().filter(|node| node.voter).count() == 3).then_some(())
+    })
+    .await;
+    let (waiting, _) = close(&nodes[0]).await.expect("queued");
+
+    nodes[0].kill();
+    let open = SubmitCommandRequest {
+        meter: "M0".to_owned(),
+        action: "valve-open".to_owned(),
+        key: "open".to_owned(),
+        ..Default::default()
+    };
+    let open = eventually("a new leader", || async { nodes[1].commands().submit(open.clone()).await.ok() }).await;
+    let open = open.into_inner();
+    assert_eq!(open.replaced, 1);
+    let get = async |node: &Node, id| {
+        node.commands().get(GetCommandRequest { id }).await.ok().map(tonic::Response::into_inner)
+    };
+    let replaced = eventually("the other node answers", || get(&nodes[2], waiting)).await;
+    assert_eq!((replaced.state.as_str(), replaced.detail), ("cancelled", format!("replaced by command {}", open.id)));
+
+    let (forgotten, _) = close(&nodes[1]).await.expect("queued");
+    for node in &mut nodes[1..] {
+        node.kill();
+        let settings = std::fs::read_to_string(&node.config).expect("its settings");
+        let impatient = format!("{SETTINGS}deadline = \"1s\"\ndeadline_max = \"1s\"\n");
+        std::fs::write(&node.config, settings.replace(SETTINGS, &impatient)).expect("written");
+        node.start();
+    }
+    eventually("it expires", || async { get(&nodes[1], forgotten).await.filter(|it| it.state == "expired") }).await;
 }

@@ -1,7 +1,7 @@
 //! Bugs that can be switched on, to show that the chaos suite and the simulation find them.
 //!
-//! A build with debug assertions reads the name of one from `HEARTH_PLANTED_BUG`. In a release build [`Bug::is_planted`] is a
-//! constant `false`, and the binary has neither the variable's name nor the names of the bugs.
+//! Only the test program `hearth-planted` switches one on: `hearth` has no switch. In a release build [`Bug::is_planted`] is a
+//! constant `false`.
 
 macro_rules! bugs {
     ($($(#[$doc:meta])* $bug:ident = $name:literal,)*) => {
@@ -35,6 +35,8 @@ bugs! {
     WrongReason = "wrong-reason",
     /// A valve command is verified on the meter's acknowledgement.
     ValveNotReadBack = "valve-not-read-back",
+    /// A valve command leaves the older ones of its meter in the queue.
+    OlderValveCommandKept = "older-valve-command-kept",
     /// A command starts after its deadline.
     DeadlineIgnored = "deadline-ignored",
     /// The state machine accepts a command's start or outcome, or a release, with a stale epoch.
@@ -98,34 +100,36 @@ bugs! {
 #[cfg(debug_assertions)]
 mod switch {
     use std::cell::Cell;
-    use std::sync::LazyLock;
+    use std::str::FromStr;
+    use std::sync::OnceLock;
 
     use super::{Bug, NAMES};
 
-    const VARIABLE: &str = "HEARTH_PLANTED_BUG";
-
-    #[expect(clippy::disallowed_methods, reason = "a planted bug is meant to break the rules")]
-    static NAME: LazyLock<String> =
-        LazyLock::new(|| std::env::var_os(VARIABLE).unwrap_or_default().to_string_lossy().into_owned());
-    static OF_PROCESS: LazyLock<Result<Option<Bug>, String>> = LazyLock::new(|| named(&NAME));
+    static OF_PROCESS: OnceLock<Bug> = OnceLock::new();
 
     thread_local! {
         static OF_THREAD: Cell<Option<Bug>> = const { Cell::new(None) };
     }
 
-    fn named(name: &str) -> Result<Option<Bug>, String> {
-        let bug = NAMES.iter().find(|(known, _)| *known == name).map(|(_, bug)| *bug);
-        if bug.is_some() || name.is_empty() {
-            return Ok(bug);
+    impl FromStr for Bug {
+        type Err = String;
+
+        fn from_str(name: &str) -> Result<Self, String> {
+            let bug = NAMES.iter().find(|(known, _)| *known == name).map(|(_, bug)| *bug);
+            let names = Vec::from_iter(NAMES.iter().map(|(name, _)| *name));
+            bug.ok_or_else(|| format!("no bug is called \"{name}\": use one of {}", names.join(", ")))
         }
-        let names: Vec<_> = NAMES.iter().map(|(name, _)| *name).collect();
-        Err(format!("{VARIABLE} is \"{name}\": unset it, or set it to one of {}", names.join(", ")))
     }
 
     impl Bug {
         /// Whether this bug is switched on.
         pub fn is_planted(self) -> bool {
-            matches!(*OF_PROCESS, Ok(Some(bug)) if bug == self) || OF_THREAD.get() == Some(self)
+            OF_PROCESS.get() == Some(&self) || OF_THREAD.get() == Some(self)
+        }
+
+        /// Switches this bug on for the whole process, unless it has one already.
+        pub fn plant_in_this_process(self) {
+            OF_PROCESS.get_or_init(|| self);
         }
 
         /// Switches this bug on for the calling thread, in place of the one before.
@@ -133,47 +137,16 @@ mod switch {
             OF_THREAD.set(Some(self));
         }
     }
-
-    /// Logs the bug that is switched on, if there is one.
-    ///
-    /// # Errors
-    /// No bug has the name that is given.
-    pub fn announce() -> Result<(), String> {
-        if OF_PROCESS.clone()?.is_some() {
-            tracing::warn!("planted bug {} is switched on by {VARIABLE}: this node breaks its guarantees", *NAME);
-        }
-        Ok(())
-    }
-
-    #[test]
-    fn an_unknown_name_is_refused_with_the_known_ones_and_an_empty_one_plants_nothing() {
-        assert!(named("stale-read") == Ok(Some(Bug::StaleRead)) && named("") == Ok(None));
-        let error = named("stale").err().unwrap();
-        assert!(error.contains("\"stale\"") && NAMES.iter().all(|(name, _)| error.contains(name)), "{error}");
-    }
 }
 
 #[cfg(not(debug_assertions))]
-mod switch {
-    impl super::Bug {
-        /// A release build has no planted bugs.
-        #[inline(always)]
-        pub const fn is_planted(self) -> bool {
-            false
-        }
-    }
-
-    /// A release build has nothing to announce.
-    ///
-    /// # Errors
-    /// Never.
+impl Bug {
+    /// A release build has no planted bugs.
     #[inline(always)]
-    pub const fn announce() -> Result<(), String> {
-        Ok(())
+    pub const fn is_planted(self) -> bool {
+        false
     }
 }
-
-pub use switch::announce;
 
 /// For [`Bug::NondeterministicApply`].
 #[expect(clippy::disallowed_methods, reason = "a planted bug is meant to break the rules")]

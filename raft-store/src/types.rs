@@ -131,6 +131,7 @@ impl fmt::Display for state::Entry {
             Self::SetCalendar { .. } => "set-calendar",
             Self::ChangeRadio { .. } => "change-radio",
             Self::SetAlarmRule { .. } => "set-alarm-rule",
+            Self::ExpirePaused { .. } => "expire-paused",
             Self::ChangeOutlet { .. } => "change-outlet",
             Self::SetPolicy { .. } => "set-policy",
             Self::RemovePolicy { .. } => "remove-policy",

@@ -322,6 +322,9 @@ pub struct CommandCall {
     pub span: Span,
     /// Of each answer.
     pub ids: Vec<u64>,
+    /// The number of other commands that were submitted with it, under the same key.
+    #[serde(default)]
+    pub others_in_batch: usize,
     /// Whether the last answer was `NOT_FOUND`, as it is for a key whose command a rollback has lost.
     #[serde(default)]
     pub is_not_found: bool,

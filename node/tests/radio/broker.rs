@@ -129,6 +129,23 @@ async fn the_broker_keeps_uplinks_while_no_node_runs_and_a_valve_counts_as_moved
     server.uplink(VALVE, now(), 85, &[0x05, 0x92, 40]).await;
     eventually("the valve has moved", async || (state() == "verified").then_some(())).await;
 
+    // The server still holds the downlink that closes when the one that takes it back is queued behind it.
+    let mut published = Vec::new();
+    for action in ["valve-close", "valve-percent=40"] {
+        published.push(pick(&admin.json(&format!("command submit valve {action} --yes")), "id"));
+        while server.downlinks.len() <= published.len() {
+            server.next().await;
+        }
+    }
+    let states =
+        || Vec::from_iter(published.iter().map(|id| pick(&admin.json(&format!("command show {id}")), "state")));
+    for percent in [40, 0] {
+        server.uplink(VALVE, now(), 85, &[0x05, 0x92, percent]).await;
+        assert_eq!(states(), ["unknown", "running"], "at {percent} %");
+    }
+    server.uplink(VALVE, now(), 85, &[0x05, 0x92, 40]).await;
+    eventually("the valve is back", async || (states() == ["unknown", "verified"]).then_some(())).await;
+
     // Whoever may change the line must not get its password sent to a server of his own.
     admin.run(&format!("line set lora endpoint={} --yes", endpoint("localhost")));
     network.until_line("lora", "down|broker-refuses").await;

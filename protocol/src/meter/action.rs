@@ -99,6 +99,11 @@ impl Action {
         }
     }
 
+    /// Whether it tells a valve where to stand.
+    pub const fn moves_valve(&self) -> bool {
+        matches!(self, Self::ValveOpen | Self::ValveClose | Self::ValvePercent(_))
+    }
+
     /// The state in which the valve must be seen before the command counts as verified.
     pub const fn wanted_valve(&self) -> Option<ValveState> {
         match self {

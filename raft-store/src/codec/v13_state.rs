@@ -3,20 +3,25 @@
 use bincode::{Decode, Encode};
 
 use super::CodecError;
+use super::layout::HasLayout;
+use super::v13_replacements::Replacements;
 use crate::state::State;
 
 /// The parts that version 13 appends, in the order of their bytes.
 #[derive(Debug, Clone, PartialEq, Encode, Decode)]
-pub(super) struct Version13 {}
+pub(super) struct Version13 {
+    replacements: Replacements,
+}
 
 impl Version13 {
     /// Takes these parts from `state`.
-    pub(super) fn of(_state: &State) -> Self {
-        Self {}
+    pub(super) fn of(state: &State) -> Self {
+        Self { replacements: state.commands.replacements.to_layout() }
     }
 
     /// Puts these parts into `state`, which has those of all earlier versions.
-    pub(super) fn complete(self, _state: &mut State) -> Result<(), CodecError> {
+    pub(super) fn complete(self, state: &mut State) -> Result<(), CodecError> {
+        state.commands.replacements = HasLayout::from_layout(self.replacements)?;
         Ok(())
     }
 }

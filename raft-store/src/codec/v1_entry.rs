@@ -71,6 +71,7 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Entry = state::E
     ChangeRadio { change: RadioChange },
     ChangeOutlet { name: String, change: OutletChange },
     SetAlarmRule { name: String, rule: Option<AlarmRule> },
+    ExpirePaused { at: u64, asked_before: u64 },
 });
 
 layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Reply = state::Reply {
@@ -293,6 +294,7 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Outcome = comman
     Cancelled,
     Unknown(why: String),
     Answered(bytes: String),
+    Replaced(newer: u64),
 });
 
 /// An entry within an entry, as its own bytes. There is none within that: nobody can make a decoder go deeper and deeper.

@@ -256,8 +256,8 @@ impl HasLayout for command::Commands {
     type Layout = Commands;
 
     fn to_layout(&self) -> Commands {
-        // Version 2 has the batches.
-        let Self { commands, open: _, keys, batches: _, next_command } = self;
+        // Version 2 has the batches, and version 13 the replacements.
+        let Self { commands, open: _, open_valves: _, replacements: _, keys, batches: _, next_command } = self;
         Commands { commands: values(commands.values()), keys: keys.to_layout(), next_command: *next_command }
     }
 
@@ -269,7 +269,8 @@ impl HasLayout for command::Commands {
         for command in commands.values().filter(|command| command.is_open()) {
             open.entry(command.line).or_default().insert(command.id);
         }
-        Ok(Self { commands, open, keys: HasLayout::from_layout(keys)?, batches: OrdMap::new(), next_command })
+        let open_valves = command::open_valves(commands.values());
+        Ok(Self { commands, open, open_valves, keys: HasLayout::from_layout(keys)?, next_command, ..Self::default() })
     }
 }
 

@@ -402,6 +402,13 @@ pub enum Entry {
         /// `None` removes it.
         rule: Option<AlarmRule>,
     },
+    /// Ends the queued commands of batches that are paused, and older than a command may become.
+    ExpirePaused {
+        /// When it was proposed.
+        at: UnixMillis,
+        /// Batches that were submitted before this moment are too old.
+        asked_before: UnixMillis,
+    },
 }
 
 /// What became of an entry.

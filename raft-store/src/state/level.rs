@@ -8,6 +8,7 @@ use protocol::meter::{Action, Address, NodeId};
 
 use super::access::{AccessChange, Role};
 use super::alarms::AlarmChange;
+use super::command::Outcome;
 use super::record::{RecordedAct, drop_code};
 use super::registry::{Endpoint, LineSpec, MeterSpec, RowFault, StopBits};
 use super::{Entry, Refused, Reply, State};
@@ -61,6 +62,8 @@ impl FeatureLevel {
     pub const COMMAND_REPLAY: Self = Self::SPOOL_LOSSES;
     /// State version 13, and the entries that change what it adds.
     pub const SAFE_DEFAULTS: Self = Self(9);
+    /// A valve command replaces the older ones of its meter, and paused commands expire.
+    pub const VALVE_REPLACEMENT: Self = Self::SAFE_DEFAULTS;
     /// The highest level that this release reads.
     pub const NEWEST: Self = Self::SAFE_DEFAULTS;
 
@@ -221,6 +224,9 @@ impl Entry {
             _ if self.has_codes() => FeatureLevel::INVENTORY,
             Self::ChangeInventory { change, .. } => change.level(),
             Self::SetAlarmRule { .. } => FeatureLevel::ALARM_RULES,
+            Self::ExpirePaused { .. } | Self::FinishCommand { outcome: Outcome::Replaced(_), .. } => {
+                FeatureLevel::VALVE_REPLACEMENT
+            }
             Self::ChangeAlarms { changes, .. } => {
                 changes.iter().map(AlarmChange::level).fold(FeatureLevel::LOWEST, Ord::max)
             }
@@ -308,6 +314,9 @@ impl State {
     pub(super) fn raise_level(&mut self, level: FeatureLevel, nodes: &[NodeId]) -> Result<Reply, Refused> {
         if !self.membership.members.keys().all(|member| nodes.contains(member)) {
             return Err(Refused::Stale(format!("the list of nodes that read feature level {level}")));
+        }
+        if self.level < FeatureLevel::VALVE_REPLACEMENT && level >= FeatureLevel::VALVE_REPLACEMENT {
+            self.commands.replace_by_all();
         }
         self.level = self.level.max(level);
         Ok(Reply::Done)

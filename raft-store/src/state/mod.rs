@@ -233,6 +233,7 @@ pub fn apply(state: &mut State, position: LogPosition, entry: &Entry) -> Reply {
         Entry::FinishCommand { at, command, epoch, outcome } => state.finish(*at, *command, *epoch, outcome).into(),
         Entry::CancelCommand { at, command } => commands.cancel(*at, *command).into(),
         Entry::ExpireCommands { at } => Reply::Applied(commands.expire(*at)),
+        Entry::ExpirePaused { at, asked_before } => Reply::Applied(commands.expire_paused(*at, *asked_before)),
         Entry::ForgetCommands { at, commands: ids } => Reply::Applied(state.forget_commands(*at, ids)),
         Entry::UpdateLines { at, lines } => state.update_lines(*at, lines),
         Entry::UpdateMeters { at, meters } => state.update_meters(*at, meters),
@@ -466,7 +467,11 @@ impl State {
             }
         }
         self.skip_unverified_command_ids(at);
-        Ok(self.commands.submit_batch(at, batch, &lines))
+        let submitted = self.commands.submit_batch(at, batch, &lines);
+        if self.level >= FeatureLevel::VALVE_REPLACEMENT {
+            self.commands.replace_by_batch(submitted);
+        }
+        Ok(Reply::Queued(submitted))
     }
 
     /// A meter that was seen at its new address is asked there from now on.

@@ -15,6 +15,7 @@ mod radio;
 mod record;
 mod recovery;
 mod registry;
+mod replacements;
 mod restores;
 mod valve_rules;
 

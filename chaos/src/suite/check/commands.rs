@@ -88,7 +88,7 @@ fn of_raw(evidence: &Evidence, end: &CommandEnd, sent: &[Ms]) -> Option<String> 
     }
 }
 
-fn wanted_valve(call: &CommandCall) -> Option<ValveIs> {
+pub(super) fn wanted_valve(call: &CommandCall) -> Option<ValveIs> {
     match call.action.as_str() {
         "valve-open" => Some(ValveIs::Open),
         "valve-close" => Some(ValveIs::Closed),

@@ -27,7 +27,7 @@ pub fn check(evidence: &Evidence, findings: &mut Findings) {
     for call in history.commands.iter().filter(|call| !history.reversions().any(|at| call.span.has(at))) {
         let stored = history.command_rows.iter().filter(|(_, key)| *key == call.key).map(|(id, _)| id);
         let ids: BTreeSet<_> = call.ids.iter().chain(stored).collect();
-        findings.expect(ids.len() <= 1, call.span.from, || {
+        findings.expect(ids.len() <= 1 + call.others_in_batch, call.span.from, || {
             format!("the key {} was queued as the commands {ids:?}", call.key)
         });
     }

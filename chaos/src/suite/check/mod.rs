@@ -30,6 +30,7 @@ mod stored;
 mod tests;
 mod unheard;
 mod values;
+mod valves;
 
 use serde::Serialize;
 
@@ -58,7 +59,7 @@ const fn timed(name: &'static str, claim: &'static str, check: fn(&Evidence, &mu
 }
 
 /// Those of the guarantees page, in its order, and then the others.
-pub const PROMISES: [Promise; 23] = [
+pub const PROMISES: [Promise; 24] = [
     safety("one-sender", "Only one node transmits on a line at a time", sender::check),
     safety("stored-once", "Every accepted reading is stored exactly once", stored::check),
     safety("pushed-once", "The slot of an acknowledged message has one reading, and no later one", pushed::check),
@@ -80,6 +81,7 @@ pub const PROMISES: [Promise; 23] = [
         "A command ends with its true outcome, and never starts after its deadline",
         commands::outcomes,
     ),
+    safety("newest-valve-command", "A valve ends as its newest command says", valves::check),
     safety("issued-bills", "An issued bill never changes, and no day is billed twice", bills::issued),
     safety("whole-archive", "An export has every archived day, or fails", archive::whole),
     safety("same-state", "Nodes that have applied the same entry hold the same state", state::check),

@@ -120,6 +120,35 @@ fn a_raw_command_is_on_the_line_as_often_as_its_outcome_says() {
 }
 
 #[test]
+fn an_older_valve_command_neither_starts_nor_is_sent_nor_moves_the_valve_after_a_newer_one() {
+    for (started, sent, closed, is_kept) in [
+        (1_000, 1_100, 1_800, true),
+        (9_000, 1_100, 1_800, false),
+        (1_000, 9_000, 1_800, false),
+        (1_000, 1_100, 9_000, false),
+    ] {
+        let call = |action: &str, submitted: Ms, started: Ms| {
+            let starts = vec![(started, 1)];
+            let end =
+                Some(CommandEnd { state: "verified".to_owned(), at: started + 900, starts, ..Default::default() });
+            let span = Span::at(submitted);
+            CommandCall { meter: "m".to_owned(), action: action.to_owned(), span, end, ..CommandCall::default() }
+        };
+        let mut history = history(Fault::Kill, 1_000, 2_000);
+        history.commands = vec![call("valve-close", 900, started), call("valve-open", 3_000, 3_100)];
+        let mut ledger = ledger(&[(sent, 1, 1)]);
+        if let Some(Event::Request(request)) = ledger.last_mut() {
+            "valve-close".clone_into(&mut request.kind);
+        }
+        let at = Stamp { mono: closed * 1_000, wall: closed * 1_000 };
+        let [meter, line] = ["m", "line"].map(str::to_owned);
+        ledger.push(Event::Valve { at, meter, line, state: ValveIs::Closed, cause: 1 });
+        let found = violations("newest-valve-command", &history, &ledger);
+        assert_eq!(found, usize::from(!is_kept), "{started}, {sent}, {closed}");
+    }
+}
+
+#[test]
 fn a_command_that_has_moved_its_valve_has_not_failed() {
     for (outcome, state, is_true) in
         [("failed", ValveIs::Closed, false), ("failed", ValveIs::Fault, true), ("unknown", ValveIs::Closed, true)]

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use anyhow::{Result, ensure};
 use protocol::api::admin::commands_client::CommandsClient;
-use protocol::api::admin::{Command, GetCommandRequest, SubmitCommandRequest};
+use protocol::api::admin::{Command, GetCommandRequest, SubmitBatchRequest, SubmitCommandRequest};
 use protocol::mbus::frame::Frame;
 use tonic::Code;
 
@@ -21,6 +21,11 @@ use crate::suite::testbed::Testbed;
 const DEADLINES_MS: [u64; 5] = [450, 1_000, 2_500, 4_000, 10_000];
 const TELEGRAM_PAUSE: Duration = Duration::from_millis(600);
 const VALVE_PAUSE: Duration = Duration::from_millis(1_500);
+/// One valve command in so many is followed by a paced batch that is called off.
+const BATCH_EVERY: u32 = 6;
+/// The second command of such a batch waits for 3 s.
+const BATCH_PER_MINUTE: u32 = 20;
+const BATCH_DEADLINE_MS: u64 = 10_000;
 const RETRY_PAUSE: Duration = Duration::from_millis(100);
 
 /// Reads on demand, and raw telegrams. No two of those have the same bytes, so the ledger shows when each was sent.
@@ -42,8 +47,8 @@ pub async fn send_telegrams(mut client: Client<'_>) {
     }
 }
 
-/// Closes and opens the valves in turn.
-pub async fn move_valves(mut client: Client<'_>) {
+/// Closes and opens the valves in turn. With `has_batches`, some commands come while an older one waits for its turn.
+pub async fn move_valves(mut client: Client<'_>, has_batches: bool) {
     let meters = plant::first_meters(&client.bed.config).filter(|meter| meter.valve && meter.dialect == "cjt188");
     let mut meters: Vec<_> = meters.collect();
     meters.sort_by_key(|meter| (!meter.fault.jammed_valve, meter.name.rsplit('-').next()));
@@ -54,7 +59,53 @@ pub async fn move_valves(mut client: Client<'_>) {
             return;
         }
         submit(&mut client, format!("valve-{serial}"), &meter.name, action.to_owned()).await;
+        if has_batches && serial % BATCH_EVERY == 1 {
+            call_off_paced_batch(&mut client, serial).await;
+        }
     }
+}
+
+/// Closes two valves of one building at a slow pace, and opens the second one before its turn has come.
+async fn call_off_paced_batch(client: &mut Client<'_>, serial: u32) {
+    let homes = plant::first_meters(&client.bed.config).filter(|meter| meter.name.starts_with(plant::HOMES_LINE));
+    let mut meters = Vec::from_iter(homes.filter(|meter| meter.valve).map(|meter| meter.name.clone()).take(2));
+    // A batch takes the meters of a line in the order of their names.
+    meters.sort();
+    let Some(waiting) = meters.last().cloned() else { return };
+    let request = SubmitBatchRequest {
+        meters,
+        action: "valve-close".to_owned(),
+        deadline_ms: BATCH_DEADLINE_MS,
+        key: format!("paced-{serial}"),
+        per_minute: BATCH_PER_MINUTE,
+        ..Default::default()
+    };
+    submit_batch(client, request).await;
+    submit(client, format!("called-off-{serial}"), &waiting, "valve-open".to_owned()).await;
+}
+
+/// Submits a batch until there is an answer, and records a call for each of its meters.
+async fn submit_batch(client: &mut Client<'_>, request: SubmitBatchRequest) {
+    let began = now();
+    let first = loop {
+        let node = client.any_node();
+        let call = async |console| CommandsClient::new(console).submit_batch(request.clone()).await;
+        match client.bed.api.call(&node, call).await {
+            Ok(reply) => break reply.batch.map(|batch| batch.id),
+            Err(_) if client.pause(RETRY_PAUSE).await => {}
+            Err(_) => break None,
+        }
+    };
+    let calls = (0..).zip(&request.meters).map(|(place, meter)| CommandCall {
+        key: request.key.clone(),
+        meter: meter.clone(),
+        action: request.action.clone(),
+        span: Span::since(began),
+        ids: Vec::from_iter(first.map(|first| first + place)),
+        others_in_batch: request.meters.len() - 1,
+        ..CommandCall::default()
+    });
+    client.bed.recorder.with(|history| history.commands.extend(calls));
 }
 
 /// Submits until there is an answer. One command in three is submitted again, as if that answer had been lost.
@@ -78,7 +129,7 @@ async fn submit(client: &mut Client<'_>, key: String, meter: &str, action: Strin
         }
     }
     let SubmitCommandRequest { meter, action, key, .. } = request;
-    let call = CommandCall { key, meter, action, span: Span::since(began), ids, is_not_found, end: None };
+    let call = CommandCall { key, meter, action, span: Span::since(began), ids, is_not_found, ..Default::default() };
     client.bed.recorder.with(|history| history.commands.push(call));
 }
 
@@ -94,7 +145,7 @@ pub async fn ask_for_outcomes(bed: &Testbed) -> Result<()> {
             match bed.api.call(&bed.api.any_node(&mut random), get).await {
                 Ok(command) => {
                     open.extend(matches!(command.state.as_str(), "queued" | "running").then_some(id));
-                    found.insert(command.key.clone(), end_of(command));
+                    found.insert((command.key.clone(), command.meter.clone()), end_of(command));
                 }
                 Err(status) => open.extend((status.code() != Code::NotFound).then_some(id)),
             }
@@ -103,7 +154,8 @@ pub async fn ask_for_outcomes(bed: &Testbed) -> Result<()> {
         Ok(())
     })
     .await;
-    bed.recorder.with(|history| history.commands.iter_mut().for_each(|call| call.end = found.remove(&call.key)));
+    let note_end = |call: &mut CommandCall| call.end = found.remove(&(call.key.clone(), call.meter.clone()));
+    bed.recorder.with(|history| history.commands.iter_mut().for_each(note_end));
     waited
 }
 

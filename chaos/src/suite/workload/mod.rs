@@ -93,7 +93,7 @@ pub async fn run(bed: &Testbed, length: Duration, prepared: Option<&Prepared>, s
     tokio::join!(
         join_all((0..REGISTER_CLIENTS).map(|number| registers::run(client(1, number), REGISTER_CLIENTS))),
         commands::send_telegrams(client(2, 0)),
-        commands::move_valves(client(3, 0)),
+        commands::move_valves(client(3, 0), prepared.is_some()),
         imports::add_meters(client(4, 0), length),
         imports::change_schedules(client(5, 0)),
         tokens::run(client(6, 0)),

@@ -20,11 +20,14 @@ const nameOf = (quantity: string): string => (Object.hasOwn(short, quantity) ? s
 
 /** The detail of a command. That of a read is like `energy 540.6 kWh, volume 12.3 m3 (mbus-generic)`. */
 export const detailText = (detail: string): string =>
-  detail.replace(/(?<=^|, )(\w+) (-?\d+(?:\.\d+)?) (kWh|m3|kW|°C)/g, (all, name: string, digits: string, unit: string) =>
+  detail.replace(/^replaced by command (\d+)$/, (_, newer: string) => also.replacedBy(newer)).replace(/(?<=^|, )(\w+) (-?\d+(?:\.\d+)?) (kWh|m3|kW|°C)/g, (all, name: string, digits: string, unit: string) =>
     isQuantity(name) ? `${nameOf(name)} ${decimal(digits)}\u00a0${unit.replace("3", "³")}` : all,
   );
 
-const also = words({ dueDate: ["Due date", "结算日", "Stichtag"] });
+const also = words({
+  dueDate: ["Due date", "结算日", "Stichtag"],
+  replacedBy: (newer: string) => [`replaced by command ${newer}`, `已被指令 ${newer} 取代`, `durch Befehl ${newer} ersetzt`],
+});
 
 const SHOWN = ["register", "present", "due"].flatMap((role) => quantitiesOf(role));
 /** So many readings tell how many decimals the meter gives. */

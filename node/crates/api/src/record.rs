@@ -159,6 +159,7 @@ fn describe(state: &State, entry: &Entry) -> Audited<Message> {
         | Entry::StartCommand { .. }
         | Entry::FinishCommand { .. }
         | Entry::ExpireCommands { .. }
+        | Entry::ExpirePaused { .. }
         | Entry::ForgetCommands { .. }
         | Entry::ForgetActs { .. }
         | Entry::RaiseLevel { .. }

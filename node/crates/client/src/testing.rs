@@ -276,6 +276,7 @@ impl FullAnswers {
                     code: text("no-data"),
                     parameters: [(text("address"), text("5"))].into(),
                 }),
+                replaced: 9,
             },
             batch: api::Batch {
                 id: 1,
@@ -287,6 +288,7 @@ impl FullAnswers {
                 interval_ms: 4,
                 paused_at: 5,
                 states: [(text("verified"), 3)].into(),
+                replaced: 6,
             },
             alarm: api::Alarm {
                 number: 1,

@@ -9,7 +9,8 @@
 //! ```
 //!
 //! The line never waits for the replicated log: proposals are answered beside it. Nothing is sent to a meter before the
-//! command's start was accepted, nor after its deadline. The outcome is proposed until it is accepted or out of date.
+//! command's start was accepted, nor after its deadline, nor after a newer valve command has replaced it. The outcome is proposed
+//! until it is accepted or out of date.
 //!
 //! Commands that were asked for one by one go before those of batches of many, which start at the pace of their batch.
 
@@ -84,6 +85,9 @@ impl CommandQueue {
             let is_waiting = matches!(running.stage, CommandStage::ToStart { .. });
             open.contains(*id) && !(is_waiting && commands.may_start_at(*id).is_none())
         });
+        for (id, running) in running.iter_mut() {
+            running.replaced_by = commands.replacements.running.get(id).copied();
+        }
         over.retain(|id| open.contains(*id));
         let is_new = |id: &CommandId| !running.contains_key(id) && !over.contains(id);
         let start_of = |id: &CommandId| Some((*id, commands.may_start_at(*id)?));
@@ -116,6 +120,7 @@ impl CommandQueue {
     pub(super) fn propose(&mut self, can_speak: bool, exchange_time: Duration) {
         let (now, at) = (Instant::now(), cluster_now());
         for (id, running) in &mut self.running {
+            running.give_up_if_replaced();
             running.give_up_if_late(now, at.plus(millis(exchange_time)));
             if let Some((kind, entry)) = running.proposal(*id, self.held, now, at, can_speak) {
                 let (proposer, command) = (self.proposer.clone(), *id);
@@ -182,7 +187,7 @@ impl CommandQueue {
         let now = Instant::now();
         let is_ready =
             |running: &RunningCommand| matches!(running.stage, CommandStage::Ready { not_before } if not_before <= now);
-        let ready = self.running.iter().filter(|(_, running)| is_ready(running));
+        let ready = self.running.iter().filter(|(_, running)| is_ready(running) && running.replaced_by.is_none());
         ready.min_by_key(|(id, running)| (running.is_patient, **id)).map(|(id, running)| running.task(*id))
     }
 
@@ -215,7 +220,7 @@ impl CommandQueue {
     /// The exchange of its action begins.
     pub(super) fn sending(&mut self, command: CommandId) {
         if let Some(running) = self.running.get_mut(&command) {
-            running.stage = CommandStage::Sending;
+            running.sending();
         }
     }
 

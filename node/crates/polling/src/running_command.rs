@@ -94,9 +94,13 @@ pub(super) struct RunningCommand {
     pub(super) action: Action,
     pub(super) stage: CommandStage,
     pub(super) is_patient: bool,
+    /// The newer valve command that has come for its meter since its start.
+    pub(super) replaced_by: Option<CommandId>,
     deadline: UnixMillis,
     requested_at: UnixMillis,
     attempts: u32,
+    /// An exchange of its action has begun.
+    was_sent: bool,
     /// An earlier owner may have sent the action.
     was_taken_over: bool,
     /// A new address: whether the meter is looked for at its old one next.
@@ -115,6 +119,8 @@ impl RunningCommand {
             deadline: if Bug::DeadlineIgnored.is_planted() { UnixMillis(u64::MAX) } else { command.request.deadline },
             requested_at: command.requested_at,
             attempts: 0,
+            replaced_by: None,
+            was_sent: false,
             looks_at_old_address: false,
         }
     }
@@ -155,6 +161,19 @@ impl RunningCommand {
             CommandStage::Finishing { outcome } => CommandStage::ToFinish { outcome: outcome.clone(), not_before },
             stage => stage.clone(),
         }
+    }
+
+    /// The exchange of its action begins.
+    pub(super) fn sending(&mut self) {
+        self.stage = CommandStage::Sending;
+        self.was_sent = true;
+    }
+
+    /// Ends a replaced command that would be sent next. One that the meter has accepted is still read back.
+    pub(super) fn give_up_if_replaced(&mut self) {
+        let (Some(newer), CommandStage::Ready { .. }) = (self.replaced_by, &self.stage) else { return };
+        let may_be_sent = self.was_sent || self.was_taken_over;
+        self.end(if may_be_sent { Outcome::replaced_while_running(newer) } else { Outcome::Replaced(newer) });
     }
 
     /// Ends the command if its deadline comes before `earliest`, when an exchange begun now would be over.

@@ -29,17 +29,15 @@ impl Commands {
         self.commands.range(first..CommandId(first.0 + count)).map(|(_, command)| command)
     }
 
-    pub(in crate::state) fn submit_batch(&mut self, at: UnixMillis, new: &NewBatch, lines: &[LineId]) -> Reply {
+    /// Queues the commands of a batch, and returns the first.
+    pub(in crate::state) fn submit_batch(&mut self, at: UnixMillis, new: &NewBatch, lines: &[LineId]) -> CommandId {
         let first = CommandId(self.next_command + 1);
         for (meter, line) in new.meters.iter().zip(lines) {
             self.next_command += 1;
             let id = CommandId(self.next_command);
             let (meter, action, key) = (*meter, new.action.clone(), new.key.clone());
             let request = Request { meter, action, deadline: new.deadline, key };
-            let queued =
-                Command { id, request, line: *line, requested_at: at, phase: Phase::Queued, starts: Vec::new() };
-            self.commands.insert(id, queued);
-            self.open.entry(*line).or_default().insert(id);
+            self.enqueue(at, id, request, *line);
         }
         let meter = new.meters.first().copied().unwrap_or(MeterId(0));
         if !Bug::KeyForgotten.is_planted() {
@@ -57,7 +55,7 @@ impl Commands {
             archived: OrdMap::new(),
         };
         self.batches.insert(first, batch);
-        Reply::Queued(first)
+        first
     }
 
     /// What a batch of this key was answered before.
@@ -70,7 +68,7 @@ impl Commands {
         Some(if is_same { Ok(Reply::Queued(used.command)) } else { Err(used.conflict(&new.key)) })
     }
 
-    /// While a batch is paused none of its commands starts or expires; those that run go on. So does one whose node had just
+    /// While a batch is paused none of its commands starts or reaches its deadline; those that run go on. So does one whose node had just
     /// decided to start it: to the one who pauses, it looks like one that ran already.
     pub(in crate::state) fn pause_batch(
         &mut self,
@@ -108,6 +106,19 @@ impl Commands {
         Ok(Reply::Applied(u32::try_from(waiting.len()).unwrap_or(u32::MAX)))
     }
 
+    /// Returns the queued commands of the paused batches that were submitted before `asked_before`.
+    pub fn paused_too_long(&self, asked_before: UnixMillis) -> impl Iterator<Item = &Command> {
+        let paused = self.batches.iter().filter(move |(_, it)| it.paused_at.is_some() && it.asked_at < asked_before);
+        paused.flat_map(|(first, _)| self.of_batch(*first)).filter(|command| command.phase == Phase::Queued)
+    }
+
+    /// Ends those commands as expired, and returns their number.
+    pub(in crate::state) fn expire_paused(&mut self, at: UnixMillis, asked_before: UnixMillis) -> u32 {
+        let late = Vec::from_iter(self.paused_too_long(asked_before).map(|command| command.id));
+        late.iter().for_each(|id| self.end(at, *id, Outcome::Expired));
+        u32::try_from(late.len()).unwrap_or(u32::MAX)
+    }
+
     /// Counts a command that leaves the state under its batch.
     pub(in crate::state) fn count_archived(&mut self, id: CommandId) {
         let Some(first) = self.batch_of(id).map(|(first, _)| first) else { return };
@@ -126,6 +137,7 @@ impl Commands {
             self.batches.iter().filter(|(first, batch)| is_over(**first, batch)).map(|(first, _)| *first).collect();
         for first in over {
             self.batches.remove(&first);
+            self.replacements.counts.remove(&first);
         }
     }
 

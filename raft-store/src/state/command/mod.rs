@@ -6,6 +6,7 @@
 //!     |                        |  StartCommand{newer epoch}: the owner was lost; tried again where that is safe,
 //!     |                        |  else Ended(Unknown)
 //!     +-- CancelCommand --> Ended(Cancelled)       any open one -- ExpireCommands --> Ended(Expired | Unknown)
+//!     +-- a newer valve command for its meter --> Ended(Replaced)
 //! ```
 //!
 //! An ended command never runs again. The same idempotency key gives the same command. The next owner of a line carries out again
@@ -13,10 +14,13 @@
 //! If it may not, the next owner only reads back whether it was done, where that can be seen.
 
 mod batches;
+mod replacements;
 
 use imbl::{OrdMap, OrdSet};
 use protocol::coded;
 use protocol::meter::{Action, CommandId, Epoch, LineId, MeterId, NodeId};
+pub use replacements::Replacements;
+pub(crate) use replacements::open_valves;
 
 use super::batch::Batch;
 use super::{Refused, Reply, UnixMillis};
@@ -32,6 +36,10 @@ pub struct Commands {
     pub commands: OrdMap<CommandId, Command>,
     /// The open commands of each line, oldest first.
     pub open: OrdMap<LineId, OrdSet<CommandId>>,
+    /// The open commands that move a valve, by meter, oldest first.
+    pub open_valves: OrdSet<(MeterId, CommandId)>,
+    /// What newer valve commands have replaced.
+    pub replacements: Replacements,
     /// What each idempotency key was used for.
     pub keys: OrdMap<String, KeyUse>,
     /// What was asked for together, by the first command.
@@ -140,6 +148,8 @@ pub enum Outcome {
     Unknown(String),
     /// A telegram was sent as it was written, and this came back, in hexadecimal digits.
     Answered(String),
+    /// It was never sent, because this newer valve command came for its meter. Users see it as cancelled.
+    Replaced(CommandId),
 }
 
 impl Commands {
@@ -157,11 +167,17 @@ impl Commands {
         if !Bug::KeyForgotten.is_planted() {
             self.keys.insert(request.key.clone(), used);
         }
-        let phase = Phase::Queued;
-        let fresh = Command { id, request: request.clone(), line, requested_at: at, phase, starts: Vec::new() };
-        self.commands.insert(id, fresh);
-        self.open.entry(line).or_default().insert(id);
+        self.enqueue(at, id, request.clone(), line);
         Ok(Reply::Queued(id))
+    }
+
+    fn enqueue(&mut self, at: UnixMillis, id: CommandId, request: Request, line: LineId) {
+        if request.action.moves_valve() {
+            self.open_valves.insert((request.meter, id));
+        }
+        self.open.entry(line).or_default().insert(id);
+        let queued = Command { id, request, line, requested_at: at, phase: Phase::Queued, starts: Vec::new() };
+        self.commands.insert(id, queued);
     }
 
     /// The line of a command.
@@ -200,6 +216,10 @@ impl Commands {
         node: NodeId,
         epoch: Epoch,
     ) -> Result<Reply, Refused> {
+        if let Some(newer) = self.replacements.running.get(&id).copied() {
+            self.end(at, id, Outcome::replaced_while_running(newer));
+            return Err(Refused::Conflict(coded!(error::CommandNotRepeatable { command: id })));
+        }
         let command = self.open_mut(id)?;
         if at > command.request.deadline && !Bug::DeadlineIgnored.is_planted() {
             return Err(Refused::Stale(format!("command {id}: its deadline")));
@@ -266,6 +286,8 @@ impl Commands {
         let Some(command) = self.commands.get_mut(&id) else { return };
         command.phase = Phase::Ended { at, outcome };
         let line = command.line;
+        self.open_valves.remove(&(command.request.meter, id));
+        self.replacements.running.remove(&id);
         if let Some(open) = self.open.get_mut(&line) {
             open.remove(&id);
             if open.is_empty() {
@@ -300,6 +322,7 @@ impl Commands {
             return Err(format!("open by line are {:?}, yet listed are {:?}", open, self.open));
         }
         self.check_batches()?;
+        self.check_replacements()?;
         match self.commands.keys().next_back() {
             Some(last) if last.0 > self.next_command => Err(format!("command {last} exists, yet was not given out")),
             _ => Ok(()),
@@ -331,7 +354,7 @@ impl Outcome {
             Self::Refused { .. } => "refused",
             Self::Failed(_) => "failed",
             Self::Expired => "expired",
-            Self::Cancelled => "cancelled",
+            Self::Cancelled | Self::Replaced(_) => "cancelled",
             Self::Unknown(_) => "unknown",
             Self::Answered(_) => "answered",
         }
@@ -342,6 +365,7 @@ impl Outcome {
         match self {
             Self::Verified(text) | Self::Failed(text) | Self::Unknown(text) | Self::Answered(text) => text.clone(),
             Self::Refused { code, text } => format!("{code}: {text}"),
+            Self::Replaced(newer) => format!("replaced by command {newer}"),
             Self::Acknowledged | Self::Expired | Self::Cancelled => String::new(),
         }
     }

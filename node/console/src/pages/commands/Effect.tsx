@@ -2,7 +2,7 @@
 import { useRef, useState } from "preact/hooks";
 import { useAnswer } from "../../api/answer";
 import type { Failure } from "../../api/failure";
-import { Commands, type SubmitBatchReply } from "../../api/generated/admin_pb";
+import { Commands, type HeatLoss, type SubmitBatchReply } from "../../api/generated/admin_pb";
 import { lackedRole } from "../../api/rights";
 import { noted } from "../../api/session";
 import { go } from "../../browser/address";
@@ -62,8 +62,8 @@ function Known({ order, found: { reply, silent } }: { order: Order; found: Previ
     <>
       <Facts of={facts(order, reply, silent)} class="effect" />
       <label class="field ask">
-        <span>{w.reason}</span>
-        <input class="in" value={reason} onInput={(event) => setReason(event.currentTarget.value)} />
+        <span>{reply.lacksReason ? w.reasonNeeded : w.reason}</span>
+        <input class="in" aria-required={reply.lacksReason} value={reason} onInput={(event) => setReason(event.currentTarget.value)} />
       </label>
       {failure && (
         <p class="note miss ask" role="alert">
@@ -80,7 +80,7 @@ function Known({ order, found: { reply, silent } }: { order: Order; found: Previ
 }
 
 function facts(order: Order, reply: SubmitBatchReply, silent?: number): (Fact | undefined)[] {
-  const { meters, lines, places, unsuited, deadlineMs } = reply;
+  const { meters, lines, places, unsuited, deadlineMs, heatLoss, replaces } = reply;
   const name = (label: string) => (label in w ? (w[label as "station"] as string) : label);
   return [
     [w.selected, <b>{w.on(meters, lines)}</b>],
@@ -88,9 +88,20 @@ function facts(order: Order, reply: SubmitBatchReply, silent?: number): (Fact | 
       const named = values.join(", ");
       return [name(label), count > values.length ? `${named} +${number(count - values.length)}` : named];
     }),
+    ...(heatLoss ? lossFacts(heatLoss) : []),
+    replaces ? [w.replaces, w.waitingCommands(replaces)] : undefined,
     silent ? [w.silentNow, <b class="bad">{number(silent)}</b>] : undefined,
     ...unsuited.map(({ why, meters, example }): Fact => [w.cannot, <span class="warn">{w.such(meters, why, example)}</span>]),
     order.perMinute ? [w.takes, lasting((meters / order.perMinute) * 60_000)] : undefined,
     [w.last, when(now() + deadlineMs)],
+  ];
+}
+
+/** Says who loses heat, and in which season. */
+function lossFacts({ homes, buildings, valvesWithoutHomes, isPartial, isHeatingSeason }: HeatLoss): Fact[] {
+  const parts = [homes > 0 && w.homesIn(homes, buildings), valvesWithoutHomes > 0 && w.unknownHomes(valvesWithoutHomes)];
+  return [
+    [isPartial ? w.lessHeat : w.noHeat, <b class="bad">{parts.filter(Boolean).join(w.comma)}</b>],
+    [w.season, isHeatingSeason ? <b class="bad">{w.inSeason}</b> : w.offSeason],
   ];
 }

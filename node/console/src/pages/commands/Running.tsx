@@ -38,11 +38,11 @@ export function Running({ asked, onChanged }: Props) {
 }
 
 /** When, by whom, how fast. */
-export function history({ askedAt, askedBy, intervalMs, pausedAt }: Asked): string {
+export function history({ askedAt, askedBy, intervalMs, pausedAt, replaced }: Asked): string {
   const perMinute = intervalMs ? w.pace(Math.round(60_000 / intervalMs)) : "";
   // Where closing a valve needs two persons, it is paused from the first moment on.
   const paused = pausedAt && (pausedAt === askedAt ? w.second : w.paused(when(pausedAt)));
-  return [w.asked(when(askedAt), askedBy), perMinute, paused].filter(Boolean).join(" · ");
+  return [w.asked(when(askedAt), askedBy), perMinute, paused, replaced && w.replaced(replaced)].filter(Boolean).join(" · ");
 }
 
 export function Control({ asked, onChanged }: Props) {

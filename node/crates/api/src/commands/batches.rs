@@ -15,6 +15,8 @@ use protocol::exchange::{Exchange, Target, Timing};
 use protocol::meter::{Action, CivilTime, CommandId, Dialect, LineId};
 use protocol::profile::Catalogue;
 use raft_store::state::batch::NewBatch;
+use raft_store::state::command::Phase;
+use raft_store::state::level::FeatureLevel;
 use raft_store::state::registry::{Meter, PLACES};
 use raft_store::state::{Entry, State};
 use tonic::Status;
@@ -51,7 +53,11 @@ impl Admin {
         let paced = Duration::from_millis(u64::from(interval_ms) * plan.batch_meters.len() as u64);
         let extra = paced + TIME_PER_METER * plan.longest_line.saturating_sub(1);
         let deadline_ms = deadline_ms(asked.deadline_ms, extra, &self.config.commands)?;
-        let reply = api::SubmitBatchReply { deadline_ms, ..plan.reply };
+        let mut reply = api::SubmitBatchReply { deadline_ms, ..plan.reply };
+        if let Some(closing) = self.closing(&plan.action, &plan.batch_meters).await? {
+            reply.heat_loss = closing.loss.message(&state, &plan.action, cluster_now());
+            reply.lacks_reason = closing.missing_reason.is_some();
+        }
         if asked.dry_run {
             return Ok(reply);
         }
@@ -155,11 +161,20 @@ impl Plan {
             examples,
             places,
             unsuited: unsuited.map(|(why, (meters, example))| api::UnsuitedMeters { why, meters, example }).collect(),
-            deadline_ms: 0,
-            batch: None,
+            replaces: replaced_by(state, &action, &batch_meters),
+            ..Default::default()
         };
         Ok(Self { action, batch_meters, longest_line, reply })
     }
+}
+
+/// Returns the number of queued commands that `action` on `meters` would replace.
+fn replaced_by(state: &State, action: &Action, meters: &[protocol::meter::MeterId]) -> u32 {
+    if !action.moves_valve() || state.level < FeatureLevel::VALVE_REPLACEMENT {
+        return 0;
+    }
+    let open = meters.iter().flat_map(|meter| state.commands.open_valve_commands(*meter));
+    u32::try_from(open.filter(|command| command.phase == Phase::Queued).count()).unwrap_or(u32::MAX)
 }
 
 /// Why this meter cannot do it, as far as its profile tells.

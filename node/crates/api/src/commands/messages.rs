@@ -35,6 +35,7 @@ pub(super) fn command_message(state: &State, command: &Command) -> api::Command 
         asked_by: batch.map(|(_, batch)| batch.asked_by.clone()).unwrap_or_default(),
         batch: batch.filter(|(_, batch)| batch.count > 1).map_or(0, |(first, _)| first.0),
         advice: read_advice(state, command).map(Into::into),
+        replaced: batch.filter(|(_, it)| it.count == 1).map_or(0, |(first, _)| state.commands.replaced_by_batch(first)),
     }
 }
 
@@ -109,6 +110,7 @@ pub(super) fn stored_message(stored: StoredCommand) -> api::Command {
         asked_by: command.asked_by,
         batch: command.batch,
         advice: None,
+        replaced: 0,
     }
 }
 
@@ -127,6 +129,7 @@ pub(super) fn batch_message(state: &State, first: CommandId, batch: &Batch) -> a
         interval_ms: batch.interval_ms,
         paused_at: batch.paused_at.map_or(0, |at| at.0),
         states,
+        replaced: state.commands.replaced_by_batch(first),
     }
 }
 

@@ -10,6 +10,7 @@
 
 mod batches;
 mod chosen;
+mod heat_loss;
 mod history;
 mod messages;
 mod orders;
@@ -32,7 +33,6 @@ use protocol::codes::Message;
 use protocol::meter::{Action, CommandId, Dialect};
 use raft_store::state::batch::NewBatch;
 use raft_store::state::command::Command;
-use raft_store::state::valve_rules::Demands;
 use raft_store::state::{Entry, Reply, State, UnixMillis};
 use security::caller::Caller;
 use tokio::sync::watch;
@@ -196,19 +196,14 @@ impl Admin {
     /// Puts the commands of a batch into the queue; the first of them.
     async fn queue(&self, state: &State, at: UnixMillis, batch: NewBatch) -> Result<CommandId, Status> {
         self.check_queue_limit(state, &batch)?;
-        // Not by this node's copy of the state: the rules may have been set a moment ago.
-        let demands = if closes_valve(&batch.action) {
-            self.valve_demands(&self.read().await?.state)
-        } else {
-            Demands::default()
-        };
-        let entry = if demands.second_person {
+        let closing = self.closing(&batch.action, &batch.meters).await?;
+        let entry = if closing.as_ref().is_some_and(|closing| closing.needs_second_person) {
             Entry::SubmitPausedBatch { at, batch }
         } else {
             Entry::SubmitBatch { at, batch }
         };
-        if demands.reason && self.caller.reason.trim().is_empty() {
-            return Err(self.refused(&entry, coded!(error::ReasonNeeded)));
+        if let Some(refusal) = closing.and_then(|closing| closing.missing_reason) {
+            return Err(self.refused(&entry, refusal));
         }
         match self.propose(entry).await? {
             Reply::Queued(id) => Ok(id),

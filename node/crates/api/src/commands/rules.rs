@@ -1,15 +1,47 @@
-//! The rules for closing valves, as the API shows and sets them.
+//! The rules for closing valves, as the API shows, sets and applies them.
 
 use control::valve_rules::configured;
 use protocol::api::admin as api;
 use protocol::coded;
+use protocol::codes::Message;
+use protocol::meter::{Action, MeterId};
 use raft_store::state::valve_rules::Demands;
 use raft_store::state::{Entry, State};
 use tonic::Status;
 
-use crate::Admin;
+use super::closes_valve;
+use super::heat_loss::HeatLoss;
+use crate::{Admin, run_blocking};
+
+/// What closing some valves does, and what it needs.
+pub(super) struct Closing {
+    pub(super) loss: HeatLoss,
+    pub(super) needs_second_person: bool,
+    /// The refusal, if it needs a reason and the caller has given none.
+    pub(super) missing_reason: Option<Message>,
+}
 
 impl Admin {
+    /// Applies the rules to `action` on `meters`. `None`: it closes no valve.
+    pub(super) async fn closing(&self, action: &Action, meters: &[MeterId]) -> Result<Option<Closing>, Status> {
+        if !closes_valve(action) {
+            return Ok(None);
+        }
+        // Not by this node's copy of the state: the rules may have been set a moment ago.
+        let demands = self.valve_demands(&self.read().await?.state);
+        // Not by the caller's area: the homes behind a valve may lie outside it.
+        let whole = self.cluster.state().state;
+        let meters = meters.to_vec();
+        let loss = run_blocking(move || Ok(HeatLoss::of(&whole.registry, &meters))).await?;
+        let missing_reason = match (demands.reason, loss.may_span_buildings()) {
+            _ if !self.caller.reason.trim().is_empty() => None,
+            (true, _) => Some(coded!(error::ReasonNeeded)),
+            (false, true) => Some(coded!(error::ReasonNeededForBuildings)),
+            (false, false) => None,
+        };
+        Ok(Some(Closing { loss, needs_second_person: demands.second_person, missing_reason }))
+    }
+
     /// This node's own settings count before they are replicated, and below the feature level that replicates them.
     pub(super) fn valve_demands(&self, state: &State) -> Demands {
         state.valve_rules.in_force().with(configured(&self.config.commands))

@@ -14,7 +14,7 @@ settings! {
     pub struct Commands {
         /// The deadline of a command that names none.
         deadline: Duration as "humantime_serde" = Duration::from_secs(15 * 60),
-        /// The longest deadline that a command may have.
+        /// The longest deadline that a command may have. A paused command expires when it is this old.
         deadline_max: Duration as "humantime_serde" = Duration::from_secs(7 * 24 * 3600),
         /// How long a valve may take to open or close before the command has failed.
         valve_travel: Duration as "humantime_serde" = Duration::from_secs(90),

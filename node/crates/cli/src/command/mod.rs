@@ -45,11 +45,13 @@ Actions:
   application-reset      send an M-Bus application reset
   raw=1040054516         send these bytes as they are, and show what comes back
 
-The last three are never retried. If the response is lost, hearth checks whether the meter has its new address; of the others it says that
-the outcome is unknown.
+A valve command replaces the older ones of its meter that have not started. Closing valves in more than one building needs --reason.
+
+The last three actions are never retried. If the response is lost, hearth checks whether the meter has its new address; of the others it
+says that the outcome is unknown.
 
 Many meters:
-  hearth command submit --for station=S1,building=12* valve-close
+  hearth command submit --for station=S1,building=12* valve-close --reason \"pipe repair\"
 
   hearth command submit --meters-from silent-meters.csv read-now
 
@@ -80,7 +82,7 @@ pub enum Command {
     },
     /// List the commands that were submitted for many meters in the last day, with their progress
     Batches,
-    /// Pause a batch, and suspend its deadlines
+    /// Pause a batch; what is still paused `commands.deadline_max` after its submission expires
     Pause {
         /// Id of the batch
         batch: u64,

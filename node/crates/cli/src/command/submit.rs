@@ -13,7 +13,7 @@ use client::time::parse_duration_ms;
 use protocol::api::admin as api;
 use protocol::codes::counted;
 use protocol::meter::{Action, Dialect};
-use tonic::Status;
+use tonic::{Response, Status};
 
 use super::{batch, show, wait_for};
 use crate::completion;
@@ -85,14 +85,14 @@ async fn to_one(
 ) -> Result<(), Failure> {
     if changes_meter(&args.action) {
         let found = session.meters().get(api::GetMeterRequest { name: meter.clone() }).await;
-        if found.as_ref().is_err_and(|status| status.code() == tonic::Code::NotFound) {
-            // It may be outside the user's area. A dry run tells the audit log what was asked for, and can move no valve.
-            let (meters, action) = (vec![meter.clone()], args.action.clone());
-            let attempt = api::SubmitBatchRequest { meters, action, dry_run: true, ..Default::default() };
-            let _ = session.commands().submit_batch(attempt).await;
-        }
+        // For a meter outside the user's area, this tells the audit log what was asked for. The submission reports any error.
+        let meters = vec![meter.clone()];
+        let dry_run =
+            api::SubmitBatchRequest { meters, action: args.action.clone(), dry_run: true, ..Default::default() };
+        let plan = session.commands().submit_batch(dry_run).await.map(Response::into_inner).unwrap_or_default();
         let spec = found.map_err(Failure::of_read)?.into_inner().spec.unwrap_or_default();
         check_action(&spec.dialect, &args.action)?;
+        valve_rows(&plan).iter().for_each(|row| eprintln!("{}", row_text(row)));
         let subject = format!("meter {meter} ({} {} on line {})", spec.dialect, spec.address, spec.line);
         confirm(&subject, &format!("be sent {}", args.action), args.yes)?;
     }
@@ -105,7 +105,14 @@ async fn to_one(
     };
     let reply = session.commands().submit(request).await.map_err(|status| lost_answer(status, &key))?;
     let command = reply.into_inner();
+    report_replaced(command.replaced);
     if args.wait { wait_for(session.clone(), command.id, login, out).await } else { show(&command, out) }
+}
+
+fn report_replaced(count: u32) {
+    if count > 0 {
+        eprintln!("replaced {} that had not started", counted(count, "older valve command"));
+    }
 }
 
 fn lost_answer(status: Status, key: &str) -> Failure {
@@ -144,6 +151,7 @@ async fn to_many(
     let request = api::SubmitBatchRequest { dry_run: false, plan: plan.plan, ..request };
     let reply = session.commands().submit_batch(request).await.map_err(|status| lost_answer(status, &key))?;
     let submitted = reply.into_inner().batch.unwrap_or_default();
+    report_replaced(submitted.replaced);
     if args.wait {
         return batch::wait_for(session.clone(), submitted.id, login, out).await;
     }
@@ -160,12 +168,43 @@ fn plan_text(plan: &api::SubmitBatchReply) -> String {
     let places = plan.places.iter().map(|place| (place.label.clone(), some(&place.values, place.count)));
     let meters = ("meters".to_owned(), some(&plan.examples, plan.meters));
     let until = ("starts".to_owned(), format!("within {}, or not at all", duration(plan.deadline_ms)));
-    let rows = places.chain([meters, until]).map(|(name, value)| format!("  {name:<10} {value}"));
+    let rows = places.chain([meters, until]).chain(valve_rows(plan)).map(|row| row_text(&row));
     let unsuited = plan.unsuited.iter().map(|unsuited| {
         let (meters, why, example) = (counted(unsuited.meters, "meter"), &unsuited.why, &unsuited.example);
         format!("  left out   {meters}, such as {example}: {why}")
     });
     rows.chain(unsuited).collect::<Vec<_>>().join("\n")
+}
+
+fn row_text((name, value): &(String, String)) -> String {
+    format!("  {name:<10} {value}")
+}
+
+/// Returns the rows of a plan about valves: who loses heat, in which season, and which commands give way.
+fn valve_rows(plan: &api::SubmitBatchReply) -> Vec<(String, String)> {
+    let season = |loss: api::HeatLoss| if loss.is_heating_season { "it is" } else { "it is not" };
+    let replaced = || format!("{} not yet started", counted(plan.replaces, "older valve command"));
+    let rows = [
+        ("leaves", plan.heat_loss.map(loss_text)),
+        ("season", plan.heat_loss.map(|loss| format!("{} the heating season", season(loss)))),
+        ("replaces", (plan.replaces > 0).then(replaced)),
+        ("needs", plan.lacks_reason.then(|| "a reason: add --reason".to_owned())),
+    ];
+    rows.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?))).collect()
+}
+
+/// `48 homes in 3 buildings without heat`
+fn loss_text(loss: api::HeatLoss) -> String {
+    let effect = if loss.is_partial { "with less heat" } else { "without heat" };
+    let homes = counted(loss.homes, "home");
+    let within =
+        if loss.buildings > 0 { format!(" in {}", counted(loss.buildings, "building")) } else { String::new() };
+    let unknown = format!("the homes behind {}", counted(loss.valves_without_homes, "valve"));
+    match (loss.homes, loss.valves_without_homes) {
+        (_, 0) => format!("{homes}{within} {effect}"),
+        (0, _) => format!("{unknown} {effect}; no label `household` says how many"),
+        _ => format!("{homes}{within} {effect}, and {unknown} that no label `household` names"),
+    }
 }
 
 #[cfg(test)]

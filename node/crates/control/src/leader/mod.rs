@@ -121,7 +121,7 @@ impl Leader {
             AlarmUpdater { cluster: cluster(), leader_status, config: config(), status: source, marks }.run(stop()),
         );
         tasks.spawn(RuleWatcher { cluster: cluster(), leader_status: status(), config: config() }.run(stop()));
-        tasks.spawn(command_expiry::run(cluster(), stop()));
+        tasks.spawn(command_expiry::run(cluster(), self.config.commands.deadline_max, stop()));
         tasks.spawn(inventory::Comparison::new(cluster(), status(), config()).run(archived, stop()));
         tasks.spawn(gateways::run(cluster(), status(), self.config.ledger.every, stop()));
         let (leader_status, intake) = (status(), self.intake.clone());

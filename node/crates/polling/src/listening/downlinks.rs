@@ -6,7 +6,8 @@
 //! ```
 //!
 //! The network server holds a downlink until the valve's next uplink. It is published again after every few uplinks that do not
-//! show the position, and by the line's next owner: setting a position twice is harmless.
+//! show the position, and by the line's next owner: setting a position twice is harmless. A command that a newer one has replaced is
+//! not published again, and does not hold that one up: the server delivers downlinks in their order.
 //!
 //! The Things Stack ends a connection that publishes too many downlinks, and keeps no uplinks meanwhile. So there a command also waits
 //! for its turn. ChirpStack has no such limit.
@@ -87,6 +88,8 @@ pub(super) struct Downlinks {
     /// The last uplink of each valve.
     valves: HashMap<MeterId, Uplink>,
     started: BTreeMap<CommandId, (MeterId, Stage)>,
+    /// The valves whose last command ended unverified. The network server may still hold its downlink.
+    unconfirmed: HashSet<MeterId>,
     /// From when on the next downlink may go to The Things Stack.
     next_turn: Instant,
 }
@@ -102,6 +105,7 @@ impl Downlinks {
             downlinks,
             valves: HashMap::new(),
             started: BTreeMap::new(),
+            unconfirmed: HashSet::new(),
             next_turn: Instant::now(),
         };
         (this, BrokerLink { uplinks: heard, downlinks: to_publish })
@@ -141,7 +145,12 @@ impl Downlinks {
 
     /// Takes the oldest command of each meter one step further.
     async fn advance(&mut self, state: &State) {
-        self.started.retain(|id, _| state.commands.commands.get(id).is_some_and(Command::is_open));
+        let is_over = |id: &CommandId| !state.commands.commands.get(id).is_some_and(Command::is_open);
+        for (_, (meter, stage)) in self.started.extract_if(.., |id, _| is_over(id)) {
+            if matches!(stage, Stage::Published { .. }) {
+                self.unconfirmed.insert(meter);
+            }
+        }
         let mut busy: HashSet<MeterId> = self.started.values().map(|(meter, _)| *meter).collect();
         let open: Vec<&Command> = state.commands.open_on_line(self.held.line).collect();
         for command in open {
@@ -186,12 +195,22 @@ impl Downlinks {
     }
 
     async fn go_on(&mut self, state: &State, command: &Command, stage: Stage) -> Stage {
+        let meter = command.request.meter;
         let outcome = match stage {
+            Stage::Published { .. } if let Some(newer) = state.commands.replacements.running.get(&command.id) => {
+                self.unconfirmed.insert(meter);
+                Outcome::replaced_while_running(*newer)
+            }
             Stage::Published { at, unchanged } => {
-                let last = self.valves.get(&command.request.meter).map(|uplink| uplink.valve);
+                // Until the valve has had an earlier downlink, an uplink shows the position from before that one.
+                let is_settled = unchanged >= UNCHANGED_UPLINKS_MAX || !self.unconfirmed.contains(&meter);
+                let last = self.valves.get(&meter).map(|uplink| uplink.valve);
                 let wanted = percent(&command.request.action).map(i64::from);
-                match last.filter(|last| last.heard_at > at && Some(last.percent) == wanted) {
-                    Some(last) => Outcome::Verified(position(last.percent)),
+                match last.filter(|last| is_settled && last.heard_at > at && Some(last.percent) == wanted) {
+                    Some(last) => {
+                        self.unconfirmed.remove(&meter);
+                        Outcome::Verified(position(last.percent))
+                    }
                     None if unchanged < UNCHANGED_UPLINKS_MAX => return stage,
                     None => {
                         let again = self.downlink(state, command).ok().flatten().filter(|again| self.has_turn(again));

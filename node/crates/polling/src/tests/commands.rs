@@ -5,9 +5,10 @@ use std::time::Duration;
 
 use base::clock::cluster_now;
 use protocol::api::peer::spool_record::Kind;
-use protocol::meter::{Action, Address, ValveState};
+use protocol::meter::{Action, Address, NodeId, ValveState};
 use raft_store::state::batch::NewBatch;
 use raft_store::state::command::Outcome;
+use raft_store::state::level::FeatureLevel;
 use raft_store::state::registry::Endpoint;
 use raft_store::state::{Entry, Reply};
 
@@ -172,6 +173,34 @@ async fn a_valve_that_waits_for_a_second_person_does_not_move_before_the_batch_i
     assert!(!told(&field.requests.borrow()).contains(&(1, RequestKind::Valve(ValveState::Closed))));
     node.cluster.apply(&Entry::PauseBatch { at: cluster_now(), batch: waiting, paused: false });
     assert_eq!(node.cluster.outcome(waiting).await, Outcome::Verified("closed".to_owned()));
+}
+
+#[tokio::test]
+async fn a_valve_command_without_an_answer_is_not_sent_again_once_a_newer_one_has_come() {
+    let mut node = TestNode::new(|config| config.commands.attempts = u32::MAX).with_lease();
+    let field = Field::new([(1, SimMeter { mute: true, ..SimMeter::new(10) })]);
+    let line = node.cluster.add_line(field.serve_tcp(0), |_| {});
+    let meter = node.cluster.add_meter(line, Address::MbusPrimary(1), 3_600);
+    node.cluster.apply(&Entry::RaiseLevel { level: FeatureLevel::NEWEST, nodes: (1..9).map(NodeId).collect() });
+    node.cluster.apply(&Entry::SetMeterEnabled { at: cluster_now(), name: "meter 1".to_owned(), enabled: false });
+    let close = node.cluster.submit(meter, Action::ValveClose, LONG);
+    node.cluster.assign(line, ME);
+    node.start();
+    soon(field.requests.subscribe().wait_for(|all| !all.is_empty())).await.unwrap();
+
+    let at = cluster_now();
+    let batch = NewBatch {
+        meters: vec![meter],
+        action: Action::ValveOpen,
+        deadline: at.plus(LONG),
+        key: "open".to_owned(),
+        asked_by: "li".to_owned(),
+        selector: String::new(),
+        interval_ms: 0,
+    };
+    let Reply::Queued(open) = node.cluster.apply(&Entry::SubmitBatch { at, batch }) else { panic!("refused") };
+    assert_eq!(node.cluster.outcome(close).await, Outcome::replaced_while_running(open));
+    node.cluster.proposed(|entry| matches!(entry, Entry::StartCommand { command, .. } if *command == open)).await;
 }
 
 #[tokio::test]
