@@ -23,8 +23,8 @@ PREVIOUS_RELEASE ?= 592e1062
 HEARTH_FRAMES ?= ../shared/frames
 # Fails for a program that cannot be installed, unless HEARTH_TEST_SKIP allows to skip its tests.
 SKIP = bash .ci/skip
-# Debug builds leave out jemalloc, which takes two CPU minutes to compile.
-DEBUG = --locked --no-default-features
+# Debug builds leave out jemalloc, which takes two CPU minutes to compile. They can make the test program hearth-planted.
+DEBUG = --locked --no-default-features --features node/planted-program
 # A first build has no use for incremental state. Export CARGO_INCREMENTAL=1 while you edit.
 export CARGO_INCREMENTAL ?= 0
 # Programs and tests share one build. So both select the whole workspace, and the example brings in the tests' dependencies: any
@@ -56,14 +56,16 @@ help:
 help-all: ## all targets: further suites, benchmarks, packages, OpenStack
 	@$(call list,[a-z0-9-]+)
 
-# The folder in which `make run` keeps its plant.
-DIR ?= plant
+# The folder in which `make run` keeps its plant: outside the checkout, where no `git clean` reaches it, unless ./plant exists.
+USER_PLANT = $(or $(XDG_DATA_HOME),$(HOME)/.local/share)/hearth/plant
+DIR ?= $(if $(wildcard plant/.),plant,$(USER_PLANT))
 
 .PHONY: run
-run: needs-mariadb needs-compiler ## installs what is missing, builds hearth, and runs `hearth up` in the folder plant (DIR names another)
+run: needs-mariadb needs-compiler ## installs what is missing, builds hearth, and runs `hearth up` in ~/.local/share/hearth/plant (DIR names another)
 	$(call announce,$(TARGET)/debug/hearth,hearth,about 10 minutes)
 	$(BUILD) --bin hearth
-	hearth=$$(realpath $(TARGET)/debug/hearth) && mkdir -p "$(DIR)" && cd "$(DIR)" && exec "$$hearth" up $(ARGS)
+	@[ "$(DIR)" != plant ] || echo 'The folder plant is in the checkout, where `git clean -x` deletes it. While hearth is stopped, move it to $(USER_PLANT).' >&2
+	@hearth=$$(realpath $(TARGET)/debug/hearth) && mkdir -p "$(DIR)" && cd "$(DIR)" && echo "The plant is in $$PWD." >&2 && exec "$$hearth" up $(ARGS)
 
 .PHONY: demo
 demo: needs-mariadb programs ## a cluster with 800 simulated meters on this machine, to look at and to break

@@ -1,4 +1,4 @@
-//! Gives `hearth --version` its commit: that of `HEARTH_COMMIT`, or else of the checkout.
+//! Gives `hearth --version` its commit: that of `HEARTH_COMMIT`, or else of the checkout. A debug build says that it is one.
 
 use std::path::Path;
 use std::process::Command;
@@ -7,7 +7,8 @@ fn main() {
     println!("cargo::rerun-if-env-changed=HEARTH_COMMIT");
     let commit =
         std::env::var("HEARTH_COMMIT").ok().or_else(checked_out).unwrap_or_else(|| "unknown commit".to_owned());
-    println!("cargo::rustc-env=HEARTH_VERSION={} ({commit})", env!("CARGO_PKG_VERSION"));
+    let kind = if std::env::var_os("CARGO_CFG_DEBUG_ASSERTIONS").is_some() { ", debug build" } else { "" };
+    println!("cargo::rustc-env=HEARTH_VERSION={} ({commit}{kind})", env!("CARGO_PKG_VERSION"));
 }
 
 fn checked_out() -> Option<String> {

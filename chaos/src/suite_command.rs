@@ -210,7 +210,7 @@ impl Common {
         let named: Vec<_> = names.iter().map(|name| bugs::named(name)).collect::<Result<_>>()?;
         let chosen = if named.is_empty() { bugs::BUGS.to_vec() } else { named };
         let (runner, dir) = self.runner()?;
-        bugs::check_program(&runner.programs.hearth)?;
+        let runner = bugs::with_planted_program(runner)?;
         let searches = stream::iter(chosen).map(|bug| bugs::search(&runner, bug, seed, &dir));
         let mut searches: Vec<_> = searches.buffer_unordered(jobs.into()).try_collect().await?;
         searches.sort_by_key(|search| bugs::BUGS.iter().position(|bug| bug.name == search.bug.name));

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::process::{Command, Output};
 
 use chaos::programs::{find, has_faketime};
-use chaos::suite::bugs::BUGS;
+use chaos::suite::bugs::{BUGS, PROGRAM};
 use chaos::suite::check::{Excuse, PROMISES};
 use chaos::suite::schedule::Schedule;
 use serde_json::Value;
@@ -15,8 +15,10 @@ use crate::support::{CHAOS, hearth};
 fn chaos(line: &str, dir: &Path, planted_bug: Option<&str>) -> (Option<i32>, Value) {
     let mut command = Command::new(CHAOS);
     command.args(line.split(' ')).args(["--safety-only", "--json", "--dir"]).arg(dir);
-    let Output { status, stdout, stderr } =
-        command.envs(planted_bug.map(|bug| ("HEARTH_PLANTED_BUG", bug))).output().unwrap();
+    if let Some(bug) = planted_bug {
+        command.env("HEARTH_PLANTED_BUG", bug).arg("--hearth").arg(Path::new(CHAOS).with_file_name(PROGRAM));
+    }
+    let Output { status, stdout, stderr } = command.output().unwrap();
     eprintln!("{}", String::from_utf8_lossy(&stderr));
     (status.code(), serde_json::from_slice(&stdout).expect("a summary"))
 }

@@ -10,11 +10,7 @@ mod local;
 mod log_filter;
 mod watch;
 
-/// The allocator of the C library keeps what an import or a snapshot has freed. Its options are in `.cargo/config.toml`.
-#[cfg(feature = "jemalloc")]
-#[global_allocator]
-static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
-
-fn main() -> std::process::ExitCode {
+/// Runs the command line of this process.
+pub fn run() -> std::process::ExitCode {
     builtin_database::exec_if_child().unwrap_or_else(dispatch::run)
 }

@@ -29,20 +29,15 @@ fn an_unknown_key_a_wrong_unit_and_a_contradiction_are_named() {
     }
 }
 
-#[cfg(debug_assertions)]
 #[test]
-fn a_planted_bug_is_logged_and_an_unknown_one_is_refused_with_the_names() {
-    let dir = tempfile::tempdir().expect("a scratch directory");
-    let node = Node::new(dir.path(), "n1", "");
-    let serve_with = |bug| {
-        let output =
-            harness::hearth().env("HEARTH_PLANTED_BUG", bug).args(["serve", "--config"]).arg(&node.config).output();
-        complaint(&output.expect("hearth runs"))
-    };
-    // The node has no identity, so one that gets past the check ends with advice on that.
-    let (known, unknown) = (serve_with("stale-read"), serve_with("stale"));
-    assert!(known.contains("planted bug stale-read is switched on") && known.contains("hearth init"), "{known}");
-    assert!(unknown.contains("lease-ignored, early-takeover") && !unknown.contains("hearth init"), "{unknown}");
+fn only_the_test_program_has_a_switch_for_planted_bugs() {
+    const VARIABLE: &str = "HEARTH_PLANTED_BUG";
+    let refused = harness::hearth_with_bug("stale").arg("--version").output().expect("hearth-planted runs");
+    assert!(complaint(&refused).contains("lease-ignored, early-takeover"), "{}", complaint(&refused));
+    let unmoved = harness::hearth().env(VARIABLE, "stale").arg("--version").output().expect("hearth runs");
+    assert!(unmoved.status.success(), "{}", complaint(&unmoved));
+    let search = std::process::Command::new("grep").args(["-c", VARIABLE, env!("CARGO_BIN_EXE_hearth")]).output();
+    assert_eq!(search.expect("grep runs").stdout, b"0\n", "the program names the variable");
 }
 
 #[test]

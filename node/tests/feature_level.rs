@@ -25,13 +25,14 @@ async fn one_node_holds_the_level_and_the_old_formats_until_it_lets_go() {
 
     std::fs::write(&first.config, free).expect("written");
     first.start();
-    eventually("the level rises", || async { second.status(false).await.filter(|status| status.feature_level == 8) })
+    eventually("the level rises", || async { second.status(false).await.filter(|status| status.feature_level == 9) })
         .await;
 }
 
 #[test]
-fn the_version_names_the_commit() {
+fn the_version_names_the_commit_and_a_debug_build() {
     let version = String::from_utf8(run(&["--version"]).stdout).expect("text");
     let commit = version.trim().strip_prefix(concat!("hearth ", env!("CARGO_PKG_VERSION"), " ("));
     assert!(commit.is_some_and(|commit| commit.len() > 7 && commit.ends_with(')')), "{version}");
+    assert_eq!(version.contains("debug build"), cfg!(debug_assertions), "{version}");
 }

@@ -1,4 +1,4 @@
-//! Shows that the checkers find bugs. A debug build of `hearth` has the bug that `HEARTH_PLANTED_BUG` names.
+//! Shows that the checkers find bugs. The test program `hearth-planted` has the bug that `HEARTH_PLANTED_BUG` names.
 
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -12,6 +12,8 @@ use super::schedule::{Episode, Schedule, Step};
 use super::{Runner, plant};
 
 pub(super) const VARIABLE: &str = "HEARTH_PLANTED_BUG";
+/// The program with planted bugs, which lies beside a debug build of `hearth`.
+pub const PROGRAM: &str = "hearth-planted";
 /// Each bug is given runs of this length, with one seed after the other.
 const ROUND: Duration = Duration::from_secs(30);
 const LASTING: Duration = Duration::from_secs(16);
@@ -47,6 +49,7 @@ pub const BUGS: &[Bug] = &[
     bug("rule-history-lost", "true-alarms", &[Kill]),
     bug("valve-not-read-back", "command-outcomes", &[Kill]),
     bug("deadline-ignored", "command-outcomes", &[Kill, Freeze, PowerLossAll]),
+    bug("older-valve-command-kept", "newest-valve-command", &[Kill]),
     bug("bill-from-zero", "true-bill", &[Kill]),
     bug("late-response-accepted", "true-values", &[LateReplies]),
     // It takes two issued runs in a row, which a database that fails seldom allows.
@@ -88,12 +91,12 @@ pub fn named(name: &str) -> Result<Bug> {
         .with_context(|| format!("no bug is called {name}: use one of {}", names.join(", ")))
 }
 
-/// Refuses a program that has no planted bugs, as a release build does not.
-pub fn check_program(hearth: &Path) -> Result<()> {
-    let bytes = std::fs::read(hearth).with_context(|| hearth.display().to_string())?;
-    let has_them = bytes.windows(VARIABLE.len()).any(|window| window == VARIABLE.as_bytes());
-    ensure!(has_them, "{} has no planted bugs: name a debug build by --hearth", hearth.display());
-    Ok(())
+/// Returns `runner` with the program that has planted bugs in place of its `hearth`.
+pub fn with_planted_program(mut runner: Runner) -> Result<Runner> {
+    let program = runner.programs.hearth.with_file_name(PROGRAM);
+    ensure!(program.is_file(), "{} does not exist: build it with `make programs`", program.display());
+    runner.programs.hearth = program;
+    Ok(runner)
 }
 
 /// Runs with the bug until its own promise is broken.

@@ -46,7 +46,7 @@ pub fn run(args: &Args) -> Result<(), Failure> {
         config.node.profiles.clone_from(&args.profiles);
     }
     config.node.accepts_lost_entries = args.accept_lost_entries;
-    start_log(log_filter::DEFAULT)?;
+    start_log(log_filter::DEFAULT);
     if args.accept_unauthenticated_access {
         tracing::warn!("--accept-unauthenticated-access is deprecated and has no effect: every client has to log in");
     }
@@ -56,10 +56,9 @@ pub fn run(args: &Args) -> Result<(), Failure> {
 }
 
 /// `default` is the filter unless HEARTH_LOG has one.
-pub(super) fn start_log(default: &str) -> anyhow::Result<()> {
+pub(super) fn start_log(default: &str) {
     let filter = log_filter::from_environment(default);
     tracing_subscriber::fmt().with_env_filter(filter).with_writer(std::io::stderr).with_ansi(false).init();
-    raft_store::planted::announce().map_err(anyhow::Error::msg)
 }
 
 /// The lock says that the node runs. `None`: another process has it.
@@ -78,6 +77,11 @@ pub(super) fn run_node(
     with_stdin: bool,
     beside: impl Future<Output = ()> + Send + 'static,
 ) -> Result<(), Failure> {
+    if cfg!(debug_assertions) {
+        eprintln!(
+            "This is a debug build: it is slower than the optimised hearth of `make dist`, which opens the same data."
+        );
+    }
     for warning in &config.deprecated {
         tracing::warn!("{warning}");
     }

@@ -36,7 +36,18 @@ const RAFT: &str = "[raft]\nheartbeat = \"400ms\"\nelection_min = \"1200ms\"\nel
 
 /// The binary under test.
 pub fn hearth() -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_hearth"));
+    program(Path::new(env!("CARGO_BIN_EXE_hearth")))
+}
+
+/// The test program that has the planted bug of this name.
+pub fn hearth_with_bug(bug: &str) -> Command {
+    let mut command = program(&Path::new(env!("CARGO_BIN_EXE_hearth")).with_file_name("hearth-planted"));
+    command.env("HEARTH_PLANTED_BUG", bug);
+    command
+}
+
+fn program(path: &Path) -> Command {
+    let mut command = Command::new(path);
     command.env_remove("HEARTH_AT").env(access::VARIABLE, access::contexts()).stdin(Stdio::null());
     // Whatever proxy this machine has: all servers of the tests are on it.
     command.env("NO_PROXY", "localhost,127.0.0.1");

@@ -17,6 +17,10 @@ use protocol::miss_reason::MissReason;
 
 use crate::clock::{Moment, cluster_now};
 
+/// The version that a node reports. That of a debug build says so, as build metadata.
+const VERSION: &str =
+    if cfg!(debug_assertions) { concat!(env!("CARGO_PKG_VERSION"), "+debug") } else { env!("CARGO_PKG_VERSION") };
+
 /// Wrong passwords and tokens, and contested units, of so long are reported.
 const LATELY: Duration = Duration::from_secs(15 * 60);
 /// Of more than this many nobody needs the exact number.
@@ -334,7 +338,7 @@ impl Metrics {
             lines_open: value(&n.lines_open),
             lines_down: value(&n.lines_down),
             resident_bytes: resident_bytes(),
-            version: env!("CARGO_PKG_VERSION").to_owned(),
+            version: VERSION.to_owned(),
             units_connected: value(&n.units_connected),
             spool_level: u32::try_from(n.spool_level.get()).unwrap_or(0),
             spool_percent: value(&n.spool_percent),

@@ -61,7 +61,7 @@ pub fn run(args: &Args) -> Result<(), Failure> {
     match prepare::run(&args.config, args.listen, builtin::refuse_other_owner)? {
         Prepared::Running(config) => welcome_to_running(&config, "This node runs already."),
         Prepared::Stopped(config, _lock) => {
-            serve::start_log(log_filter::QUIET)?;
+            serve::start_log(log_filter::QUIET);
             let settings = config.clone();
             serve::run_node(config, args.stop_with_stdin, async move {
                 if let Err(error) = welcome::run(&settings, "Hearth runs until you press Ctrl-C.").await {

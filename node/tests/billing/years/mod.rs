@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 use self::clerk::Work;
 use self::truth::{HOMES, Truth};
 use super::office::{Clerk, Office, items, pick};
-use crate::harness::hearth;
+use crate::harness::hearth_with_bug;
 
 /// In cents.
 #[derive(Debug, Default)]
@@ -62,8 +62,8 @@ async fn play_with(seed: u64, bug: &str, has_faults: bool) -> Option<Vec<String>
     let mut office = Office::open(&meters).await?;
     if !bug.is_empty() {
         office.node.kill();
-        let mut serve = hearth();
-        serve.args(["serve", "--config"]).arg(&office.node.config).env("HEARTH_PLANTED_BUG", bug);
+        let mut serve = hearth_with_bug(bug);
+        serve.args(["serve", "--config"]).arg(&office.node.config);
         office.node.spawn(&mut serve);
         office.until_writing().await;
     }
