@@ -1,6 +1,9 @@
 #cloud-config
 # User data that makes a server a node of a cluster that runs. For images of Debian 12, with hearth in them or without.
 # Fill in the first file. `hearth token create --for node` prints the token and the peers.
+# The metadata service would give this file to every program on the server.
+disable_ec2_metadata: true
+
 write_files:
   - path: /run/hearth/join
     permissions: "0600"

@@ -1,6 +1,9 @@
 #cloud-config
 # User data that makes a server the first node of a new cluster. For images of Debian 12, with hearth in them or without.
 # Fill in the first file. Afterwards root is logged in to the cluster on this server.
+# The metadata service would give this file to every program on the server.
+disable_ec2_metadata: true
+
 write_files:
   - path: /run/hearth/found
     permissions: "0600"
@@ -11,9 +14,12 @@ write_files:
       CLUSTER=
       # How many nodes vote, an odd number; 5 if it is empty.
       VOTERS=
-      # mysql://USER:PASSWORD@HOST:PORT/DATABASE. Without it, readings wait on the nodes.
+      # mysql://USER:PASSWORD@HOST:PORT/DATABASE in single quotes, with %27, %22 and %5C for quotes and a backslash in the password.
+      # Without it, readings wait on the nodes.
       DATABASE=
-      # For templates: a command that takes a token for other nodes in HEARTH_JOIN_TOKEN.
+      # For templates: how many nodes join beside the voters.
+      WORKERS=
+      # For templates: a command that passes on the token for the other nodes, which is in /run/hearth/token.
       HAND_OVER=
 
   - path: /run/hearth/start
@@ -25,7 +31,7 @@ write_files:
           /usr/lib/apt/apt-helper download-file "$PACKAGE" /run/hearth/hearth.deb
           apt-get install -y --no-install-recommends /run/hearth/hearth.deb
       fi
-      umask 027
+      umask 077
       {
           echo '[node]'
           echo "name = \"$(hostname)\""
@@ -34,19 +40,21 @@ write_files:
           [ -z "$VOTERS" ] || printf '[membership]\nvoters = %s\n' "$VOTERS"
           [ -z "$DATABASE" ] || printf '[mysql]\nendpoints = ["%s"]\n' "$DATABASE"
       } >/etc/hearth/hearth.toml
+      chmod 600 /etc/hearth/hearth.toml
       chown hearth: /etc/hearth/hearth.toml
       rm /run/hearth/found
       hearth init --config /etc/hearth/hearth.toml --cluster-name "${CLUSTER:-hearth}"
       systemctl enable --now hearth
       [ -n "$HAND_OVER" ] || exit 0
-      # The token lets in the other servers of the template, and those that are added to it later.
+      # The token lets in the servers that the template creates now, and no others.
+      others=$((${VOTERS:-5} - 1 + ${WORKERS:-0}))
       attempts=60
-      until made=$(hearth token create --for node --name template --uses 1000 --expires 3650d -o json); do
+      until made=$(hearth token create --for node --uses "$others" --expires 2h -o json); do
           attempts=$((attempts - 1))
           [ "$attempts" -gt 0 ] || exit 1
           sleep 1
       done
-      export HEARTH_JOIN_TOKEN=$(echo "$made" | sed -n 's/.*"token": "\(hearth-join_[^"]*\)".*/\1/p')
+      echo "$made" | sed -n 's/.*"token": "\(hearth-join_[^"]*\)".*/\1/p' >/run/hearth/token
       eval "$HAND_OVER"
 
 runcmd:

@@ -3,6 +3,7 @@
 //! `make openstack-faults` does the same on a real OpenStack.
 
 mod deletion;
+mod templates;
 pub mod test_cloud;
 
 use serde_json::Value;

@@ -7,15 +7,21 @@ parameter_groups:
   - label: What it runs on
     parameters: [image, package, flavor, worker_flavor, network, key_name]
   - label: How large it is
-    parameters: [voters, workers]
+    parameters: [voters, workers, join_token]
   - label: What it does
     parameters: [cluster_name, database, consoles_from]
 
+# Heat would rebuild, replace or restart all servers at once for a change of a parameter that is marked immutable, or else ignore it.
 parameters:
   image:
     type: string
-    description: Debian 12, with hearth in it or without
-    constraints: [{custom_constraint: glance.image}]
+    description: ID of an image of Debian 12, with hearth in it or without
+    immutable: true
+    constraints:
+      # Heat looks a name up again at each update, and would rebuild all servers once a newer image has that name.
+      - allowed_pattern: "[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}"
+        description: "Give the ID of the image, not its name: openstack image show -f value -c id NAME"
+      - custom_constraint: glance.image
   package:
     type: string
     default: ""
@@ -23,18 +29,22 @@ parameters:
   flavor:
     type: string
     description: Of the nodes that vote
+    immutable: true
     constraints: [{custom_constraint: nova.flavor}]
   worker_flavor:
     type: string
     default: ""
     description: Of the other nodes; empty for the same
+    immutable: true
   network:
     type: string
     description: Network of the nodes. From it they reach the database, the gateways of the meters and the address of Heat
+    immutable: true
     constraints: [{custom_constraint: neutron.network}]
   key_name:
     type: string
     description: Key pair for logging in to the servers by SSH
+    immutable: true
     constraints: [{custom_constraint: nova.keypair}]
   voters:
     type: number
@@ -46,23 +56,37 @@ parameters:
     default: 0
     description: More nodes, which only read meters
     constraints: [{range: {min: 0}}]
+  join_token:
+    type: string
+    hidden: true
+    default: ""
+    description: For servers that an update adds, from `hearth token create --for node --uses N`. Empty when the stack is created
+    constraints: [{allowed_pattern: "(hearth-join_[A-Za-z0-9_-]+)?", description: "Give only the token, which begins with hearth-join_"}]
   cluster_name:
     type: string
     default: hearth
+    immutable: true
     constraints: [{allowed_pattern: "[A-Za-z0-9._-]+", description: "letters, digits, dots and hyphens"}]
   database:
     type: string
     hidden: true
     default: ""
     description: mysql://USER:PASSWORD@HOST:PORT/DATABASE. Without it readings wait on the nodes
+    immutable: true
+    constraints:
+      - allowed_pattern: "[^'\"\\\\\\n]*"
+        description: "In the password, write %27, %22 and %5C for quotes and a backslash"
   consoles_from:
     type: string
-    default: 0.0.0.0/0
-    description: Network from which people and programs reach the nodes, on ports 7400 and 22
-    constraints: [{custom_constraint: net_cidr}]
+    description: Network from which people and programs reach the nodes, on ports 7400 and 22, such as 10.20.0.0/16
+    constraints:
+      - allowed_pattern: "[0-9.]+/([89]|[12][0-9]|3[0-2])"
+        description: "Name your own IPv4 network, with a prefix of at least 8 bits"
+      - custom_constraint: net_cidr
 
 conditions:
   same_flavor: {equals: [{get_param: worker_flavor}, ""]}
+  first_token: {equals: [{get_param: join_token}, ""]}
 
 # A server reads its user data only when it is new: changed parameters leave the others as they are.
 resources:
@@ -105,12 +129,14 @@ resources:
             PACKAGE=: {list_join: ["", ["PACKAGE='", {get_param: package}, "'"]]}
             CLUSTER=: {list_join: ["", ["CLUSTER='", {get_param: cluster_name}, "'"]]}
             VOTERS=: {str_replace: {template: VOTERS=N, params: {N: {get_param: voters}}}}
+            WORKERS=: {str_replace: {template: WORKERS=N, params: {N: {get_param: workers}}}}
             DATABASE=: {list_join: ["", ["DATABASE='", {get_param: database}, "'"]]}
             HAND_OVER=:
               str_replace:
                 template: >-
-                  HAND_OVER='curl --fail --silent --show-error --retry 10 -H "X-Auth-Token: KEY" -H "Content-Type: application/json"
-                  -d "{\"status\": \"SUCCESS\", \"id\": \"token\", \"data\": \"$HEARTH_JOIN_TOKEN\"}" ADDRESS'
+                  HAND_OVER='echo "X-Auth-Token: KEY" >/run/hearth/header;
+                  sed "s/.*/{\"status\": \"SUCCESS\", \"id\": \"token\", \"data\": \"&\"}/" /run/hearth/token |
+                  curl --fail --silent --show-error --retry 10 -H @/run/hearth/header -H "Content-Type: application/json" -d @- ADDRESS'
                 params:
                   KEY: {get_attr: [handed_over, token]}
                   ADDRESS: {get_attr: [handed_over, endpoint]}
@@ -136,7 +162,11 @@ resources:
           params:
             PACKAGE=: {list_join: ["", ["PACKAGE='", {get_param: package}, "'"]]}
             PEERS=: {list_join: ["", ["PEERS=", {get_attr: [first, first_address]}, ":7400"]]}
-            HEARTH_JOIN_TOKEN=: {list_join: ["", ["HEARTH_JOIN_TOKEN=", {str_split: ['"', {get_attr: [founded, data]}, 3]}]]}
+            HEARTH_JOIN_TOKEN=:
+              list_join:
+                - ""
+                - - HEARTH_JOIN_TOKEN=
+                  - if: [first_token, {str_split: ['"', {get_attr: [founded, data]}, 3]}, {get_param: join_token}]
 
   # One after the other: where there are just as many hosts, two at once may end on the same one, and in an error.
   more_voters:

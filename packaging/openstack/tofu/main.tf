@@ -49,20 +49,30 @@ resource "tls_private_key" "first" {
   algorithm = "ED25519"
 }
 
+# How many servers there were at first. The first node's token admits no more.
+resource "terraform_data" "first_size" {
+  input = var.voters + var.workers
+
+  lifecycle {
+    ignore_changes = [input]
+  }
+}
+
 locals {
   package = "PACKAGE='${var.package}'"
 
-  # HEARTH_JOIN_TOKEN is known on the first node only.
+  # The token is known on the first node only.
   hand_over = join("", [
-    "HAND_OVER='mkdir -p /root/.ssh; echo restrict,command=\\\"echo $HEARTH_JOIN_TOKEN\\\" ",
+    "HAND_OVER='mkdir -p /root/.ssh; echo restrict,command=\\\"cat /run/hearth/token\\\" ",
     trimspace(tls_private_key.joining.public_key_openssh), " >>/root/.ssh/authorized_keys'",
   ])
 
   first_node = join("\n", [
-    replace(replace(replace(replace(replace(file("${path.module}/../first-node.yaml"),
+    replace(replace(replace(replace(replace(replace(file("${path.module}/../first-node.yaml"),
       "PACKAGE=", local.package),
       "CLUSTER=", "CLUSTER='${var.name}'"),
       "VOTERS=", "VOTERS=${var.voters}"),
+      "WORKERS=", "WORKERS=${var.workers}"),
       "DATABASE=", "DATABASE='${var.database}'"),
     "HAND_OVER=", local.hand_over),
     yamlencode({ ssh_keys = {
@@ -83,7 +93,7 @@ locals {
   other_node = replace(replace(replace(file("${path.module}/../cloud-init.yaml"),
     "PACKAGE=", local.package),
     "PEERS=", "PEERS=${local.first_address}:7400"),
-  "HEARTH_JOIN_TOKEN=", local.ask_for_token)
+  "HEARTH_JOIN_TOKEN=", var.join_token == "" ? local.ask_for_token : "HEARTH_JOIN_TOKEN=${var.join_token}")
 }
 
 resource "openstack_compute_instance_v2" "first" {
@@ -102,9 +112,14 @@ resource "openstack_compute_instance_v2" "first" {
     group = openstack_compute_servergroup_v2.apart.id
   }
 
-  # A server reads its user data only when it is new; a newer image would erase the node.
+  # Changes apply to new servers only. Another image, key pair, network or name would erase the node, and a flavor restart all at once.
   lifecycle {
-    ignore_changes = [user_data, image_name]
+    ignore_changes = all
+
+    precondition {
+      condition     = var.voters + var.workers <= terraform_data.first_size.input || var.join_token != ""
+      error_message = "Added servers need join_token: see `hearth token create --for node --uses N`."
+    }
   }
 }
 
@@ -127,7 +142,7 @@ resource "openstack_compute_instance_v2" "voters" {
   }
 
   lifecycle {
-    ignore_changes = [user_data, image_name]
+    ignore_changes = all
   }
 }
 
@@ -150,6 +165,6 @@ resource "openstack_compute_instance_v2" "workers" {
   }
 
   lifecycle {
-    ignore_changes = [user_data, image_name, scheduler_hints]
+    ignore_changes = all
   }
 }

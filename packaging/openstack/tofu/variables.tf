@@ -63,10 +63,31 @@ variable "database" {
   type        = string
   default     = ""
   sensitive   = true
+
+  validation {
+    condition     = !can(regex("['\"\\\\\\n]", var.database))
+    error_message = "In the password, write %27, %22 and %5C for quotes and a backslash."
+  }
+}
+
+variable "join_token" {
+  description = "For servers that are added later, from `hearth token create --for node --uses N`. Empty at first."
+  type        = string
+  default     = ""
+  sensitive   = true
+
+  validation {
+    condition     = can(regex("^(hearth-join_[A-Za-z0-9_-]+)?$", var.join_token))
+    error_message = "Give only the token, which begins with hearth-join_."
+  }
 }
 
 variable "consoles_from" {
-  description = "Network from which people and programs reach the nodes, on ports 7400 and 22."
+  description = "Network from which people and programs reach the nodes, on ports 7400 and 22, such as 10.20.0.0/16."
   type        = string
-  default     = "0.0.0.0/0"
+
+  validation {
+    condition     = can(cidrnetmask(var.consoles_from)) && can(regex("/([89]|[12][0-9]|3[0-2])$", var.consoles_from))
+    error_message = "Name your own IPv4 network, with a prefix of at least 8 bits."
+  }
 }
