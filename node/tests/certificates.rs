@@ -10,7 +10,7 @@ use protocol::api::admin::{
 };
 use protocol::api::peer::HeartbeatRequest;
 use protocol::api::peer::cluster_client::ClusterClient as PeerClient;
-use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, KeyPair};
+use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyIdMethod, KeyPair};
 
 use crate::harness::{Node, access, cluster, complaint, eventually, run};
 
@@ -129,4 +129,56 @@ async fn certificates_renew_themselves_long_before_they_end() {
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
     assert!(nodes.iter().zip(&first).all(|(node, first)| read(node) != *first));
+}
+
+#[tokio::test]
+async fn the_certificate_for_browsers_is_good_for_the_names_of_every_node_and_for_no_other_site() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let nodes = cluster(dir.path(), 1, "").await;
+    let key = KeyPair::generate().expect("a key");
+    let mut company = CertificateParams::default();
+    company.distinguished_name.push(DnType::OrganizationName, "Heat & Sons");
+    company.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
+    company.key_identifier_method = KeyIdMethod::PreSpecified(vec![7; 20]);
+    let certificate = company.self_signed(&key).expect("signed").pem();
+    let request = ReplaceAuthorityRequest { certificate, key: key.serialize_pem() };
+    AccessClient::new(nodes[0].channel()).replace_authority(request).await.expect("it is replaced");
+    let mut second = Node::new(dir.path(), "n2", "");
+    let settings = std::fs::read_to_string(&second.config).expect("its settings");
+    std::fs::write(&second.config, settings.replacen("[node]\n", "[node]\nnames = [\"second.test\"]\n", 1))
+        .expect("written");
+    let at = nodes[0].address();
+    let is_renewed = async || run(&["authority", "remove-old", "--yes", "--at", &at]).status.success().then_some(());
+    eventually("the first node has a certificate of the company", is_renewed).await;
+    assert!(second.join(&nodes[0]).status.success());
+    second.start();
+    let export = async || {
+        let output = run(&["authority", "browser-certificate", "--at", &at]);
+        complaint(&output).contains("second.test").then_some(output.stdout)
+    };
+    let anchor = dir.path().join("hearth.crt");
+    std::fs::write(&anchor, eventually("it has the second node's name", export).await).expect("written");
+
+    let verify = |certificate: &Path| {
+        let mut openssl = std::process::Command::new("openssl");
+        openssl
+            .args(["verify", "-purpose", "sslserver", "-CAfile"])
+            .arg(&anchor)
+            .arg("-untrusted")
+            .args([certificate; 2]);
+        let output = openssl.output().expect("openssl runs");
+        complaint(&output) + &String::from_utf8_lossy(&output.stdout)
+    };
+    for node in [&nodes[0], &second] {
+        let verdict = verify(&node.data_dir.join("certificates/node.pem"));
+        assert!(verdict.ends_with(": OK\n"), "{verdict}");
+    }
+    let thief = Issuer::new(company, key);
+    for site in ["bank.test", "10.1.2.3"] {
+        let params = CertificateParams::new([site.to_owned()]).expect("a name");
+        let forged = params.signed_by(&KeyPair::generate().expect("a key"), &thief).expect("signed");
+        std::fs::write(dir.path().join("forged.pem"), forged.pem()).expect("written");
+        let verdict = verify(&dir.path().join("forged.pem"));
+        assert!(verdict.contains("permitted subtree violation"), "{site}: {verdict}");
+    }
 }

@@ -323,6 +323,10 @@ fn wireless_telegrams_are_decrypted_and_a_compact_one_is_read_by_the_full_one_be
     for part in [r#""protection":"encrypted""#, r#"{"quantity":"due_energy","value":14400000000,"unit":"J"}"#] {
         assert!(text.lines().all(|line| line.contains(part)), "{part}: {text}");
     }
+    let file = tempfile::NamedTempFile::new().expect("a file");
+    std::fs::write(&file, format!("{}\r\n\r\n616E20696E76656E746564206B65792E\r\n", "ab".repeat(16))).expect("written");
+    let by_file = decode(&["--protocol", "wmbus", "--key-file", file.path().to_str().expect("text"), full, compact]);
+    assert_eq!(by_file, (code, text));
     let (code, text) = decode(&["--protocol", "wmbus", full]);
     assert!(code == Some(1) && text.contains(r#""code":"no-key""#), "{text}");
 }

@@ -8,7 +8,7 @@ use crate::harness::{Node, complaint, eventually, hearth};
 use crate::server::Server;
 
 const PAGE: &str = include_str!("../../docs/start.md");
-const DATABASE: &str = "mysql://hearth:secret@db.example:3306/hearth";
+const DATABASE: &str = "mysql://hearth@db.example:3306/hearth";
 const GATEWAY: &str = "gateway.example:4001";
 
 /// The lines that begin with `begin` in the section `heading`.
@@ -57,12 +57,18 @@ async fn four_commands_bring_the_first_meter_into_the_database() {
         commands.iter().map(|line| line.replace(DATABASE, &url).replace(GATEWAY, &gateway)).collect();
     let [init, serve, add_line, scan] = &<[String; 4]>::try_from(commands).expect("four commands");
 
-    let wrong = fails(dir, &init.replace("secret", "wrong"));
-    assert!(wrong.contains("Access denied") && !wrong.contains(":wrong@"), "{wrong}");
+    let wrong = fails(dir, &init.replace("hearth@", "hearth:wrong@"));
+    assert!(
+        wrong.contains("Access denied") && wrong.contains("in an argument") && !wrong.contains(":wrong@"),
+        "{wrong}"
+    );
     assert_eq!(dir.read_dir().expect("it exists").count(), 0, "a refused init leaves nothing behind");
 
     // Other tests run at the same time: the default port may be taken.
     let mut node = Node::new(scratch.path(), "first", "");
+    let password = scratch.path().join("password");
+    std::fs::write(&password, "secret\n").expect("a file");
+    let init = &format!("{init} --password-file {}", password.display());
     succeeds(dir, &init.replacen("init", &format!("init --listen {}", node.address()), 1));
     node.spawn(&mut typed(dir, serve));
     eventually("the node answers", || async { run(dir, "hearth line list").status.success().then_some(()) }).await;

@@ -25,8 +25,9 @@ pub const INLINE: [&str; 2] = ["Line.spec", "Meter.spec"];
 /// Left out where absent. Only a single line that listens has it, and lists get no column for it.
 pub const OMITTED_IF_ABSENT: [&str; 1] = ["Line.messages"];
 /// For the nodes themselves; people are told by the problems of a status.
-pub const LEFT_OUT: [&str; 16] = [
+pub const LEFT_OUT: [&str; 18] = [
     "StatusReply.state_digest",
+    "DatabaseStatus.is_clear_text",
     "NodeReport.stopping",
     "NodeReport.unknown_units",
     "NodeReport.contested_units",
@@ -35,6 +36,7 @@ pub const LEFT_OUT: [&str; 16] = [
     "NodeReport.spool_max_bytes",
     "NodeReport.slots_passed_over",
     "NodeReport.spool_damaged",
+    "NodeReport.certificate_hosts",
     "NodeReport.certificate_signed_by",
     "NodeReport.logins_refused",
     "NodeReport.open_files_max",

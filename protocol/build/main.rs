@@ -94,7 +94,11 @@ fn compile(with_comments: bool) -> Result<protox::Compiler, protox::Error> {
 #[cfg(feature = "api")]
 fn callers(pool: &protox::prost_reflect::DescriptorPool) -> Result<String, Box<dyn std::error::Error>> {
     let option = pool.get_extension_by_name("hearth.rules.caller").ok_or("rules.proto has no option `caller`")?;
-    let clerk = pool.get_extension_by_name("hearth.rules.clerk").ok_or("rules.proto has no option `clerk`")?;
+    let mut roles = Vec::new();
+    for role in ["clerk", "readings", "metrics"] {
+        let option = pool.get_extension_by_name(&format!("hearth.rules.{role}"));
+        roles.push((role, option.ok_or_else(|| format!("rules.proto has no option `{role}`"))?));
+    }
     let mut calls = Vec::new();
     for method in pool.services().flat_map(|service| service.methods().collect::<Vec<_>>()) {
         let (service, name) = (method.parent_service().full_name().to_owned(), method.name().to_owned());
@@ -103,8 +107,9 @@ fn callers(pool: &protox::prost_reflect::DescriptorPool) -> Result<String, Box<d
         if value == 0 {
             return Err(format!("{service}.{name} does not say who may call it: write option (rules.caller)").into());
         }
-        let is_of_clerks = options.get_extension(&clerk).as_bool().unwrap_or_default();
-        calls.push(format!("(\"/{service}/{name}\", {value}, {is_of_clerks}),"));
+        let named = roles.iter().filter(|(_, option)| options.get_extension(option).as_bool() == Some(true));
+        let named: Vec<_> = named.map(|(role, _)| role).collect();
+        calls.push(format!("(\"/{service}/{name}\", {value}, &{named:?}),"));
     }
     calls.sort();
     Ok(format!("[{}]", calls.join("\n")))

@@ -19,7 +19,7 @@ pub use generated::hearth::peer::v1 as peer;
 pub use generated::hearth::rules::Caller;
 
 /// Each call, `/package.Service/Method`, and who may make it; in the order of the paths.
-const CALLERS: &[(&str, i32, bool)] = &include!(concat!(env!("OUT_DIR"), "/callers.rs"));
+const CALLERS: &[(&str, i32, &[&str])] = &include!(concat!(env!("OUT_DIR"), "/callers.rs"));
 
 /// All calls, and who may make them.
 pub fn callers() -> impl Iterator<Item = (&'static str, Caller)> {
@@ -31,12 +31,12 @@ pub fn caller_of(path: &str) -> Option<Caller> {
     Caller::try_from(rule_of(path)?.1).ok()
 }
 
-/// Whether the role clerk may make the call with this path, though a viewer may not.
-pub fn is_open_to_clerks(path: &str) -> bool {
-    rule_of(path).is_some_and(|rule| rule.2)
+/// The roles that may make the call with this path, though they rank below its [`Caller`].
+pub fn further_roles(path: &str) -> &'static [&'static str] {
+    rule_of(path).map_or(&[], |rule| rule.2)
 }
 
-fn rule_of(path: &str) -> Option<&'static (&'static str, i32, bool)> {
+fn rule_of(path: &str) -> Option<&'static (&'static str, i32, &'static [&'static str])> {
     CALLERS.get(CALLERS.binary_search_by_key(&path, |(path, ..)| path).ok()?)
 }
 

@@ -49,7 +49,7 @@ pub(super) fn browser_address(node: &str, password: &str) -> String {
     format!("https://{node}/#{BROWSER_USER}:{password}")
 }
 
-/// Letters of the password. Only this machine reaches the demo.
+/// Letters of the password. Only this machine reaches the demo, and each run has a new one.
 const PASSWORD_LETTERS: usize = 10;
 /// Memory of the database server for its pages, MiB.
 const BUFFER_POOL_MIB: u32 = 64;

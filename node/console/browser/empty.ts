@@ -39,7 +39,7 @@ ${SERIALS.map(houseMeter).join("")}
 export class EmptyPlant {
   private readonly outer = mkdtempSync(join(tmpdir(), "hearth-console-"));
   private readonly processes: ChildProcess[] = [];
-  /** What `hearth up` prints: it logs in. */
+  /** What `hearth up` prints: it works once. */
   link = "";
   /** HOST:PORT of the lines `cellar` and `house`. */
   gateway = "";

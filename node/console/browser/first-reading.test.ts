@@ -2,8 +2,9 @@
 // where the one before has ended.
 import type { Page } from "puppeteer-core";
 import { expect, test } from "vitest";
+import { PASSWORD } from "./demo";
 import { EmptyPlant, SERIALS } from "./empty";
-import { answer, browses, click, fill, fitsPhone, isUsable, press, reads, send, textOf } from "./visitor";
+import { answer, browses, click, downloaded, fill, fitsPhone, isUsable, press, reads, send, textOf } from "./visitor";
 
 const visitor = browses(() => EmptyPlant.start());
 
@@ -12,7 +13,15 @@ const names = (page: Page) => page.$$eval("[name=meter-name]", (fields) => field
 /** Of all tests so far, as the browser has seen them. */
 const steps = { clicks: 0, forms: new Set<string>() };
 
-/** Opens the link of `hearth up`. From then on only clicks lead anywhere. */
+async function logIn(page: Page): Promise<void> {
+  const origin = new URL(visitor.demo.link).origin;
+  await page.goto(`${origin}/healthz`);
+  const body = JSON.stringify({ user: "admin", password: PASSWORD });
+  await page.evaluate((body) => fetch("/session", { method: "POST", headers: { "content-type": "application/json" }, body }), body);
+  await page.goto(origin);
+}
+
+/** Opens the console. From then on only clicks lead anywhere. */
 async function counted(): Promise<Page> {
   const page = await visitor.newPage();
   await page.exposeFunction("clicked", () => void steps.clicks++);
@@ -20,13 +29,13 @@ async function counted(): Promise<Page> {
   await page.evaluateOnNewDocument(`
     addEventListener("click", () => clicked(), true);
     addEventListener("submit", (event) => sent(event.submitter.textContent), true);`);
-  await page.goto(visitor.demo.link);
+  await logIn(page);
   return page;
 }
 
 async function opened(path: string): Promise<Page> {
   const page = await visitor.newPage();
-  await page.goto(visitor.demo.link);
+  await logIn(page);
   await page.waitForSelector(".top");
   await page.goto(new URL(path, visitor.demo.link).href);
   return page;
@@ -45,6 +54,35 @@ async function paste(page: Page, selector: string, rows: readonly (readonly unkn
 
 const column = (page: Page, name: string) =>
   page.$$eval(`.flats-table [name=${name}]`, (fields) => fields.map((field) => (field as HTMLInputElement).value).filter(Boolean));
+
+test("the link of hearth up has a password chosen, and works once", async () => {
+  const page = await visitor.newPage();
+  const choose = async (password: string, again: string) => {
+    await fill(page, "form", { password, again });
+    await press(page, "Save and log in");
+  };
+  await page.goto(visitor.demo.link);
+  await choose(PASSWORD, "another one");
+  await reads(page, "[role=alert]", "differ");
+  expect(page.url()).not.toContain("hearth-link");
+  await isUsable(page);
+  await choose("short", "short");
+  await reads(page, "[role=alert]", "at least 10 characters");
+  await choose(PASSWORD, PASSWORD);
+  await page.waitForSelector(".top");
+
+  await page.goto(new URL("/settings", visitor.demo.link).href);
+  expect(await downloaded(page, "Download", ".browser-certificate")).toContain("BEGIN CERTIFICATE");
+  await reads(page, ".browser-certificate", "localhost");
+
+  await page.goto(visitor.demo.link);
+  await choose("of somebody else", "of somebody else");
+  await reads(page, "[role=alert]", "has been used");
+  await press(page, "I have a password");
+  await fill(page, "form", { username: "admin", password: PASSWORD });
+  await press(page, "Log in");
+  await page.waitForSelector(".top");
+});
 
 test("a building of twelve flats takes a scan, one form and six clicks, one of them for a mistake", async () => {
   const page = await counted();

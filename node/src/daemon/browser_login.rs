@@ -3,6 +3,7 @@
 //! ```text
 //!   GET /session                                    --> {"logged_in": .., "openid": ..}; openid: there is also the way of openid_login
 //!   POST /session    {"user": .., "password": ..}   --> 200 and the cookie, or 401
+//!   POST /session    {"link": .., "password": ..}   --> the same by the code of a login link, with a new password
 //!   DELETE /session                                 --> 204; the token is not valid any more
 //! ```
 
@@ -15,16 +16,20 @@ use axum::response::{IntoResponse as _, Response};
 use axum::{Extension, Json};
 use protocol::api::admin as api;
 use protocol::api::admin::access_server::Access as _;
+use protocol::codes::Message;
 use security::caller::Caller;
 use serde::Deserialize;
 
 /// Browsers take a cookie with this prefix only over TLS, for this host alone.
 const COOKIE: &str = "__Host-hearth";
+/// The header that tells the fewest characters of a password, when a new one is refused.
+const PASSWORD_LENGTH: &str = "hearth-password-length";
 
 #[derive(Deserialize)]
-pub(super) struct Login {
-    user: String,
-    password: String,
+#[serde(untagged)]
+enum Login {
+    ByPassword { user: String, password: String },
+    ByLink { link: String, password: String },
 }
 
 /// The token in the cookie, if there is one. A request that another site has made does not count.
@@ -51,17 +56,28 @@ pub(super) async fn log_in(
 ) -> Response {
     // A form of another site cannot have this type.
     let is_json = headers.get(CONTENT_TYPE).is_some_and(|kind| kind.as_bytes().starts_with(b"application/json"));
-    let Some(Login { user, password }) = serde_json::from_slice(&body).ok().filter(|_| is_json) else {
+    let Some(login) = serde_json::from_slice(&body).ok().filter(|_| is_json) else {
         return (StatusCode::BAD_REQUEST, "send {\"user\": .., \"password\": ..} as application/json\n")
             .into_response();
     };
-    let request = tonic::Request::new(api::LoginRequest { user, password });
-    match admin.for_caller(caller).login(request).await {
+    let admin = admin.for_caller(caller);
+    let reply = match login {
+        Login::ByPassword { user, password } => {
+            admin.login(tonic::Request::new(api::LoginRequest { user, password })).await
+        }
+        Login::ByLink { link, password } => {
+            admin.login_by_link(tonic::Request::new(api::LoginByLinkRequest { code: link, password })).await
+        }
+    };
+    match reply {
         Ok(reply) => {
             let reply = reply.into_inner();
             ([(SET_COOKIE, login_cookie(&admin, &reply.token))], Json(reply.user)).into_response()
         }
-        Err(status) => refused(&status),
+        Err(status) => match Message::from(&status).parameter("least") {
+            Some(least) => ([(PASSWORD_LENGTH, least)], refused(&status)).into_response(),
+            None => refused(&status),
+        },
     }
 }
 
@@ -72,6 +88,7 @@ pub(super) fn login_cookie(admin: &Admin, token: &str) -> String {
 
 pub(super) fn refused(status: &tonic::Status) -> Response {
     let code = match status.code() {
+        tonic::Code::InvalidArgument => StatusCode::BAD_REQUEST,
         tonic::Code::ResourceExhausted => StatusCode::TOO_MANY_REQUESTS,
         tonic::Code::Unauthenticated => StatusCode::UNAUTHORIZED,
         tonic::Code::PermissionDenied => StatusCode::FORBIDDEN,

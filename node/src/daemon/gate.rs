@@ -25,7 +25,7 @@ use cluster::Cluster;
 use futures::stream;
 use http_body_util::{BodyExt as _, Limited, StreamBody};
 use hyper::body::Frame;
-use protocol::api::{Caller as Needed, caller_of, is_open_to_clerks};
+use protocol::api::{Caller as Needed, caller_of, further_roles};
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::planted::Bug;
@@ -67,7 +67,7 @@ pub(super) async fn check(State(gate): State<Gate>, mut request: Request, next: 
     let Some(connection) = request.extensions().get::<Connection>().cloned() else {
         return refuse(Status::internal("a request without a connection"));
     };
-    let needed = needed(request.uri().path());
+    let (needed, further) = rule(request.uri().path());
     let caller = match gate.identify(&connection, request.headers()).await {
         Ok(caller) => caller,
         // Whoever has an old token must be able to get a new one.
@@ -76,9 +76,7 @@ pub(super) async fn check(State(gate): State<Gate>, mut request: Request, next: 
         }
         Err(status) => return refuse(status),
     };
-    let checked =
-        if is_open_to_clerks(request.uri().path()) { caller.check_or_clerk(needed) } else { caller.check(needed) };
-    if let Err(status) = checked {
+    if let Err(status) = caller.check_or(needed, further) {
         let call = Message::uncoded(request.uri().path().trim_start_matches('/'));
         gate.cluster.refusals().note(&caller, &call, &Message::from(&status));
         return refuse(status);
@@ -103,12 +101,12 @@ fn keep_place(body: Body, place: OwnedSemaphorePermit) -> Body {
     }))
 }
 
-/// What the caller has to be; paths that do not exist are answered as such.
-fn needed(path: &str) -> Needed {
+/// What the caller has to be, and the further roles that will do. Paths that do not exist are answered as such.
+fn rule(path: &str) -> (Needed, &'static [&'static str]) {
     match path {
-        "/metrics" => Needed::Viewer,
-        path if path.starts_with("/grpc.reflection.") => Needed::Viewer,
-        path => caller_of(path).unwrap_or(Needed::Anyone),
+        "/metrics" => (Needed::Viewer, &["metrics"]),
+        path if path.starts_with("/grpc.reflection.") => (Needed::Viewer, &["readings"]),
+        path => (caller_of(path).unwrap_or(Needed::Anyone), further_roles(path)),
     }
 }
 

@@ -6,7 +6,6 @@
 //!
 //! Up to the replacement of the settings the built-in database counts, and an interruption changes nothing for the node.
 
-use std::io::IsTerminal as _;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -14,7 +13,7 @@ use anyhow::Context as _;
 use base::config::{Config, DatabaseMove, MoveLock, Mysql, database_url, password_variable};
 use client::failure::Failure;
 use client::output::Out;
-use client::{progress, secret};
+use client::progress;
 use protocol::codes::counted;
 use reading_store::dump::{Contents, Mirror};
 use reading_store::{DatabaseError, SessionPurpose};
@@ -22,7 +21,7 @@ use serde_json::json;
 use tokio::time::{Instant, sleep};
 
 use super::first_config::{replace, set_setting};
-use super::{builtin, config_file};
+use super::{builtin, config_file, database_password};
 
 /// For the node to notice the move, and stop its own database server.
 const FOLLOW_LIMIT: Duration = Duration::from_secs(30);
@@ -30,8 +29,8 @@ const LOOK_EVERY: Duration = Duration::from_millis(100);
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// An empty database, as mysql://USER:PASSWORD@HOST:PORT/DATABASE. Other users of this machine can see an argument: without
-    /// PASSWORD it is taken from --password-file, HEARTH_MYSQL_PASSWORD or mysql.password_file, or else asked for
+    /// An empty database, as mysql://USER@HOST:PORT/DATABASE. The password is taken from --password-file, HEARTH_MYSQL_PASSWORD or
+    /// mysql.password_file, or else asked for
     url: String,
     /// File with the password; - is standard input
     #[arg(long, value_name = "FILE")]
@@ -44,25 +43,12 @@ pub struct Args {
 impl Args {
     /// As the settings will have it. The node has neither this command's files nor its environment.
     fn endpoint(&self, settings: &Mysql) -> Result<String, Failure> {
-        let ask = |file| secret::read("the password", "--password-file", file, "password of the database: ");
-        let mut url = database_url(&self.url).map_err(Failure::Usage)?;
-        let password = match (url.password(), self.password_file.as_deref()) {
-            (Some(_), Some(_)) => {
-                return Err(Failure::Usage("the URL has a password: omit it, or --password-file".into()));
-            }
-            (Some(_), None) => None,
-            (None, Some(file)) => Some(ask(Some(file))?),
-            (None, None) => match password_variable() {
-                None if settings.password_file.is_none() && std::io::stdin().is_terminal() => Some(ask(None)?),
-                password => password,
-            },
-        };
-        if let Some(password) = password {
-            let encoded: String = url::form_urlencoded::byte_serialize(password.as_bytes()).collect();
-            let set = url.set_password(Some(&encoded.replace('+', "%20")));
-            set.map_err(|()| Failure::Usage("the URL names no host".to_owned()))?;
-        }
-        Ok(url.into())
+        let url = database_url(&self.url).map_err(Failure::Usage)?;
+        database_password::warn_of_argument(&url);
+        let variable = password_variable().filter(|_| url.password().is_none());
+        let is_known = variable.is_some() || settings.password_file.is_some();
+        let password = database_password::read(&url, self.password_file.as_deref(), is_known)?.or(variable);
+        database_password::endpoint(url, password.as_deref())
     }
 }
 

@@ -6,7 +6,7 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
 use anyhow::{Context as _, anyhow, bail};
-use base::config::{Config, ConfigError, template, without_passwords};
+use base::config::{Config, ConfigError, template};
 use base::identity::Identity;
 use reading_store::SessionPurpose;
 use tempfile::NamedTempFile;
@@ -24,9 +24,6 @@ pub(super) async fn write(file: &Path, database: Option<&str>, listen: Option<So
         Err(error) => return Err(error).with_context(name),
     };
     if let Some(url) = database {
-        if !url.starts_with("mysql://") {
-            bail!("--database {}: write mysql://USER:PASSWORD@HOST:PORT/DATABASE", without_passwords(url));
-        }
         text = with_setting(&text, "mysql", "endpoints", &vec![url].into()).with_context(name)?;
     }
     if let Some(listen) = listen {

@@ -32,6 +32,7 @@ const PAUSE: Duration = Duration::from_millis(500);
 const SERVICE_CONFIG: &str = "/etc/hearth/hearth.toml";
 const SERVICE_DATA_DIR: &str = "/var/lib/hearth/node";
 const PORT: u16 = 7400;
+const TOKEN_VARIABLE: &str = "HEARTH_JOIN_TOKEN";
 
 #[derive(Debug, clap::Args)]
 pub struct Join {
@@ -51,7 +52,7 @@ pub struct Join {
     #[arg(long, value_name = "HOST:PORT", value_delimiter = ',', required = true)]
     peer: Vec<String>,
     /// Join token from `hearth token create --for node`. Pass it in the variable to hide it from other users
-    #[arg(long, env = "HEARTH_JOIN_TOKEN", hide_env_values = true)]
+    #[arg(long, env = TOKEN_VARIABLE, hide_env_values = true)]
     token: String,
     /// Deprecated: refuse any cluster but this one
     #[arg(long, hide = true, value_name = "ID")]
@@ -76,6 +77,9 @@ pub fn join(args: &Join) -> anyhow::Result<()> {
         );
     }
     let token = JoinToken::parse(&args.token)?;
+    if !std::env::var(TOKEN_VARIABLE).is_ok_and(|variable| variable == args.token) {
+        client::secret::warn_of_argument("the token", &format!("pass it in {TOKEN_VARIABLE}"));
+    }
     if let Some(wanted) = &args.cluster_id {
         eprintln!("warning: --cluster-id is deprecated: the token names the cluster");
         let named = token::cluster_id(token.cluster);

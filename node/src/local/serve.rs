@@ -52,7 +52,8 @@ pub fn run(args: &Args) -> Result<(), Failure> {
     }
     // Only for `hearth up` to see: a second node is refused by the locks of the log and of the spool.
     let _lock = lock_identity(&config.node.data_dir);
-    run_node(config, args.stop_with_stdin, async {})
+    let revocation = super::printed_password::revoke_once_running(config.clone());
+    run_node(config, args.stop_with_stdin, revocation)
 }
 
 /// `default` is the filter unless HEARTH_LOG has one.

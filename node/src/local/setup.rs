@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail};
 use base::clock::wall_now;
-use base::config::Config;
+use base::config::{Config, database_url, password_variable};
 use base::identity::Identity;
 use client::contexts::{Context, Contexts};
 use client::random_id;
@@ -18,20 +18,24 @@ use security::tls::credentials::Credentials;
 use security::token::Token;
 
 use super::ownership::{hand_over, make_private};
-use super::{config_file, first_config};
+use super::{config_file, database_password, first_config};
 
 pub(super) const CLUSTER_NAME: &str = "hearth";
 pub(super) const ADMIN: &str = "admin";
+const DATABASE_VARIABLE: &str = "HEARTH_INIT_DATABASE";
 
 #[derive(Debug, clap::Args)]
 pub struct Init {
     /// Configuration file of the node
     #[arg(long, value_name = "FILE", default_value = "hearth.toml")]
     config: PathBuf,
-    /// The database, as mysql://USER:PASSWORD@HOST:PORT/DATABASE. It is created if necessary, checked, and written to the configuration
-    /// file, which need not exist. Other users of this machine can see an argument, but not the variable
-    #[arg(long, value_name = "URL", env = "HEARTH_INIT_DATABASE", hide_env_values = true)]
+    /// The database, as mysql://USER@HOST:PORT/DATABASE; its password is asked for. It is created if necessary, checked, and written to
+    /// the configuration file, which need not exist
+    #[arg(long, value_name = "URL", env = DATABASE_VARIABLE, hide_env_values = true)]
     database: Option<String>,
+    /// File with the password of the database; - is standard input
+    #[arg(long, value_name = "FILE", requires = "database")]
+    password_file: Option<PathBuf>,
     /// The address on which other nodes and clients reach this node, for the configuration file; by default only this machine does
     #[arg(long, value_name = "IP:PORT")]
     listen: Option<SocketAddr>,
@@ -84,9 +88,25 @@ pub(super) fn write_keys(dir: &Path, config: &Config, identity: &Identity, found
     Ok(founding.write(dir)?)
 }
 
+impl Init {
+    /// The URL `text` as the settings will have it.
+    fn endpoint(&self, text: &str) -> anyhow::Result<String> {
+        let url = database_url(text).map_err(|remedy| anyhow::anyhow!("--database: {remedy}"))?;
+        if !std::env::var(DATABASE_VARIABLE).is_ok_and(|variable| variable == text) {
+            database_password::warn_of_argument(&url);
+        }
+        let has_file = Config::load(&self.config).is_ok_and(|config| config.mysql.password_file.is_some());
+        match database_password::read(&url, self.password_file.as_deref(), has_file || password_variable().is_some())? {
+            Some(password) => Ok(database_password::endpoint(url, Some(&password))?),
+            None => Ok(text.to_owned()),
+        }
+    }
+}
+
 pub async fn init(args: &Init) -> anyhow::Result<()> {
     if args.database.is_some() || args.listen.is_some() {
-        first_config::write(&args.config, args.database.as_deref(), args.listen).await?;
+        let endpoint = args.database.as_deref().map(|url| args.endpoint(url)).transpose()?;
+        first_config::write(&args.config, endpoint.as_deref(), args.listen).await?;
     } else if !args.config.exists() {
         bail!(
             "{} does not exist: have it written with --database URL, or name another file with --config. Without a database \

@@ -2,6 +2,7 @@
 
 mod accounts;
 mod every_call;
+mod program_roles;
 pub mod requests;
 mod tariffs;
 

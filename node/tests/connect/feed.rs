@@ -105,7 +105,7 @@ async fn a_selector_and_an_area_hold_on_every_page_also_for_a_removed_meter() {
     plant.add_meter("north-1", &server).await;
     plant.add_meter("north-2", &server).await;
     plant.run("meter remove north-2 --yes").await;
-    plant.run("user set erp --role viewer --area name=north*").await;
+    plant.run("user set erp --role readings --area name=north*").await;
     let token = plant.run("token create --for erp").await;
     let meters = async |token: &str, name: &str, more: &[&str]| {
         let rows = rows(&feed(&plant, token, &dir.path().join(name), more).await);

@@ -43,7 +43,7 @@ async fn move_to(kind: Kind) {
     let settings = admin.read("n1/hearth.toml");
     target.sql(&format!("CREATE USER plant@'127.0.0.1' IDENTIFIED BY '{PASSWORD}'")).await;
     target.sql("GRANT SELECT, INSERT, CREATE, ALTER, INDEX ON hearth.* TO plant@'127.0.0.1'").await;
-    admin.is_refused("database move db.example --config n1/hearth.toml", "mysql://USER:PASSWORD@HOST:PORT/DATABASE");
+    admin.is_refused("database move db.example --config n1/hearth.toml", "mysql://USER@HOST:PORT/DATABASE");
     admin.is_refused(&command.replace("file password", "file lines.csv"), "correct user and password");
     admin.is_refused(&command, "lacks the privileges UPDATE, DELETE, DROP, CREATE VIEW:");
     target.sql(&documented_grant()).await;

@@ -8,6 +8,7 @@ use std::process::{Child, Command, Output, Stdio};
 use rustix::process::{Pid, Signal, kill_process_group};
 use tempfile::TempDir;
 
+use crate::access::PASSWORD;
 use crate::harness::{access, complaint, eventually, free_port, hearth};
 use crate::{field, skip};
 
@@ -152,14 +153,18 @@ impl Folder {
         self.readings(meter) > 0
     }
 
-    /// Whether the console accepts the user and the password in `link`.
+    /// Whether the console takes `link`, with [`PASSWORD`] as the new password.
     pub async fn logs_in(&self, link: &str) -> bool {
-        let login = link.trim_end().strip_prefix(&format!("https://{}/#", self.address)).expect(link);
-        let (user, password) = login.split_once(':').expect(link);
-        let body = serde_json::json!({ "user": user, "password": password }).to_string();
+        let code = link.trim_end().strip_prefix(&format!("https://{}/#", self.address)).expect(link);
+        self.session(&serde_json::json!({ "link": code, "password": PASSWORD })).await == 200
+    }
+
+    /// The HTTP status with which the console answers this login.
+    pub async fn session(&self, login: &serde_json::Value) -> u16 {
         let (data_dir, json) = (self.path.join("hearth-data"), "Content-Type: application/json\r\n");
-        let answer = access::request(&data_dir, &self.address, ("POST", "/session"), json, &body).await;
-        answer.expect("the node answers").starts_with("HTTP/1.1 200")
+        let answer = access::request(&data_dir, &self.address, ("POST", "/session"), json, &login.to_string()).await;
+        let answer = answer.expect("the node answers");
+        answer.split(' ').nth(1).and_then(|status| status.parse().ok()).expect(&answer)
     }
 }
 

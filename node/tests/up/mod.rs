@@ -1,6 +1,7 @@
 //! `hearth up` and its built-in database, with the machine's MariaDB.
 
 mod folder;
+mod link;
 
 use std::ffi::OsStr;
 use std::net::TcpListener;
@@ -43,14 +44,14 @@ async fn an_empty_folder_becomes_a_plant_that_is_all_there_at_the_next_start_eve
     assert!(doctor.contains("(built-in), ") && !doctor.contains("PROBLEM"), "{doctor}");
     assert_eq!(folder.servers(), []);
     folder.spawn(folder.command("up").env("TZ", "Europe/Berlin"));
-    assert_eq!(folder.link().await, link);
+    assert_eq!(folder.link().await, format!("https://{}/\n", folder.address), "admin has a password");
     assert!(folder.has_reading("flat") && folder.succeeds("calendar show").contains(ZONE));
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_database_is_restarted_when_it_is_killed_and_ends_when_hearth_is_killed() {
     let Some(mut folder) = Folder::empty() else { return };
-    let link = folder.up().await;
+    folder.up().await;
     folder.add_meter("before").await;
     let [first] = folder.servers().try_into().expect("one server runs");
     kill_process(first, Signal::KILL).expect("it runs");
@@ -62,13 +63,13 @@ async fn the_database_is_restarted_when_it_is_killed_and_ends_when_hearth_is_kil
     kill_process(second, Signal::STOP).expect("it runs");
     folder.kill();
     eventually("mariadbd ends", || async { folder.servers().is_empty().then_some(()) }).await;
-    assert_eq!(folder.up().await, link);
+    folder.up().await;
     assert!(folder.has_reading("before") && folder.has_reading("after"));
 
     folder.kill();
     folder.spawn(&mut folder.command("serve"));
     eventually("serve runs the database, too", || async { folder.has_reading("after").then_some(()) }).await;
-    assert_eq!(folder.succeeds("up"), link);
+    assert!(folder.logs_in(&folder.succeeds("up")).await);
     assert_eq!(folder.servers().len(), 1);
 }
 
@@ -77,17 +78,14 @@ async fn a_second_start_in_the_same_folder_starts_nothing_and_prints_a_link_that
     let Some(mut folder) = Folder::empty() else { return };
     folder.spawn_up();
     eventually("the first has begun", || async { folder.path.join("hearth.toml").exists().then_some(()) }).await;
-    let link = folder.succeeds("up");
-    assert_eq!(folder.link().await, link);
+    folder.succeeds("up");
+    folder.link().await;
+    assert!(folder.logs_in(&folder.succeeds("up")).await);
     let servers = folder.servers();
     assert!(folder.fails("serve").contains("run by another hearth"));
     assert!(folder.fails(&format!("up --listen 127.0.0.1:{}", free_port())).contains("stop it before"));
     assert_eq!((folder.servers(), servers.len()), (servers, 1));
 
-    std::fs::write(folder.path.join("password"), "a password of my own").expect("a file");
-    folder.succeeds("user set admin --password-file password");
-    assert_eq!(folder.succeeds("up"), format!("https://{}/\n", folder.address));
-    assert!(!folder.logs_in(&link).await, "the new password stays");
     folder.succeeds("logout");
     folder.succeeds("up");
     assert!(folder.succeeds("user me").contains("admin"));
@@ -162,9 +160,9 @@ async fn a_plant_can_listen_on_every_address_and_later_on_one() {
     let Some(mut folder) = Folder::empty() else { return };
     let port = free_port();
     folder.spawn(&mut folder.command(&format!("up --listen 0.0.0.0:{port}")));
-    assert!(folder.link().await.starts_with(&format!("https://127.0.0.1:{port}/#admin:")));
+    assert!(folder.link().await.starts_with(&format!("https://127.0.0.1:{port}/#hearth-link_")));
     folder.interrupt();
-    assert!(folder.up().await.starts_with(&format!("https://{}/#admin:", folder.address)));
+    assert!(folder.up().await.starts_with(&format!("https://{}/#hearth-link_", folder.address)));
     let config = std::fs::read_to_string(folder.path.join("hearth.toml")).expect("it is written");
     assert!(config.contains(&format!("advertise = \"{}\"", folder.address)), "{config}");
 }
@@ -173,7 +171,8 @@ async fn a_plant_can_listen_on_every_address_and_later_on_one() {
 async fn a_folder_made_by_init_runs_as_it_is_and_can_change_its_port() {
     let Some(mut folder) = Folder::empty() else { return };
     folder.succeeds(&format!("init --listen 127.0.0.1:{}", free_port()));
-    assert_eq!(folder.up().await, format!("https://{}/\n", folder.address));
+    let link = folder.up().await;
+    assert!(folder.logs_in(&link).await);
     assert!(folder.log().contains("set mysql.builtin = true") && !folder.database("").exists());
     assert!(folder.succeeds("calendar show").contains("UTC"));
     folder.interrupt();

@@ -46,7 +46,7 @@ layout_struct!(User = access::User { role: Role, area: Option<String>, password:
 
 layout_enum!(
     #[derive(Debug, Clone, PartialEq, Encode, Decode)]
-    Role = access::Role { Viewer, Operator, Engineer, Admin, Clerk }
+    Role = access::Role { Viewer, Operator, Engineer, Admin, Clerk, Metrics, Readings }
 );
 
 layout_struct!(Token = access::Token {

@@ -20,9 +20,13 @@ const FOR_MACHINE: &str = "machine ";
 /// The most authorities: the present one, and those that are being replaced.
 const AUTHORITIES_MAX: usize = 4;
 
-/// What a user may do. Each role may also do what those before it may, but an operator not all that a clerk may.
+/// What a user may do. From the viewer on, each role may also do what those before it may, but an operator not all that a clerk may.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Role {
+    /// Reads the nodes' metrics, and sees no tenant.
+    Metrics,
+    /// Reads the meters' readings, and sees no tenant.
+    Readings,
     /// Reads everything and changes nothing.
     Viewer,
     /// Keeps households and tariffs, and issues and sends bills. Sends nothing to meters.
@@ -37,11 +41,14 @@ pub enum Role {
 
 impl Role {
     /// All of them, from the least to the most.
-    pub const ALL: [Self; 5] = [Self::Viewer, Self::Clerk, Self::Operator, Self::Engineer, Self::Admin];
+    pub const ALL: [Self; 7] =
+        [Self::Metrics, Self::Readings, Self::Viewer, Self::Clerk, Self::Operator, Self::Engineer, Self::Admin];
 
     /// Its name.
     pub const fn name(self) -> &'static str {
         match self {
+            Self::Metrics => "metrics",
+            Self::Readings => "readings",
             Self::Viewer => "viewer",
             Self::Clerk => "clerk",
             Self::Operator => "operator",
@@ -98,6 +105,16 @@ pub struct Token {
     pub created_at: UnixMillis,
     /// When it stops being valid; none: never.
     pub expires_at: Option<UnixMillis>,
+}
+
+impl Token {
+    /// The name of a login that has not happened yet: the code of a link. Its hash is made in another way, so no request can show it.
+    pub const LINK: &str = "link";
+
+    /// Whether it is the code of a login link.
+    pub fn is_link(&self) -> bool {
+        self.is_login && self.name == Self::LINK
+    }
 }
 
 /// Lets new nodes join the cluster.

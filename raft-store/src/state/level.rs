@@ -157,6 +157,15 @@ impl GatedValue {
         Self::of_address(&meter.address, Some((row, "address")))
     }
 
+    fn of_role(role: Role) -> Option<Self> {
+        let level = match role {
+            Role::Viewer | Role::Operator | Role::Engineer | Role::Admin => return None,
+            Role::Clerk => FeatureLevel::INVENTORY,
+            Role::Metrics | Role::Readings => FeatureLevel::SAFE_DEFAULTS,
+        };
+        Some(Self { level, text: format!("the role {}", role.name()), cell: None })
+    }
+
     fn of_action(action: &Action) -> Option<Self> {
         let Action::SetAddress(address) = action else { return None };
         Self::of_address(address, None)
@@ -205,10 +214,9 @@ impl Entry {
             Self::UpdateMeters { meters: rows, .. } => meters(rows.iter().map(|row| &row.after)),
             Self::AdoptMeters { meters: rows, .. } => meters(rows.iter().map(|(_, meter)| meter)),
             Self::ChangeAccess {
-                change:
-                    AccessChange::SetUser { role: Role::Clerk, .. } | AccessChange::SetOpenIdUser { role: Role::Clerk, .. },
+                change: AccessChange::SetUser { role, .. } | AccessChange::SetOpenIdUser { role, .. },
                 ..
-            } => vec![GatedValue { level: FeatureLevel::INVENTORY, text: "the role clerk".to_owned(), cell: None }],
+            } => Vec::from_iter(GatedValue::of_role(*role)),
             Self::SubmitCommand { request, .. } => Vec::from_iter(GatedValue::of_action(&request.action)),
             Self::SubmitBatch { batch, .. } | Self::SubmitPausedBatch { batch, .. } => {
                 Vec::from_iter(GatedValue::of_action(&batch.action))

@@ -84,7 +84,7 @@ proptest! {
     fn a_token_always_has_the_role_of_the_last_login_of_its_own_person(
         steps in proptest::collection::vec((0..4_u8, prop::sample::select(vec!["li", "li~2", "wu"]), 0..=Role::ALL.len()), 0..30)
     ) {
-        let mut state = cluster(FeatureLevel::INVENTORY);
+        let mut state = cluster(FeatureLevel::NEWEST);
         let (mut holders, mut roles) = (std::collections::BTreeMap::new(), std::collections::BTreeMap::new());
         for (id, (subject, wanted, role)) in (1..).zip(steps) {
             let identity = person("a", &subject.to_string());

@@ -54,6 +54,16 @@ fn a_clerk_waits_for_level_6() {
 }
 
 #[test]
+fn the_roles_for_programs_wait_for_level_9() {
+    for role in [Role::Metrics, Role::Readings] {
+        let change = AccessChange::SetUser { name: "erp".to_owned(), role, area: None, password: None };
+        let entry = Entry::ChangeAccess { at: AT, change };
+        assert!(FeatureLevel::SPOOL_LOSSES.admit(&entry).is_err(), "older nodes cannot read {role:?}");
+        all(&mut at_level(FeatureLevel::SAFE_DEFAULTS), [entry]);
+    }
+}
+
+#[test]
 fn every_entry_with_a_new_endpoint_waits_for_level_4_and_names_it() {
     let (host, port) = (|| "gw".to_owned(), 4001);
     for endpoint in [Endpoint::Rfc2217 { host: host(), port }, Endpoint::Udp { host: host(), port }] {

@@ -15,6 +15,8 @@ const ROLES: Record<string, Caller> = {
 };
 
 const w = words({
+  metrics: ["metrics", "监控指标", "Metriken"],
+  readings: ["readings", "读数", "Messwerte"],
   viewer: ["viewer", "查看员", "Betrachter"],
   clerk: ["clerk", "计费员", "Sachbearbeiter"],
   operator: ["operator", "操作员", "Bediener"],
@@ -25,7 +27,9 @@ const w = words({
   stale: ["Unavailable while disconnected", "连接恢复后可用", "Ohne Verbindung nicht möglich"],
 });
 
-export const roleName = (role: string): string => (role in ROLES || role === "clerk" ? w[role as "viewer"] : role);
+const OTHER_ROLES = ["metrics", "readings", "clerk"];
+
+export const roleName = (role: string): string => (role in ROLES || OTHER_ROLES.includes(role) ? w[role as "viewer"] : role);
 
 const roleFor = (call: DescMethod): string => {
   const needed = getOption(call, caller);

@@ -29,9 +29,16 @@ async function ways(): Promise<Ways | undefined> {
   return answer?.ok ? ((await answer.json()) as Ways) : undefined;
 }
 
-/** The user and the password of a link such as https://node:7400/#demo:secret. Browsers do not send what stands behind #. */
-function linkedLogin(): string[] | undefined {
-  const found = /^#([^:]+):(.+)$/.exec(location.hash)?.slice(1).map(decodeURIComponent);
+/** The code of the link of `hearth up`, until a password is chosen with it. */
+export const linkCode = signal<string | undefined>(undefined);
+
+const LOGIN_LINK = /^#(hearth-link_.*)$/;
+/** The user and the password of the demo, which last as long as it runs: https://node:7400/#demo:secret. */
+const DEMO_LINK = /^#([^:]+):(.+)$/;
+
+/** The groups of `pattern` in what stands behind # in the address. Browsers do not send that. */
+function takeFromAddress(pattern: RegExp): string[] | undefined {
+  const found = pattern.exec(location.hash)?.slice(1).map(decodeURIComponent);
   // They must not stay in the address or in its history.
   if (found) history.replaceState(null, "", location.pathname + location.search);
   return found;
@@ -43,8 +50,15 @@ async function logInByLink(user: string, password: string): Promise<void> {
   if ((await attempt()) === "away") await attempt();
 }
 
+/** A link that is opened in the console's own tab does not load the page again. */
+export function followLoginLinks(): void {
+  addEventListener("hashchange", () => LOGIN_LINK.test(location.hash) && void begin());
+}
+
 export async function begin(): Promise<void> {
-  const [user, password] = linkedLogin() ?? [];
+  [linkCode.value] = takeFromAddress(LOGIN_LINK) ?? [];
+  if (linkCode.value) return endOfLogin();
+  const [user, password] = takeFromAddress(DEMO_LINK) ?? [];
   const isLoggedIn = (await ways())?.logged_in;
   if (user && password && !isLoggedIn) await logInByLink(user, password);
   if (me.value) return;
@@ -66,14 +80,27 @@ export function endOfLogin(): void {
 
 export type LoginEnd = "in" | "wrong" | "wait" | "away";
 
-export async function logIn(user: string, password: string): Promise<LoginEnd> {
+/** undefined: the node does not answer. */
+async function openSession(login: object): Promise<Response | undefined> {
   const headers = { "content-type": "application/json" };
-  const answer = await fetch("/session", { method: "POST", headers, body: JSON.stringify({ user, password }) }).catch(
-    () => undefined,
-  );
+  const answer = await fetch("/session", { method: "POST", headers, body: JSON.stringify(login) }).catch(() => undefined);
   if (answer?.ok) await whoAmI();
-  if (answer?.ok) return "in";
-  return answer?.status === 401 ? "wrong" : answer?.status === 429 ? "wait" : "away";
+  return answer;
+}
+
+const endOf = (answer?: Response): LoginEnd =>
+  answer?.ok ? "in" : answer?.status === 401 ? "wrong" : answer?.status === 429 ? "wait" : "away";
+
+export async function logIn(user: string, password: string): Promise<LoginEnd> {
+  return endOf(await openSession({ user, password }));
+}
+
+/** Sets the password of the link's user, and logs in. A number is the fewest characters of a password, if this one was refused. */
+export async function choosePassword(password: string): Promise<LoginEnd | number> {
+  const answer = await openSession({ link: linkCode.value, password });
+  if (answer?.ok) linkCode.value = undefined;
+  const least = answer?.headers.get("hearth-password-length");
+  return least ? Number(least) : endOf(answer);
 }
 
 export async function takesCompanyAccounts(): Promise<boolean> {

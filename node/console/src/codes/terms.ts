@@ -48,6 +48,7 @@ const TERMS: Glossary = {
   below: ["低于", "unter"],
   above: ["高于", "über"],
   // roles
+  metrics: ["监控指标", "Metriken"],
   viewer: ["查看员", "Betrachter"],
   clerk: ["计费员", "Sachbearbeiter"],
   operator: ["操作员", "Bediener"],
@@ -179,7 +180,7 @@ const FLAGS: Glossary = {
 export const flagText = (flag: string): string => lookUp(FLAGS, flag) ?? flag;
 
 /** What a user may do: "viewer for everything", "operator for station=S1". */
-const RIGHTS = /^(viewer|clerk|operator|engineer|admin) for (.+)$/;
+const RIGHTS = /^(metrics|readings|viewer|clerk|operator|engineer|admin) for (.+)$/;
 
 /** A word alone, or at the beginning: "energy 12 kWh", "energy, 10^3 Wh". */
 export function term(value: string): string {

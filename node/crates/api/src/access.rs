@@ -1,23 +1,23 @@
 //! Who may use the cluster: logins, users, tokens, authorities.
 
+mod authorities;
+mod links;
 mod logins;
 mod openid;
 mod passwords;
 
-use base::clock::{cluster_now, wall_now};
+use base::clock::cluster_now;
 use cluster::join::{new_join_token, refuse_builtin_database};
 pub use logins::Logins;
 use protocol::api::admin as api;
 use protocol::api::admin::access_server::Access;
 use protocol::coded;
 use protocol::codes::{Message, escaped};
-use protocol::meter::NodeId;
 use raft_store::state::access::{AccessChange, JoinToken, Role, Secret, Token};
 use raft_store::state::plant::Selector;
 use raft_store::state::{Entry, State, UnixMillis};
 use security::caller::Caller;
 use security::openid::is_from_provider;
-use security::tls::{authority, certificate, company_authority};
 use security::token;
 use tonic::{Request, Response, Status};
 
@@ -34,6 +34,8 @@ const JOIN_USES_MAX: u32 = 1_000;
 impl Access for Admin {
     calls! {
         login(api::LoginRequest) -> api::LoginReply = log_in_with_password;
+        create_login_link(api::CreateLoginLinkRequest) -> api::CreateLoginLinkReply = create_login_link;
+        login_by_link(api::LoginByLinkRequest) -> api::LoginReply = log_in_by_link;
         begin_device_login(api::BeginDeviceLoginRequest) -> api::BeginDeviceLoginReply = begin_at_provider;
         finish_device_login(api::FinishDeviceLoginRequest) -> api::FinishDeviceLoginReply = finish_device_login;
         set_user(api::SetUserRequest) -> api::User = set_user;
@@ -43,6 +45,7 @@ impl Access for Admin {
         remove_token(api::RemoveTokenRequest) -> api::RemoveTokenReply = remove_token;
         create_join_token(api::CreateJoinTokenRequest) -> api::CreateJoinTokenReply = create_join_token;
         list_authorities(api::ListAuthoritiesRequest) -> api::ListAuthoritiesReply = authorities;
+        get_browser_certificate(api::GetBrowserCertificateRequest) -> api::BrowserCertificate = browser_certificate;
         replace_authority(api::ReplaceAuthorityRequest) -> api::ListAuthoritiesReply = replace_authority;
         remove_old_authorities(api::RemoveOldAuthoritiesRequest) -> api::ListAuthoritiesReply = remove_old_authorities;
     }
@@ -200,39 +203,6 @@ impl Admin {
         })
     }
 
-    async fn replace_authority(
-        &self,
-        request: api::ReplaceAuthorityRequest,
-    ) -> Result<api::ListAuthoritiesReply, Status> {
-        let api::ReplaceAuthorityRequest { certificate, key } = request;
-        let state = self.read().await?.state;
-        let before = state.access.signing_authority();
-        let before = before.ok_or_else(|| coded!(error::ClusterBeingCreated).unavailable())?;
-        let new = if certificate.is_empty() {
-            authority::create_after(Some(before), &state.membership.cluster_name, wall_now())
-        } else {
-            company_authority::read_after(before, &certificate, &key, wall_now())
-        };
-        let new = new.map_err(|error| Status::invalid_argument(error.to_string()))?;
-        self.change_access(AccessChange::AddAuthority(new)).await?;
-        self.authorities(api::ListAuthoritiesRequest {}).await
-    }
-
-    async fn remove_old_authorities(
-        &self,
-        _: api::RemoveOldAuthoritiesRequest,
-    ) -> Result<api::ListAuthoritiesReply, Status> {
-        let known = self.authorities(api::ListAuthoritiesRequest {}).await?.authorities;
-        let left: Vec<_> = known.iter().rev().skip(1).flat_map(|old| &old.nodes).map(u64::to_string).collect();
-        if !left.is_empty() {
-            return Err(coded!(error::CertificateNotRenewed { nodes: left.join(", ") }).failed_precondition());
-        }
-        let state = self.read().await?.state;
-        let old = state.access.authorities.iter().rev().skip(1).map(|old| old.certificate.clone()).collect();
-        self.change_access(AccessChange::RemoveAuthorities(old)).await?;
-        self.authorities(api::ListAuthoritiesRequest {}).await
-    }
-
     async fn change_access(&self, change: AccessChange) -> Result<(), Status> {
         self.propose(Entry::ChangeAccess { at: cluster_now(), change }).await.map(|_| ())
     }
@@ -285,33 +255,14 @@ impl Admin {
         self.change_access(AccessChange::AddToken { id: token.id, token: known }).await?;
         Ok((token, details))
     }
-
-    /// The authorities, and which nodes still have a certificate of each.
-    async fn authorities(&self, _: api::ListAuthoritiesRequest) -> Result<api::ListAuthoritiesReply, Status> {
-        let state = self.read().await?.state;
-        let view = self.cluster.leader_view().await.map_err(super::cluster_error)?;
-        let signed_by = |node: NodeId| {
-            let report = view.nodes.iter().find(|known| known.node == node.0).and_then(|known| known.report.as_ref());
-            report.map(|report| report.certificate_signed_by.clone()).filter(|signer| !signer.is_empty())
-        };
-        let known: Vec<_> = state.access.authorities.iter().filter_map(authority::facts).collect();
-        let authorities = known.iter().enumerate().map(|(place, (facts, fingerprint))| {
-            let fingerprint = certificate::hex(fingerprint);
-            // A node that was not heard since the change is counted with the oldest authority.
-            let has = |node: &NodeId| signed_by(*node).map_or(place == 0, |signer| signer == fingerprint);
-            api::Authority {
-                subject: facts.subject.clone(),
-                ends_at: facts.ends_at.0,
-                nodes: state.membership.members.keys().filter(|node| has(node)).map(|node| node.0).collect(),
-                fingerprint,
-            }
-        });
-        Ok(api::ListAuthoritiesReply { authorities: authorities.collect() })
-    }
 }
 
 fn new_token() -> Result<token::Token, Status> {
-    token::Token::random().map_err(|error| Status::internal(format!("the system gives no random numbers: {error}")))
+    token::Token::random().map_err(no_random_numbers)
+}
+
+fn no_random_numbers(error: impl std::fmt::Display) -> Status {
+    Status::internal(format!("the system gives no random numbers: {error}"))
 }
 
 fn user_of(caller: &Caller) -> Result<String, Status> {

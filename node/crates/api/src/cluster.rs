@@ -56,6 +56,13 @@ impl Cluster for Admin {
 impl Admin {
     async fn status(&self, request: api::StatusRequest) -> Result<api::StatusReply, Status> {
         let api::StatusRequest { local, digest } = request;
+        if let Some(role) = self.caller.role_without_tenants() {
+            // Every command begins with a local status.
+            if !local {
+                self.caller.check(protocol::api::Caller::Viewer)?;
+            }
+            return Ok(self.status_without_tenants(role));
+        }
         let (status, state) = if local { self.local_status().await } else { self.current_status().await? };
         let state_digest = if digest { state_digest(state).await? } else { String::new() };
         let authorities = if local { self.state().access.trusted() } else { String::new() };

@@ -72,7 +72,8 @@ impl ReadingExport {
     /// The rows of the next page, in parts; `None` at the end.
     pub(super) async fn next(&mut self) -> Result<Option<Vec<Vec<api::ExportRow>>>, Status> {
         let Some(rows) = self.export.next().await.map_err(database_error)? else { return Ok(None) };
-        let rows = self.names.messages(&self.admin.reader, rows).await.map_err(database_error)?;
+        let mut rows = self.names.messages(&self.admin.reader, rows).await.map_err(database_error)?;
+        self.admin.hide_tenants(&mut rows);
         Ok(Some(parts(rows, &self.admin.config.admin).collect()))
     }
 

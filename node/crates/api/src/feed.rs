@@ -23,6 +23,7 @@ impl Admin {
         };
         let first = start(&request.start, Start::Oldest)?;
         let start = if request.cursor.is_empty() { first } else { Start::After(&request.cursor) };
+        self.check_selector_hides_tenants(&request.selector)?;
         let state = self.read().await?.state;
         let selector = fields::selector(&request.selector).map_err(Message::invalid_argument)?;
         // A selector that has led to the cursor has no typing error, even if the last meter with its label is gone.
@@ -30,7 +31,8 @@ impl Admin {
             check_names(&state, selector)?;
         }
         let query = FeedQuery { start, selector: selector.as_ref(), area: self.area(), limit: limit as usize };
-        let page = self.feed.page(query).await.map_err(feed_error)?;
+        let mut page = self.feed.page(query).await.map_err(feed_error)?;
+        self.hide_tenants(&mut page.rows);
         Ok(api::FeedPage { rows: page.rows, cursor: page.cursor, has_more: page.has_more, deleted: page.deleted })
     }
 }

@@ -74,6 +74,7 @@ mod series;
 mod sorted_meters;
 mod sorting;
 mod verify;
+mod without_tenants;
 mod workbooks;
 
 use std::sync::{Arc, MutexGuard};

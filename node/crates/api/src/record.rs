@@ -41,7 +41,9 @@ pub fn act(caller: &Caller, state: &State, entry: &Entry) -> Audited<Act> {
     };
     let by = match entry {
         // Somebody who logs in is known only after that.
-        Entry::ChangeAccess { change: AccessChange::AddToken { token, .. }, .. } if token.is_login => {
+        Entry::ChangeAccess { change: AccessChange::AddToken { token, .. }, .. }
+            if token.is_login && !token.is_link() =>
+        {
             token.user.clone()
         }
         // Only his own login changes him.
@@ -205,6 +207,7 @@ fn access_change(state: &State, change: &AccessChange) -> Message {
         AccessChange::SetOpenIdUser { name, role, area, .. } => user_change(state, name, *role, area.as_ref(), false),
         AccessChange::RemoveUser(name) => coded!(act::UserRemoved { user: name }),
         AccessChange::SetPassword { name, .. } => coded!(act::PasswordSet { user: name }),
+        AccessChange::AddToken { token, .. } if token.is_link() => coded!(act::LoginLinkMade { user: token.user }),
         AccessChange::AddToken { token, .. } if token.is_login => coded!(act::LoggedIn),
         AccessChange::AddToken { id, token } => {
             let name = if token.name.is_empty() { String::new() } else { format!(", {}", token.name) };

@@ -99,6 +99,7 @@ impl Admin {
 
     /// The ids of the meters that a question about the past is about, also of removed ones; `None`: all.
     pub(super) async fn asked_meters(&self, state: &State, asked: &AskedMeters) -> Result<Option<Vec<u64>>, Status> {
+        self.check_selector_hides_tenants(&asked.selector)?;
         let mut meters: Option<BTreeSet<u64>> = None;
         if !asked.names.is_empty() {
             let mut named = BTreeSet::new();

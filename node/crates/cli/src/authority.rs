@@ -6,15 +6,17 @@ use clap::Subcommand;
 use client::confirm::confirm;
 use client::failure::Failure;
 use client::format::utc_time;
-use client::output;
 use client::output::{List, Out};
 use client::session::Session;
+use client::{json, output};
 use protocol::api::admin as api;
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
     /// List the trusted certificate authorities, their fingerprints and the nodes that use them
     List,
+    /// Print the certificate for browsers to import; it is valid only for the nodes' names and addresses
+    BrowserCertificate,
     /// Rotate to a new certificate authority (CA), or to your own; running nodes get new certificates within seconds
     ///
     /// The old one stays trusted until `hearth authority remove-old`, so that nodes that are down can return.
@@ -41,6 +43,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
     let mut access = session.access();
     let reply = match command {
         Command::List => access.list_authorities(api::ListAuthoritiesRequest {}).await.map_err(Failure::of_read)?,
+        Command::BrowserCertificate => return browser_certificate(session, out).await,
         Command::Replace { authority, authority_key, yes } => {
             let (certificate, key) = (read(authority.as_deref())?, read(authority_key.as_deref())?);
             confirm("the authority of this cluster", "be replaced, and all nodes get new certificates", yes)?;
@@ -57,6 +60,13 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
     };
     let authorities = reply.into_inner().authorities;
     out.list(&List::of("authorities", &authorities), || text(&authorities))
+}
+
+async fn browser_certificate(session: &Session, out: Out) -> Result<(), Failure> {
+    let reply = session.access().get_browser_certificate(api::GetBrowserCertificateRequest {}).await;
+    let reply = reply.map_err(Failure::of_read)?.into_inner();
+    eprintln!("this certificate is valid only for {}: import it as an authority for websites", reply.names.join(", "));
+    out.show(|| json::message(&reply), || reply.certificate.trim_end().to_owned())
 }
 
 /// Empty without a file: then the cluster makes an authority.

@@ -42,7 +42,10 @@ pub struct Args {
     /// Protocol of the telegrams
     #[arg(long, value_enum, default_value_t = Protocol::Auto)]
     protocol: Protocol,
-    /// Key of a wireless M-Bus or OMS meter, in hexadecimal digits; repeat it to try several
+    /// File with the keys of wireless M-Bus or OMS meters, in hexadecimal digits, one in each line; each is tried
+    #[arg(long, value_name = "FILE")]
+    key_file: Option<PathBuf>,
+    /// A key that is no secret, such as a published example; other users of this machine can see an argument
     #[arg(long = "key", value_name = "HEX")]
     keys: Vec<Key>,
     /// Port (FPort) of a LoRaWAN payload
@@ -152,7 +155,8 @@ pub fn run(args: &Args, format: Format) -> Result<(), Failure> {
         lines.push("");
     }
     check_options(args, protocol, lines.iter().any(|line| Source::by(line, paths).is_some()))?;
-    let mut reader = pushed::Reader::new(&catalogue, name, &args.keys);
+    let keys = keys(args)?;
+    let mut reader = pushed::Reader::new(&catalogue, name, &keys);
     let by_profile = profile.map(rules).unwrap_or_default();
     let mut decoder = Decoder {
         dialect: protocol.dialect().or(profile.map(|profile| profile.about.dialect)),
@@ -252,11 +256,24 @@ fn tell_pushed(outcome: pushed::Outcome, format: Format) -> Result<bool, Failure
     tell(told, None, format).map(|()| is_sound)
 }
 
+/// Those of the arguments, and those of the file. An error does not repeat a line of it.
+fn keys(args: &Args) -> Result<Vec<Key>, Failure> {
+    let mut keys = args.keys.clone();
+    let Some(file) = &args.key_file else { return Ok(keys) };
+    let text = client::secret::read("the keys", "--key-file", Some(file), "")?;
+    for (number, line) in (1..).zip(text.lines()).filter(|(_, line)| !line.trim().is_empty()) {
+        let wrong = |error| Failure::Usage(format!("{}, line {number}: {error}", file.display()));
+        keys.push(line.trim().parse().map_err(wrong)?);
+    }
+    Ok(keys)
+}
+
 /// Refuses options that the telegrams have no use for.
 fn check_options(args: &Args, protocol: Protocol, has_messages: bool) -> Result<(), Failure> {
+    let has_keys = !args.keys.is_empty() || args.key_file.is_some();
     let text = if args.explain && (has_messages || protocol.is_radio()) {
         "only wired telegrams in hex digits can be explained: leave out --explain"
-    } else if !args.keys.is_empty() && !protocol.is_radio() && !has_messages {
+    } else if has_keys && !protocol.is_radio() && !has_messages {
         "only radio telegrams are decrypted: add --protocol wmbus, or lorawan"
     } else if args.port.is_some() && (protocol != Protocol::Lorawan || has_messages) {
         "only a LoRaWAN payload in hex digits takes a port: leave out --port, or add --protocol lorawan"

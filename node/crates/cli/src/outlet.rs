@@ -24,7 +24,8 @@ pub enum Command {
     Add {
         /// Letters, digits, - and _
         name: String,
-        /// https://HOST/PATH, mqtts://USER@HOST:PORT/TOPIC[?certificate=/PATH] or file:///PATH
+        /// https://HOST/PATH, mqtts://USER@HOST:PORT/TOPIC[?certificate=/PATH] or file:///PATH; `-` reads a URL with a secret in it from
+        /// standard input
         url: String,
         /// Where it begins in the feed
         #[arg(long, default_value = "now", value_parser = ["now", "oldest"])]
@@ -35,7 +36,7 @@ pub enum Command {
     /// Change an outlet; it keeps its position and what is not given, but no password or header that was for another receiver
     Set {
         name: String,
-        /// Another URL
+        /// Another URL; `-` reads it from standard input
         #[arg(long)]
         url: Option<String>,
         #[command(flatten)]
@@ -119,13 +120,23 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
     }
 }
 
+fn read_url(argument: String) -> Result<String, Failure> {
+    if argument == "-" {
+        return secret::read("the URL", "-", Some(argument.as_ref()), "");
+    }
+    if base::config::without_passwords(&argument) != argument {
+        secret::warn_of_argument("the password", "write - for the URL, and give it on standard input");
+    }
+    Ok(argument)
+}
+
 impl Options {
     fn with_url(self, url: Option<String>) -> Result<api::OutletSettings, Failure> {
         let read = |file: PathBuf| secret::read("the secret", "--secret-file", Some(&file), "");
         let read_headers = |file: PathBuf| secret::read("the headers", "--header-file", Some(&file), "");
         Ok(api::OutletSettings {
             headers: self.header_file.map(read_headers).transpose()?,
-            url,
+            url: url.map(read_url).transpose()?,
             selector: self.selector,
             secret: self.secret_file.map(read).transpose()?,
             authority_file: self.authority_file,

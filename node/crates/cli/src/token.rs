@@ -1,7 +1,5 @@
 //! `hearth token`: tokens for programs, and for new nodes.
 
-use std::time::Duration;
-
 use clap::Subcommand;
 use client::failure::Failure;
 use client::format::utc_time;
@@ -14,6 +12,8 @@ use security::token::{JoinToken, Token};
 
 /// `--for` with this word makes a token for new nodes.
 const NODE: &str = "node";
+/// How long the token of a user is valid without `--expires`.
+const DEFAULT_LIFE_MS: u64 = 365 * 24 * 3600 * 1000;
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
@@ -27,9 +27,10 @@ pub enum Command {
         /// Purpose, such as the name of the program
         #[arg(long, default_value = "")]
         name: String,
-        /// Lifetime, such as 1h or 90d; by default a user's token never expires and a join token lasts an hour
-        #[arg(long, value_name = "TIME", value_parser = client::time::span)]
-        expires: Option<Duration>,
+        /// Lifetime, such as 1h or 90d, or `never`. By default a join token lasts an hour, and a user's token a year; the status warns
+        /// 30 days before it ends
+        #[arg(long, value_name = "TIME", value_parser = parse_life_ms)]
+        expires: Option<u64>,
         /// How many nodes may join with it
         #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..))]
         uses: u32,
@@ -51,15 +52,20 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
     let mut access = session.access();
     match command {
         Command::Create { whom, name, expires, uses } => {
-            let valid_ms = expires.map_or(0, |span| u64::try_from(span.as_millis()).unwrap_or(u64::MAX));
             if whom.as_deref() == Some(NODE) {
-                let request = api::CreateJoinTokenRequest { uses, valid_ms };
+                if expires == Some(0) {
+                    return Err(Failure::Usage(
+                        "a join token has to expire: write a time such as --expires 1h".to_owned(),
+                    ));
+                }
+                let request = api::CreateJoinTokenRequest { uses, valid_ms: expires.unwrap_or_default() };
                 let reply = access.create_join_token(request).await.map_err(Failure::of_change)?.into_inner();
                 let details = reply.details.clone().unwrap_or_default();
                 let nodes = counted(uses, "node");
                 eprintln!("on the new machine, for {nodes}, until {} UTC:", utc_time(details.expires_at));
                 return out.show(|| json::message(&reply), || join_command(&reply));
             }
+            let valid_ms = expires.unwrap_or(DEFAULT_LIFE_MS);
             let request = api::CreateTokenRequest { user: whom.unwrap_or_default(), name, valid_ms };
             let reply = access.create_token(request).await.map_err(Failure::of_change)?.into_inner();
             eprintln!(
@@ -96,6 +102,11 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
     }
 }
 
+/// 0 is without end, as in the API.
+fn parse_life_ms(text: &str) -> Result<u64, String> {
+    if text == "never" { Ok(0) } else { client::time::parse_duration_ms(text) }
+}
+
 /// Everybody on a machine sees the arguments of its programs, but not their variables.
 fn join_command(reply: &api::CreateJoinTokenReply) -> String {
     let api::CreateJoinTokenReply { token, peers, .. } = reply;
@@ -111,6 +122,7 @@ fn tokens_text(tokens: &[api::Token]) -> String {
         let (whom, what) = match (user.is_empty(), is_login) {
             (true, _) if name.is_empty() => ("new nodes".to_owned(), format!("{uses_left} may join")),
             (true, _) => ("new nodes".to_owned(), format!("{uses_left} may join, by {name}")),
+            (false, true) if name == raft_store::state::access::Token::LINK => (user, "login link".to_owned()),
             (false, true) => (user, "login".to_owned()),
             (false, false) => (user, name),
         };

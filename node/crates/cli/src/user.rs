@@ -16,6 +16,10 @@ use super::login::read_password;
 
 #[derive(Debug, Clone, Copy, clap::ValueEnum)]
 pub enum Role {
+    /// Reads /metrics and nothing else, as Prometheus does
+    Metrics,
+    /// Reads readings, exports and the feed, without tenants, addresses or bills
+    Readings,
     /// Reads everything and changes nothing
     Viewer,
     /// Also does all of billing, and sends nothing to meters
@@ -31,6 +35,8 @@ pub enum Role {
 impl Role {
     const fn name(self) -> &'static str {
         match self {
+            Self::Metrics => "metrics",
+            Self::Readings => "readings",
             Self::Viewer => "viewer",
             Self::Clerk => "clerk",
             Self::Operator => "operator",

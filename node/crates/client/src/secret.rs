@@ -19,3 +19,10 @@ pub fn read(thing: &str, option: &str, file: Option<&Path>, question: &str) -> R
     };
     Ok(text.trim_end_matches(['\r', '\n']).to_owned())
 }
+
+/// Says that `thing` was given as an argument. It is still taken, since refusing it would not hide it again.
+pub fn warn_of_argument(thing: &str, remedy: &str) {
+    eprintln!(
+        "warning: other users of this machine can see {thing} in an argument, and the shell's history keeps it: {remedy}"
+    );
+}

@@ -16,6 +16,7 @@ pub fn status() -> api::StatusReply {
         writing_since: 0,
         other_cluster: String::new(),
         is_held: false,
+        is_clear_text: false,
         retention: None,
     };
     let counts = api::MeterCounts {
@@ -99,6 +100,7 @@ fn node(id: u64, name: &str, role: api::NodeRole, health: api::NodeHealth, lines
         lines_busy_permille: 0,
         clocks_ahead_minutes: 0,
         certificate_ends_at: 1_783_000_000_000,
+        certificate_hosts: Vec::new(),
         certificate_signed_by: String::new(),
         logins_refused: 0,
         alarm_settings: String::new(),
@@ -343,6 +345,7 @@ fn full_status() -> api::StatusReply {
         writing_since: 4,
         other_cluster: text("other"),
         is_held: true,
+        is_clear_text: true,
         retention: Some(api::RetentionStatus {
             clock_ahead_ms: 5,
             held: vec![api::Deletion { setting: text("mysql.retention"), from: 6, before: 7 }],
@@ -436,6 +439,7 @@ fn full_node() -> api::Node {
         lines_busy_permille: 12_500,
         clocks_ahead_minutes: -21,
         certificate_ends_at: 1_783_000_000_000,
+        certificate_hosts: Vec::new(),
         certificate_signed_by: String::new(),
         logins_refused: 0,
         alarm_settings: String::new(),

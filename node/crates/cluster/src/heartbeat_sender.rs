@@ -193,6 +193,7 @@ impl<T: HeartbeatTransport> HeartbeatSender<T> {
             started_at: self.started_at,
             stopping,
             certificate_ends_at: credentials.certificate.ends_at.0,
+            certificate_hosts: credentials.certificate.hosts.clone(),
             certificate_signed_by: certificate::hex(&credentials.signed_by),
             alarm_settings: self.alarm_settings.clone(),
             feature_level: self.config.feature_level().0,

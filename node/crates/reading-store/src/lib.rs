@@ -77,7 +77,7 @@ pub use sql::connection::checkpoint::{
 };
 pub use sql::connection::{
     DatabaseError, ExpectedCheckpoint, InsertMethod, OTHER_CLUSTER, Owner, Session, SessionPurpose, SettingsError,
-    check, connect, create_database, fence_former_members, owner,
+    Transport, check, connect, create_database, fence_former_members, owner,
 };
 pub use sql::dump;
 pub use sql::schema::{

@@ -86,15 +86,21 @@ impl Caller {
         }
     }
 
-    /// As [`Self::check`], for a call that clerks may make too. A viewer is told of that role, which is the least that would do.
-    pub fn check_or_clerk(&self, needed: Needed) -> Result<(), Status> {
+    /// The role, if it is one that must not be shown tenants.
+    pub fn role_without_tenants(&self) -> Option<Role> {
+        self.user().map(|user| user.role).filter(|role| *role < Role::Viewer)
+    }
+
+    /// As [`Self::check`], for a call that the roles with the names `further` may make too. A viewer is told of the role clerk if that
+    /// is the least that would do.
+    pub fn check_or(&self, needed: Needed, further: &[&str]) -> Result<(), Status> {
+        let clerk = Role::Clerk.name();
         match self.user() {
-            Some(user) if user.role == Role::Viewer && self.check(needed).is_err() => {
-                let refusal =
-                    coded!(error::RoleTooLow { needed: Role::Clerk.name(), user: user.name, role: user.role.name() });
-                Err(refusal.permission_denied())
+            Some(user) if further.contains(&user.role.name()) => Ok(()),
+            Some(user) if user.role == Role::Viewer && further.contains(&clerk) && self.check(needed).is_err() => {
+                Err(coded!(error::RoleTooLow { needed: clerk, user: user.name, role: user.role.name() })
+                    .permission_denied())
             }
-            _ if self.is_clerk() => Ok(()),
             _ => self.check(needed),
         }
     }
@@ -147,8 +153,8 @@ mod tests {
     #[test]
     fn each_role_may_do_what_those_before_it_may_and_no_more() {
         let needed = [Needed::Viewer, Needed::Operator, Needed::Engineer, Needed::Admin];
-        for (role, highest) in Role::ALL.into_iter().zip([0, 0, 1, 2, 3]) {
-            for (rule, rank) in needed.into_iter().zip(0..) {
+        for (role, highest) in Role::ALL.into_iter().zip([0, 0, 1, 1, 2, 3, 4]) {
+            for (rule, rank) in needed.into_iter().zip(1..) {
                 assert_eq!(user(role).check(rule).is_ok(), rank <= highest, "{role:?} {rule:?}");
             }
             assert!(user(role).check(Needed::Node).is_err() && user(role).check(Needed::Anyone).is_ok());
@@ -173,7 +179,7 @@ mod tests {
 
 This is the lowest [role](../operate/access.md#users-and-roles) that may make each call of the [API](../guide/api.md). The roles are
 viewer, operator, engineer and admin, and each includes those before it. The role clerk may make the calls of a viewer, and those that
-name it.
+name it. The roles readings and metrics may make only the calls that name them.
 
 This page is [generated](../develop/contributing.md#generated-files) from the proto files.
 ";
@@ -192,8 +198,8 @@ This page is [generated](../develop/contributing.md#generated-files) from the pr
                 document += &format!("\n## `{service}`\n\n| Call | Role |\n|---|---|\n");
                 last = service;
             }
-            let clerk = if protocol::api::is_open_to_clerks(path) { ", clerk" } else { "" };
-            document += &format!("| `{call}` | {}{clerk} |\n", word(needed));
+            let further: String = protocol::api::further_roles(path).iter().flat_map(|role| [", ", role]).collect();
+            document += &format!("| `{call}` | {}{further} |\n", word(needed));
         }
         if std::env::var_os("UPDATE_DOCS").is_some() {
             std::fs::write(DOCUMENT, &document).expect("docs/reference/calls.md can be written");

@@ -3,6 +3,7 @@
 //! ```text
 //!   hearth_..         a number (8 bytes), a secret (24)                                        base64url, of a user
 //!   hearth-push_..    the same                                                                 base64url, of a gateway
+//!   hearth-link_..    the same                                                                 base64url, of a login link
 //!   hearth-join_..    the same, the cluster's id (16), the SHA-256 of its authority (32)       base64url, of a new node
 //! ```
 //!
@@ -17,6 +18,7 @@ use subtle::ConstantTimeEq as _;
 
 const USER: &str = "hearth_";
 const DELIVERY: &str = "hearth-push_";
+const LINK: &str = "hearth-link_";
 const JOIN: &str = "hearth-join_";
 
 /// The number and the secret of a token.
@@ -25,6 +27,10 @@ pub struct Token {
     pub id: u64,
     secret: [u8; 24],
 }
+
+/// The code of a login link. Its hash covers its prefix, so that it is no [`Token`] under another one.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LinkCode(Token);
 
 /// What a new node gets from an administrator.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -97,6 +103,34 @@ impl fmt::Debug for Token {
     }
 }
 
+impl LinkCode {
+    pub fn random() -> Result<Self, getrandom::Error> {
+        Token::random().map(Self)
+    }
+
+    pub const fn id(&self) -> u64 {
+        self.0.id
+    }
+
+    pub fn hash(&self) -> [u8; 32] {
+        Sha256::new().chain_update(LINK).chain_update(self.0.secret).finalize().into()
+    }
+
+    /// Takes the same time whether it is right or wrong.
+    pub fn has_hash(&self, hash: &[u8; 32]) -> bool {
+        self.hash().ct_eq(hash).into()
+    }
+
+    /// The code as the link has it.
+    pub fn reveal(&self) -> String {
+        format!("{LINK}{}", URL_SAFE_NO_PAD.encode(self.0.bytes()))
+    }
+
+    pub fn parse(text: &str) -> Option<Self> {
+        Token::behind(LINK, text).map(Self)
+    }
+}
+
 impl JoinToken {
     /// The token as an administrator passes it on.
     pub fn reveal(&self) -> String {
@@ -143,6 +177,14 @@ mod tests {
         let join = JoinToken { token, cluster: [3; 16], authority: [4; 32] };
         assert_eq!(JoinToken::parse(&join.reveal()).expect("the same"), join);
         assert!(JoinToken::parse(&text).is_err() && Token::parse(&join.reveal()).is_err());
+    }
+
+    #[test]
+    fn the_code_of_a_link_is_no_token_under_another_prefix() {
+        let code = LinkCode::random().expect("random numbers");
+        assert_eq!(LinkCode::parse(&code.reveal()).as_ref(), Some(&code));
+        let as_token = Token::parse(&code.reveal().replace(LINK, USER)).expect("it has the form");
+        assert!(code.has_hash(&code.hash()) && !as_token.has_hash(&code.hash()));
     }
 
     proptest! {

@@ -41,7 +41,7 @@ pub use row_stream::RowStream;
 pub use session::{LoadResult, Session, SessionPurpose};
 pub use shared::{ExpectedCheckpoint, SharedConnection};
 pub use statement::{Delete, Insert, NamedRow, OnDuplicate, StatementRow, Table};
-pub use tls::TlsFileError;
+pub use tls::{TlsFileError, Transport};
 pub use values::{
     Cell, as_ms, cell, civil_moment, day_cell, day_value, millis, moment, only, optional_day, push_field, push_literal,
 };

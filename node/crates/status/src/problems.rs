@@ -17,6 +17,7 @@ mod restores;
 mod spool_losses;
 #[cfg(test)]
 mod tests;
+mod tokens;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -67,6 +68,8 @@ pub fn find(view: &ClusterView<'_>, reply: &StatusReply) -> Vec<Problem> {
     problems.extend(reply.nodes.iter().flat_map(|node| nodes::find(view, reply, node)));
     problems.extend(reply.nodes.iter().flat_map(|node| access::of_node(view, node)));
     problems.extend(access::authority(view));
+    problems.extend(access::database_in_clear_text(reply));
+    problems.extend(tokens::find(view));
     problems.extend(alarms::find(view));
     problems.extend(mail::find(view, reply));
     problems.extend(outlets::find(view, reply));

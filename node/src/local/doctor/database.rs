@@ -5,7 +5,7 @@ use std::time::Duration;
 use base::config::{self, Config};
 use base::identity::Identity;
 use bytesize::ByteSize;
-use reading_store::{ServerFacts, SessionPurpose};
+use reading_store::{ServerFacts, SessionPurpose, Transport};
 
 use super::Finding;
 use crate::format1::database::{Tables, tables};
@@ -99,8 +99,27 @@ async fn examine_server(
         finding.remedy += &format!(", in {}", config.builtin_dir().join(builtin_database::OPTIONS_FILE).display());
     }
     findings.extend(judged);
+    findings.extend(judge_transport(&endpoint, session.transport()));
     findings.push(super::growth::judge(growth, settings));
     Ok(findings)
+}
+
+fn judge_transport(endpoint: &str, transport: Transport) -> Option<Finding> {
+    let connection = format!("the connection to {endpoint}");
+    Some(match transport {
+        Transport::Local => return None,
+        Transport::Verified => {
+            Finding::ok("database", format!("{connection} is encrypted, and its certificate is checked"))
+        }
+        Transport::Encrypted => Finding::ok(
+            "database",
+            format!("{connection} is encrypted; with mysql.tls = true its certificate is checked, too"),
+        ),
+        Transport::ClearText => {
+            let remedy = "give the server a certificate, and set mysql.tls = true";
+            Finding::warning("database", format!("{connection} is not encrypted"), remedy)
+        }
+    })
 }
 
 fn judge(endpoint: &str, facts: &ServerFacts, least_pool: ByteSize) -> Vec<Finding> {

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!   prepare: hearth.toml, a cluster of one --> the built-in database and the node, as `hearth serve` runs them
-//!                                                 +--> welcome: time zone, password, login, link
+//!                                                 +--> welcome: time zone, login, link
 //! ```
 //!
 //! Each step looks at what exists, so a start that was interrupted goes on where it stopped.
@@ -21,6 +21,7 @@ use base::config::Config;
 use client::failure::Failure;
 use prepare::Prepared;
 pub(super) use prepare::first_settings;
+use welcome::Link;
 
 use super::{builtin, serve};
 use crate::log_filter;
@@ -33,8 +34,10 @@ const ANSWER_LIMIT: Duration = Duration::from_secs(120);
 /// Run hearth in this folder with a database of its own, and print a link to the console
 ///
 /// The first start writes hearth.toml, and creates a cluster of one node in hearth-data, with a built-in database (the machine's
-/// MariaDB) and the machine's time zone. Later starts continue with them. It runs until Ctrl-C or SIGTERM. If the node runs already,
-/// only the link is printed.
+/// MariaDB) and the machine's time zone. Later starts continue with them. It runs until Ctrl-C or SIGTERM.
+///
+/// The link works once, for ten minutes, and lets you choose the password of admin. A start prints one while admin has no password. If
+/// the node runs already, the command only prints a new link: use that when the password is forgotten.
 #[derive(Debug, clap::Args)]
 pub struct Args {
     /// Configuration file of the node; it is written if it does not exist
@@ -64,7 +67,9 @@ pub fn run(args: &Args) -> Result<(), Failure> {
             serve::start_log(log_filter::QUIET);
             let settings = config.clone();
             serve::run_node(config, args.stop_with_stdin, async move {
-                if let Err(error) = welcome::run(&settings, "Hearth runs until you press Ctrl-C.").await {
+                if let Err(error) =
+                    welcome::run(&settings, "Hearth runs until you press Ctrl-C.", Link::UnlessPassword).await
+                {
                     tracing::error!("the node runs, but there is no link to its console: {error}");
                 }
             })
@@ -80,7 +85,7 @@ fn refuse_other_owner(file: &Path) -> anyhow::Result<()> {
 
 fn welcome_to_running(config: &Config, state: &str) -> Result<(), Failure> {
     client::with_runtime(async {
-        tokio::time::timeout(ANSWER_LIMIT, welcome::run(config, state)).await.unwrap_or_else(|_| {
+        tokio::time::timeout(ANSWER_LIMIT, welcome::run(config, state, Link::Always)).await.unwrap_or_else(|_| {
             let (address, limit) = (config.local_address(), ANSWER_LIMIT.as_secs());
             Err(Failure::Unreachable(format!("the node at {address} does not answer within {limit} s: see its log")))
         })

@@ -163,7 +163,7 @@ fn create_cluster(mut config: Config) -> anyhow::Result<Config> {
     let with = if config.mysql.builtin { ", with a built-in database," } else { "" };
     eprintln!("creating a cluster of one node{with} in {}", config.node.data_dir.display());
     crate::local::ownership::make_private(&config.node.data_dir)?;
-    welcome::choose_password(&config)?;
+    welcome::mark_new_cluster(&config)?;
     let access = BootstrapArgs::default();
     let (identity, founding, token) = setup::create_cluster(&config, &access, setup::CLUSTER_NAME)?;
     setup::keep_context(&access, &config, &identity, &founding.authority(), &token);

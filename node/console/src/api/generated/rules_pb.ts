@@ -11,7 +11,7 @@ import { file_google_protobuf_descriptor } from "@bufbuild/protobuf/wkt";
  * Describes the file rules.proto.
  */
 export const file_rules: GenFile = /*@__PURE__*/
-  fileDesc("CgtydWxlcy5wcm90bxIMaGVhcnRoLnJ1bGVzKmkKBkNhbGxlchIWChJDQUxMRVJfVU5TUEVDSUZJRUQQABIKCgZBTllPTkUQARIKCgZWSUVXRVIQAhIMCghPUEVSQVRPUhADEgwKCEVOR0lORUVSEAQSCQoFQURNSU4QBRIICgROT0RFEAY6TgoGY2FsbGVyEh4uZ29vZ2xlLnByb3RvYnVmLk1ldGhvZE9wdGlvbnMY4IkDIAEoDjIULmhlYXJ0aC5ydWxlcy5DYWxsZXJSBmNhbGxlcjo2CgVjbGVyaxIeLmdvb2dsZS5wcm90b2J1Zi5NZXRob2RPcHRpb25zGOGJAyABKAhSBWNsZXJrYgZwcm90bzM", [file_google_protobuf_descriptor]);
+  fileDesc("CgtydWxlcy5wcm90bxIMaGVhcnRoLnJ1bGVzKmkKBkNhbGxlchIWChJDQUxMRVJfVU5TUEVDSUZJRUQQABIKCgZBTllPTkUQARIKCgZWSUVXRVIQAhIMCghPUEVSQVRPUhADEgwKCEVOR0lORUVSEAQSCQoFQURNSU4QBRIICgROT0RFEAY6TgoGY2FsbGVyEh4uZ29vZ2xlLnByb3RvYnVmLk1ldGhvZE9wdGlvbnMY4IkDIAEoDjIULmhlYXJ0aC5ydWxlcy5DYWxsZXJSBmNhbGxlcjo2CgVjbGVyaxIeLmdvb2dsZS5wcm90b2J1Zi5NZXRob2RPcHRpb25zGOGJAyABKAhSBWNsZXJrOjwKCHJlYWRpbmdzEh4uZ29vZ2xlLnByb3RvYnVmLk1ldGhvZE9wdGlvbnMY4okDIAEoCFIIcmVhZGluZ3M6OgoHbWV0cmljcxIeLmdvb2dsZS5wcm90b2J1Zi5NZXRob2RPcHRpb25zGOOJAyABKAhSB21ldHJpY3NiBnByb3RvMw", [file_google_protobuf_descriptor]);
 
 /**
  * @generated from enum hearth.rules.Caller
@@ -70,4 +70,16 @@ export const caller: GenExtension<MethodOptions, Caller> = /*@__PURE__*/
  */
 export const clerk: GenExtension<MethodOptions, boolean> = /*@__PURE__*/
   extDesc(file_rules, 1);
+
+/**
+ * @generated from extension: bool readings = 50402;
+ */
+export const readings: GenExtension<MethodOptions, boolean> = /*@__PURE__*/
+  extDesc(file_rules, 2);
+
+/**
+ * @generated from extension: bool metrics = 50403;
+ */
+export const metrics: GenExtension<MethodOptions, boolean> = /*@__PURE__*/
+  extDesc(file_rules, 3);
 

@@ -4,6 +4,11 @@ import type { Labels, Table } from "../table";
 export type Filter = "changes" | "day" | "decimal" | "distance" | "end" | "flag" | "flags" | "number" | "percent" | "reason" | "seconds" | "term" | "time";
 
 export const PROBLEMS: Table = {
+  "token-ends": [{ en: "The token “{name}” of {user} ends on {ends_at|time}", zh: "{user} 的令牌“{name}”将于 {ends_at|time} 到期", de: "Das Token „{name}“ von {user} läuft am {ends_at|time} ab", remedyZh: "为该程序创建新令牌，然后删除旧令牌", remedyDe: "Geben Sie dem Programm ein neues Token, und entfernen Sie dann das alte" }],
+  "token-ended": [{ en: "The token “{name}” of {user} has ended on {ends_at|time}", zh: "{user} 的令牌“{name}”已于 {ends_at|time} 到期", de: "Das Token „{name}“ von {user} ist am {ends_at|time} abgelaufen", remedyZh: "为该程序创建新令牌，然后删除旧令牌", remedyDe: "Geben Sie dem Programm ein neues Token, und entfernen Sie dann das alte" }],
+  "join-token-lasting": [{ en: "The join token {token} admits {nodes:node} until {ends_at|time}", zh: "加入令牌 {token} 在 {ends_at|time} 之前还可加入 {nodes|number} 个节点", de: "Das Beitrittstoken {token} lässt bis {ends_at|time} noch {nodes|number} Knoten zu", remedyZh: "持有者可取得集群的全部密钥：请用 `hearth token remove` 删除，需要时再创建", remedyDe: "Wer es hat, erhält alle Schlüssel des Clusters: Entfernen Sie es mit `hearth token remove`, und erstellen Sie bei Bedarf ein neues" }],
+  "database-clear-text": [{ en: "The connection to the database {endpoint} is not encrypted", zh: "与数据库 {endpoint} 的连接未加密", de: "Die Verbindung zur Datenbank {endpoint} ist nicht verschlüsselt", remedyZh: "为数据库服务器配置证书，并设置 mysql.tls = true", remedyDe: "Geben Sie dem Datenbankserver ein Zertifikat, und setzen Sie mysql.tls = true" }],
+  "status-withheld": [{ en: "The role {role} is not told the cluster's problems", zh: "角色 {role} 无权查看集群的问题", de: "Die Rolle {role} erfährt die Probleme des Clusters nicht", remedyZh: "请以查看员或更高角色登录", remedyDe: "Melden Sie sich mindestens als Betrachter an" }],
   "meter-id-shared": [{ zh: "旧版本的恢复使 {meters|number} 块表与其他设备共用编号，读数已混在一起：{examples}", de: "Eine Wiederherstellung mit einer früheren Version gab {meters|number} Zählern die ID eines anderen Geräts, dessen Ablesungen nun untergemischt sind: {examples}", remedyEn: "Remove each meter and add it again, which gives it a new id. Then void the other device's readings, and check bills and receivers of the feed", remedyZh: "删除每块表后重新添加，使其获得新编号。然后作废另一设备的读数，并核对账单和数据流的接收方", remedyDe: "Entfernen Sie jeden Zähler und legen Sie ihn neu an, damit er eine neue ID erhält. Erklären Sie dann die Ablesungen des anderen Geräts für ungültig, und prüfen Sie Abrechnungen und Empfänger des Feeds" }],
   "radio-gateway-silent": [{ zh: "线路 {line} 的网关 {gateway} 自 {since|time} 起未投递任何报文", de: "Gateway {gateway} der Linie {line} hat seit {since|time} nichts geliefert", remedyZh: "检查其电源、网络和令牌；若已拆除，请在无线页面移除它", remedyDe: "Prüfen Sie Stromversorgung, Netzwerk und Token; wurde es abgebaut, wählen Sie auf der Seite „Funk“ „Vergessen“" }],
   "radio-gateways-silent": [{ zh: "线路 {line} 的 {gateways|number} 个网关自 {since|time} 起未投递任何报文", de: "{gateways|number} Gateways der Linie {line} haben seit {since|time} nichts geliefert", remedyZh: "检查它们共用的网络服务器、代理或网络", remedyDe: "Prüfen Sie, was sie gemeinsam nutzen: Netzwerkserver, Broker oder Netzwerk" }],
@@ -332,6 +337,8 @@ export const ERRORS: Table = {
   "not-logged-in": [{ zh: "尚未登录", de: "Niemand ist angemeldet: Verwenden Sie `hearth login`" }],
   "join-uses-too-many": [{ zh: "使用次数 {uses} 过多：一个令牌最多允许 {most} 个节点加入", de: "{uses} Verwendungen: Ein Token lässt höchstens {most} Knoten zu" }],
   "provider-logins-too-many": [{ zh: "本节点已有 {most} 个单点登录正在进行：请重试，或使用其他节点", de: "Auf diesem Knoten laufen schon {most} Anmeldungen beim OpenID-Anbieter: Versuchen Sie es erneut oder an einem anderen Knoten" }],
+  "login-link-invalid": [{ zh: "该链接已使用或已过期：请再次运行 `hearth up` 获取新链接", de: "Dieser Link wurde schon benutzt oder ist abgelaufen: `hearth up` gibt einen neuen aus" }],
+  "selector-shows-tenants": [{ zh: "角色 readings 不能按 {term} 筛选：请按表计、线路、区域或换热站筛选，或写出小区或楼栋的完整名称", de: "Die Rolle readings kann nicht nach {term} auswählen: Wählen Sie nach Zähler, Linie, Region oder Station, oder nennen Sie eine Siedlung oder ein Gebäude genau" }],
   "alarm-ended": [{ zh: "报警 {number} 已结束，无需处理", de: "Alarm {number} ist beendet: Niemand muss sich mehr darum kümmern" }],
   "silences-too-many": [{ zh: "静音已达上限 {most} 个：请先删除一个", de: "Es gibt {most} Stummschaltungen, mehr sind nicht möglich: Heben Sie zuerst eine auf" }],
   "alarm-count-wrong": [{ zh: "一次可指定 1 至 {most} 个报警，不能是 {count} 个", de: "Nennen Sie 1 bis {most} Alarme, nicht {count}" }],
@@ -958,6 +965,8 @@ export const ROWS: Table = {
 };
 
 export const ACTS: Table = {
+  "login-link-made": [{ zh: "为 {user} 创建登录链接", de: "Anmeldelink für {user} erstellen" }],
+  "login-link-tried": [{ zh: "通过链接登录", de: "Mit einem Link anmelden" }],
   "reading-entered": [{ en: "enter reading of meter {meter}: {counter} {value|decimal} at {time|day}", zh: "录入热表 {meter} 的读数：{time|day} {counter|term} {value|decimal}", de: "Ablesung für Zähler {meter} erfassen: {counter|term} {value|decimal} am {time|day}" }],
   "reading-corrected": [{ en: "correct reading of meter {meter}: {counter} {value|decimal} in place of {before|decimal} at {time|day}", zh: "更正热表 {meter} 的读数：{time|day} {counter|term} 由 {before|decimal} 改为 {value|decimal}", de: "Ablesung des Zählers {meter} berichtigen: {counter|term} {value|decimal} statt {before|decimal} am {time|day}" }],
   "void-readings": [{ en: "void readings of meter {meter}: {counter} from {from|day} to {to|day}", zh: "作废热表 {meter} 的读数：{counter|term}，{from|day} 至 {to|day}", de: "Ablesungen des Zählers {meter} stornieren: {counter|term} von {from|day} bis {to|day}" }],

@@ -13,8 +13,9 @@ import { w } from "./words";
 /** Where the package has its settings. */
 const SETTINGS = "/etc/hearth/hearth.toml";
 
+/** Everybody on a machine sees the arguments of its programs, but not their variables. */
 const line = ({ token, peers }: CreateJoinTokenReply): string =>
-  `hearth join --config ${SETTINGS} --peer ${peers.join(",")} --token ${token}\nsystemctl enable --now hearth`;
+  `HEARTH_JOIN_TOKEN=${token} hearth join --take-settings --config ${SETTINGS} --peer ${peers.join(",")}\nsystemctl enable --now hearth`;
 
 interface Props {
   /** The console can launch nodes, too. */

@@ -125,7 +125,7 @@ function Made({ made: { token, about }, onKept }: { made: CreateDeliveryTokenRep
       <Labelled label={w.token} text={token} />
       <Labelled label={w.url} text={pushUrl()} />
       <p class="small dim">{w.waysText}</p>
-      <Labelled label={w.example} text={`curl -H 'Authorization: Bearer ${token}' \\\n  --data-binary @messages.txt '${pushUrl()}'`} />
+      <Labelled label={w.example} text={`echo 'Authorization: Bearer ${token}' |\n  curl -H @- --data-binary @messages.txt '${pushUrl()}'`} />
       <p class="small dim">
         {w.bodyText} <code class="mono">{MESSAGE}</code>
       </p>

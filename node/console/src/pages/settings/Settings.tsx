@@ -8,6 +8,7 @@ import { Answered } from "../../parts/Answered";
 import { Head } from "../../parts/Head";
 import { UserTokens } from "../../parts/UserTokens";
 import { Authorities } from "./Authorities";
+import { BrowserCertificate } from "./BrowserCertificate";
 import { Look } from "./Look";
 import { NodeList } from "./NodeList";
 import { Password } from "./Password";
@@ -31,6 +32,7 @@ export function Settings() {
         </section>
         <section>
           <NodeList />
+          <BrowserCertificate />
           {!lackedRole([Access.method.listAuthorities]) && <Authorities />}
         </section>
       </div>

@@ -36,6 +36,14 @@ export const w = words({
   certificate: ["Certificate expires", "证书有效期", "Zertifikat gültig bis"],
   renewed: ["Each node renews its own certificate.", "各节点会自动续期自己的证书。", "Jeder Knoten erneuert sein Zertifikat selbst."],
 
+  browserCertificate: ["Certificate for this browser", "浏览器证书", "Zertifikat für diesen Browser"],
+  browserCertificateText: [
+    "Import it as a certificate authority, and the browser stops warning. It is valid only for the nodes' present names and addresses.",
+    "将其作为证书颁发机构导入后，浏览器不再警告。它仅对各节点当前的名称和地址有效。",
+    "Importieren Sie es als Zertifizierungsstelle, dann warnt der Browser nicht mehr. Es gilt nur für die jetzigen Namen und Adressen der Knoten.",
+  ],
+  download: ["Download", "下载", "Herunterladen"],
+  limitedTo: (names: string) => [`Limited to ${names}`, `仅限于 ${names}`, `Beschränkt auf ${names}`],
   authorities: ["Certificate authorities", "根证书", "Zertifizierungsstellen"],
   authoritiesText: [
     "They sign the nodes' certificates. Compare the fingerprint when you log in from a new machine.",

@@ -5,7 +5,7 @@ import { Ask } from "../../parts/Ask";
 import { PlacePicker } from "../../parts/PlacePicker";
 import { w } from "./words";
 
-const ROLES = ["viewer", "clerk", "operator", "engineer", "admin"] as const;
+const ROLES = ["viewer", "clerk", "operator", "engineer", "admin", "readings", "metrics"] as const;
 
 interface Props {
   /** undefined: a new one. */

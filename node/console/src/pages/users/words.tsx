@@ -44,6 +44,12 @@ export const w = words({
     "Techniker: ändert auch Linien, Zähler und Zeitpläne",
   ],
   admin: ["admin: also changes the cluster and its users", "管理员：还可更改集群和用户", "Administrator: ändert auch den Cluster und seine Benutzer"],
+  readings: [
+    "readings: for a program; readings without tenants or addresses",
+    "读数：供程序使用，只有读数，不含住户和地址",
+    "Messwerte: für ein Programm; Messwerte ohne Mieter und Adressen",
+  ],
+  metrics: ["metrics: for Prometheus; nothing but metrics", "监控指标：供 Prometheus 使用，只有指标", "Metriken: für Prometheus; nur Metriken"],
   areaHint: ["Area: only these lines and meters", "区域：仅限这些线路和热表", "Bereich: nur diese Linien und Zähler"],
   newPassword: ["New password; empty: unchanged", "新密码；留空则不变", "Neues Passwort; leer: unverändert"],
   firstPassword: [

@@ -8,6 +8,7 @@ use protocol::api::{Caller as Needed, admin as api};
 use protocol::coded;
 use protocol::codes::{Message, remark};
 use raft_store::state::UnixMillis;
+use raft_store::state::access::Role;
 use reading_store::MeterPlace;
 use tonic::Status;
 
@@ -251,7 +252,7 @@ impl Admin {
             }
         }
         if matches!(change, Change::Import | Change::Assignment { .. })
-            && self.caller.check_or_clerk(Needed::Engineer).is_err()
+            && self.caller.check_or(Needed::Engineer, &[Role::Clerk.name()]).is_err()
         {
             return Err(coded!(error::EditNeedsEngineer { edit: id }).permission_denied());
         }

@@ -6,7 +6,7 @@ use url::Url;
 pub fn database_url(text: &str) -> Result<Url, String> {
     let is_whole = |url: &Url| url.scheme() == "mysql" && url.has_host() && url.path().len() > 1;
     let url = Url::parse(&with_encoded_login(text)).ok().filter(is_whole);
-    url.ok_or_else(|| "the URL of a database is mysql://USER:PASSWORD@HOST:PORT/DATABASE".to_owned())
+    url.ok_or_else(|| "the URL of a database is mysql://USER@HOST:PORT/DATABASE".to_owned())
 }
 
 /// The URL with those characters of its login percent-encoded. One that is right already stays as it is, and so does every `%`.

@@ -117,8 +117,9 @@ settings! {
         /// A file with the password for the servers above that have none in their address. The environment variable
         /// `HEARTH_MYSQL_PASSWORD` may have it, too.
         password_file: Option<PathBuf> = None,
-        /// Encrypt connections, and check that the server's certificate is for the host in its endpoint.
-        tls: bool = false,
+        /// `true`: always encrypt, and check that the server's certificate is for the host in its endpoint. `false`: never encrypt.
+        /// Absent: encrypt if the server offers it, without checking its certificate.
+        tls: Option<bool> = None,
         /// A PEM file with the certificate authorities that may have signed it; absent: the public ones.
         tls_ca: Option<PathBuf> = None,
         /// `false`: take any certificate that `tls_ca` has signed, like `VERIFY_CA` of MySQL's client. The certificates that MySQL
@@ -307,10 +308,11 @@ impl Mysql {
 
     /// The first file that is named and would not be used.
     fn unused_tls_file(&self) -> Option<(&'static str, String)> {
+        let is_required = self.tls == Some(true);
         let files = [
-            ("mysql.tls_ca", &self.tls_ca, self.tls),
-            ("mysql.tls_certificate", &self.tls_certificate, self.tls && self.tls_key.is_some()),
-            ("mysql.tls_key", &self.tls_key, self.tls && self.tls_certificate.is_some()),
+            ("mysql.tls_ca", &self.tls_ca, is_required),
+            ("mysql.tls_certificate", &self.tls_certificate, is_required && self.tls_key.is_some()),
+            ("mysql.tls_key", &self.tls_key, is_required && self.tls_certificate.is_some()),
         ];
         let mut unused = files.into_iter().filter(|(_, _, used)| !used);
         unused.find_map(|(key, path, _)| Some((key, path.as_ref()?.display().to_string())))

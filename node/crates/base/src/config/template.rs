@@ -31,6 +31,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("archive.authority_file", "\"/etc/hearth/company-ca.pem\""),
     ("mysql.endpoints", "[\"mysql://hearth@127.0.0.1:3306/hearth\"]"),
     ("mysql.password_file", "\"/etc/hearth/mysql-password\""),
+    ("mysql.tls", "true"),
     ("mysql.tls_ca", "\"/etc/hearth/mysql-ca.pem\""),
     ("mysql.tls_certificate", "\"/etc/hearth/mysql-certificate.pem\""),
     ("mysql.tls_key", "\"/etc/hearth/mysql-key.pem\""),

@@ -150,8 +150,8 @@ fn narrow_rights(state: &mut State, name: &str, rights: &str) {
     let Some(user) = state.access.users.get(name) else { return };
     let (role, area) = rights.split_once(" for ").unwrap_or_default();
     let role = match (user.role, Role::ALL.into_iter().find(|known| known.name() == role)) {
-        (Role::Clerk, Some(Role::Operator)) | (Role::Operator, Some(Role::Clerk)) | (_, None) => Role::Viewer,
-        (earlier, Some(later)) => earlier.min(later),
+        (Role::Clerk, Some(Role::Operator)) | (Role::Operator, Some(Role::Clerk)) => Role::Viewer,
+        (earlier, later) => earlier.min(later.unwrap_or(Role::Viewer)),
     };
     let later_area: Option<Selector> = area.parse().ok();
     let mut terms: Vec<(String, String)> = Vec::new();

@@ -51,18 +51,18 @@ pub fn read_after(before: &Authority, certificate: &str, key: &str, now: UnixMil
     Ok(authority)
 }
 
-fn first(pem: &str) -> Result<CertificateDer<'static>, TlsError> {
+pub(super) fn first(pem: &str) -> Result<CertificateDer<'static>, TlsError> {
     let all = read_certificates(CERTIFICATE, pem)?;
     all.into_iter().next().ok_or_else(|| TlsError::unusable(CERTIFICATE, "holds no certificate"))
 }
 
-fn parse<'a>(certificate: &'a CertificateDer<'_>) -> Result<X509Certificate<'a>, TlsError> {
+pub(super) fn parse<'a>(certificate: &'a CertificateDer<'_>) -> Result<X509Certificate<'a>, TlsError> {
     let parsed = parse_x509_certificate(certificate).map_err(|error| TlsError::unusable(CERTIFICATE, error))?;
     Ok(parsed.1)
 }
 
 /// Certificates name their authority letter by letter.
-fn unusable_name(own: &X509Certificate<'_>) -> TlsError {
+pub(super) fn unusable_name(own: &X509Certificate<'_>) -> TlsError {
     let thing = format!("the authority's name, {},", own.subject());
     TlsError::unusable(
         thing,
@@ -71,7 +71,7 @@ fn unusable_name(own: &X509Certificate<'_>) -> TlsError {
 }
 
 /// The name of the authority in the types that make certificates.
-fn subject(own: &X509Certificate<'_>) -> Option<DistinguishedName> {
+pub(super) fn subject(own: &X509Certificate<'_>) -> Option<DistinguishedName> {
     let mut name = DistinguishedName::new();
     for part in own.subject().iter_attributes() {
         let text = part.as_str().ok()?;

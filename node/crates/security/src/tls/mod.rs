@@ -10,6 +10,7 @@
 //! The authority is in the replicated state, so that every node can renew its certificate by itself.
 
 pub mod authority;
+pub mod browser_certificate;
 pub mod certificate;
 pub mod certificate_request;
 pub mod company_authority;

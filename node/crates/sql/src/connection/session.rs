@@ -18,6 +18,7 @@ use tokio::time::timeout;
 use super::error::{CHECK_TABLES, DatabaseError, Fault};
 use super::insert_method::{InsertMethod, ServerKind};
 use super::row_stream::RowStream;
+use super::tls::Transport;
 use super::{socket, tls, values};
 
 /// How long table maintenance waits for a lock before it gives way; others wait behind it meanwhile.
@@ -41,6 +42,7 @@ pub struct Session {
     // None once it must not be used again.
     conn: Option<Conn>,
     endpoint: Arc<str>,
+    transport: Transport,
     /// The settings it was opened with.
     pub settings: Arc<config::Mysql>,
     pub(super) purpose: SessionPurpose,
@@ -132,11 +134,8 @@ impl Session {
         if let (None, Some(password), false) = (own_password, config.password.get(), is_builtin) {
             opts = opts.pass(Some(password));
         }
-        if let Some(tls) = tls::options(config).filter(|_| !is_builtin) {
-            opts = opts.ssl_opts(tls);
-        }
-        let conn = match timeout(limit, Conn::new(opts)).await {
-            Ok(Ok(conn)) => conn,
+        let (conn, transport) = match timeout(limit, Box::pin(tls::connect(opts.into(), config))).await {
+            Ok(Ok(connected)) => connected,
             Ok(Err(error)) => return Err(unreachable(DatabaseError::classify(&endpoint, error))),
             Err(_) => return Err(DatabaseError::timed_out(&endpoint, limit)),
         };
@@ -144,6 +143,7 @@ impl Session {
         let mut session = Self {
             conn: Some(conn),
             endpoint,
+            transport,
             settings: Arc::new(config.clone()),
             purpose,
             server,
@@ -277,6 +277,10 @@ impl Session {
     /// `host:port/database`
     pub fn endpoint(&self) -> &str {
         &self.endpoint
+    }
+
+    pub const fn transport(&self) -> Transport {
+        self.transport
     }
 
     /// Whether other servers change the same tables, each with locks of its own.

@@ -1,6 +1,6 @@
-//! Problems of logins and certificates.
+//! Problems of logins, certificates and encryption.
 
-use protocol::api::admin::{Node, NodeReport, Problem, PublicCertificate};
+use protocol::api::admin::{Node, NodeReport, Problem, PublicCertificate, StatusReply};
 use protocol::coded;
 use raft_store::state::UnixMillis;
 use security::tls::authority;
@@ -76,8 +76,17 @@ pub(super) fn authority(view: &ClusterView<'_>) -> Option<Problem> {
         .then(|| warning(coded!(problem::AuthorityEnds { ends_at }), what, "replace it: `hearth authority replace`"))
 }
 
+pub(super) fn database_in_clear_text(reply: &StatusReply) -> Option<Problem> {
+    let endpoint = &reply.database.as_ref().filter(|database| database.is_clear_text)?.endpoint;
+    let what = format!(
+        "the connection to the database {endpoint} is not encrypted: others on the network can read readings and bills"
+    );
+    let remedy = "give the server a certificate, and set mysql.tls = true: docs/operate/database.md#tls";
+    Some(warning(coded!(problem::DatabaseClearText { endpoint }), what, remedy))
+}
+
 /// The day of this moment, UTC.
-fn day_of(unix_ms: u64) -> String {
+pub(super) fn day_of(unix_ms: u64) -> String {
     let moment = jiff::Timestamp::from_millisecond(i64::try_from(unix_ms).unwrap_or(i64::MAX));
     moment.map_or_else(|_| "an unknown day".to_owned(), |moment| moment.strftime("%Y-%m-%d").to_string())
 }

@@ -7,7 +7,7 @@ use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyPair};
 use sql::connection::{SharedConnection, only};
 
 use reading_store::testing::{Kind, TestDatabase};
-use reading_store::{DatabaseError, Session, SessionPurpose, check, connect, examine};
+use reading_store::{DatabaseError, Session, SessionPurpose, Transport, check, connect, examine};
 
 async fn connect_any(endpoints: &[String]) -> Result<Session, DatabaseError> {
     let connect_timeout = Duration::from_secs(60);
@@ -217,7 +217,7 @@ async fn server_with_certificate(authority: &Authority, host: &str) -> Option<Te
 }
 
 fn encrypted(db: &TestDatabase, ca: Option<PathBuf>) -> config::Mysql {
-    config::Mysql { tls: true, tls_ca: ca, ..db.config() }
+    config::Mysql { tls: Some(true), tls_ca: ca, ..db.config() }
 }
 
 async fn refusal(config: &config::Mysql) -> String {
@@ -292,11 +292,37 @@ async fn where_only_one_side_encrypts_the_error_says_which_setting_to_change() {
     let Some(db) = TestDatabase::alone_with(vec![no_tls.to_owned()]).await else { return };
     let text = refusal(&encrypted(&db, None)).await;
     assert!(text.contains("mysql.tls = false"), "{text}");
+    // Linux connects to this machine for 0.0.0.0, which hearth does not take for the loopback.
+    for (host, transport) in [("127.0.0.1", Transport::Local), ("0.0.0.0", Transport::ClearText)] {
+        let config = config::Mysql { endpoints: vec![db.url("root").replace("127.0.0.1", host)], ..db.config() };
+        assert_eq!(connect(&config, SessionPurpose::Write).await.unwrap().transport(), transport);
+    }
     let authority = Authority::new();
     let Some(db) = server_with_certificate(&authority, "127.0.0.1").await else { return };
     db.sql("SET GLOBAL require_secure_transport = ON").await;
-    let text = refusal(&db.config()).await;
+    let text = refusal(&config::Mysql { tls: Some(false), ..db.config() }).await;
     assert!(text.contains("mysql.tls = true"), "{text}");
+}
+
+#[tokio::test]
+async fn by_default_every_connection_to_a_server_that_offers_tls_is_encrypted() {
+    let authority = Authority::new();
+    let db = match Kind::chosen() {
+        Kind::MariaDb => server_with_certificate(&authority, "db.example").await,
+        Kind::MySql => TestDatabase::alone().await,
+    };
+    let Some(db) = db else { return };
+    for purpose in [SessionPurpose::Write, SessionPurpose::Read, SessionPurpose::Maintain] {
+        for (tls, transport) in [(None, Transport::Encrypted), (Some(false), Transport::Local)] {
+            let mut session = connect(&config::Mysql { tls, ..db.config() }, purpose).await.unwrap();
+            let row = session.query("SHOW SESSION STATUS LIKE 'Ssl_cipher'", ()).await.unwrap();
+            let cipher: String = row[0].get(1).unwrap();
+            assert_eq!(cipher.is_empty(), tls == Some(false));
+            assert_eq!(session.transport(), transport);
+        }
+    }
+    let demanding = config::Mysql { endpoints: vec![db.url("root") + "?require_ssl=true"], ..db.config() };
+    assert!(refusal(&demanding).await.contains("invalid peer certificate"), "the URL's own demand is not lowered");
 }
 
 #[test]
@@ -304,7 +330,7 @@ fn certificate_files_that_are_missing_or_hold_something_else_are_refused_at_the_
     let authority = Authority::new();
     let (certificate, key) = authority.sign("node-1.example");
     let sound = config::Mysql {
-        tls: true,
+        tls: Some(true),
         tls_ca: Some(authority.path("ca.pem")),
         tls_certificate: Some(certificate.clone()),
         tls_key: Some(key.clone()),

@@ -95,7 +95,7 @@ impl Connection {
         let mut writer = RecordWriter::connect(&self.config).await?;
         let mut level = self.open(&mut writer).await?;
         self.readings.write_pending(&mut writer, &mut self.checkpoints, &mut self.report).await?;
-        self.report.back(writer.session.endpoint(), writer.session.insert_method());
+        self.report.back(&writer.session);
         self.pause = self.config.retry_min;
         let mut check_at = Instant::now() + CHECK_EVERY;
         loop {

@@ -6,7 +6,7 @@ use protocol::api::admin::database_status::State;
 use protocol::coded;
 use protocol::codes::{Coded, counted};
 use raft_store::planted::Bug;
-use reading_store::{DatabaseError, InsertMethod};
+use reading_store::{DatabaseError, Session, Transport};
 use status::leader_status::LeaderStatus;
 use tokio::time::Instant;
 
@@ -66,7 +66,9 @@ impl DatabaseReport {
         self.set(DatabaseStatus { state: state.into(), endpoint, error: text, other_cluster, is_held, ..status });
     }
 
-    pub(super) fn back(&mut self, endpoint: &str, writer: InsertMethod) {
+    pub(super) fn back(&mut self, session: &Session) {
+        let endpoint = session.endpoint();
+        let writer = session.insert_method();
         tracing::info!(endpoint, writer = writer.name(), "database takes rows");
         if let Some(since) = self.away_since.take() {
             let (seconds, records) = (since.elapsed().as_secs(), self.waiting.total());
@@ -75,7 +77,17 @@ impl DatabaseReport {
         }
         let (state, endpoint, writer) = (State::Ok.into(), endpoint.to_owned(), writer.name().to_owned());
         let (error, other_cluster, is_held) = Default::default();
-        self.set(DatabaseStatus { state, endpoint, writer, error, other_cluster, is_held, ..self.status.clone() });
+        let is_clear_text = session.transport() == Transport::ClearText;
+        self.set(DatabaseStatus {
+            state,
+            endpoint,
+            writer,
+            error,
+            other_cluster,
+            is_held,
+            is_clear_text,
+            ..self.status.clone()
+        });
     }
 
     /// Reports a commit of so many `rows`, and of so many records that went to the table `rejected`.
