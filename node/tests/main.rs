@@ -36,6 +36,7 @@ mod layers;
 mod libreoffice;
 mod line_tools;
 mod lists;
+mod make_run;
 mod monitoring;
 mod openid;
 mod optical;

@@ -148,7 +148,7 @@ pub fn table(searches: &[Search]) -> String {
     let line = |Search { bug, seconds, found }: &Search| {
         let outcome =
             found.as_ref().map_or("NOT FOUND".to_owned(), |(seed, evidence)| format!("seed {seed}: {evidence}"));
-        format!("{:<24}{:<18}{seconds:>4} s  {outcome}\n", bug.name, bug.promise)
+        format!("{:<26}{:<22}{seconds:>4} s  {outcome}\n", bug.name, bug.promise)
     };
     let mut seconds: Vec<_> = searches.iter().map(|search| search.seconds).collect();
     seconds.sort_unstable();

@@ -100,13 +100,14 @@ async fn a_silent_line_is_told_with_its_end_though_the_receiver_was_away_and_the
     let (viewer, operator) =
         (token(others[0], "vi", "viewer", None).await, token(others[0], "op", "operator", None).await);
     let acknowledge = async |token: &str| {
-        let request = AcknowledgeAlarmsRequest { numbers: vec![number], note: "Li drives there".to_owned() };
+        let request = AcknowledgeAlarmsRequest { numbers: vec![number], note: "Li\ndrives\x1bthere\n".to_owned() };
         AlarmsClient::new(others[1].console_with(token)).acknowledge(request).await
     };
     assert_eq!(acknowledge(&viewer).await.expect_err("a viewer changes nothing").code(), Code::PermissionDenied);
     let reply = acknowledge(&operator).await.expect("an operator may").into_inner();
     assert_eq!((reply.alarms[0].acknowledged_by.as_str(), reply.alarms[0].state.as_str()), ("op", "open"));
-    eventually("the others hear who looks after it", || async { told("acknowledged") }).await;
+    let heard = eventually("the others hear who looks after it", || async { told("acknowledged") }).await;
+    assert_eq!(heard["alarm"]["note"], "Li drives there");
 
     gateway.mend();
     let ended = eventually("its end is told", || async { told("ended") }).await;
@@ -144,6 +145,10 @@ async fn mail_and_mqtt_tell_alarms_and_a_silence_keeps_one_back_until_it_ends() 
     let lines = format!("name,endpoint,station\nL1,tcp://127.0.0.1:{closed},S1\nL2,tcp://127.0.0.2:{closed},S2\n");
     let silence = ["alarm", "silence", "--for", "station=S2", "--time", "1h", "--reason", "new pipes", "--at", &at];
     import("line", dir.path(), &lines, &at);
+    for (scope, remedy) in [(&[][..], "--all"), (&["--all"], "needs a reason")] {
+        let refused = run(&[&["alarm", "silence", "--time", "1h", "--at", &at], scope].concat());
+        assert!(!refused.status.success() && complaint(&refused).contains(remedy), "{}", complaint(&refused));
+    }
     let silence = json(&silence);
     assert_eq!((&silence["selector"], &silence["reason"]), (&"station=S2".into(), &"new pipes".into()));
     import("meter", dir.path(), "name,line,dialect,address,interval_s\nM1,L1,mbus,1,1\nM2,L2,mbus,1,1\n", &at);
