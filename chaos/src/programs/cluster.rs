@@ -84,7 +84,7 @@ impl Cluster {
             let request = CreateJoinTokenRequest::default();
             let token =
                 peer.access().create_join_token(request).await.context("a token for a new node")?.into_inner().token;
-            node.command("join", &["--peer", &peer.address.to_string(), "--token", &token]).await?
+            node.join(&peer.address.to_string(), &token).await?
         };
         self.nodes.push(node);
         Ok(done)

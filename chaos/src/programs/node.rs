@@ -150,6 +150,14 @@ impl Node {
         Ok(program.command_line("hearth"))
     }
 
+    /// Runs `hearth join`, with the token where neither the process list nor the command line that it gives shows it.
+    pub async fn join(&self, peer: &str, token: &str) -> Result<String> {
+        let mut program = self.program("join", &["--peer", peer]);
+        program.env.push(("HEARTH_JOIN_TOKEN", token.into()));
+        program.run(COMMAND_LIMIT).await?;
+        Ok(program.command_line("hearth"))
+    }
+
     /// Logs in the person who started this program, so that `hearth` in another terminal finds the cluster.
     pub async fn log_in_person(&self, context: &str) -> Result<()> {
         let config = self.config();

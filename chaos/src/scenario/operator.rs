@@ -141,7 +141,7 @@ pub async fn rejoin_others(setup: &Setup, site: &mut Site) -> Result<()> {
         let token = created.get("token").and_then(Value::as_str).context("no token")?;
         let node = site.cluster.node(name)?;
         let former = move_away(node)?;
-        node.command("join", &["--peer", &peer, "--token", token]).await?;
+        node.join(&peer, token).await?;
         take_spool(node, &former)?;
         node.start()?;
     }

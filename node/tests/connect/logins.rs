@@ -127,6 +127,14 @@ async fn a_header_or_a_password_reaches_only_the_receiver_that_it_was_given_for(
     assert!(complaint(&moved).contains("has no headers now"), "{moved:?}");
     assert!(!second.first().await.0.contains_key("authorization"));
 
+    let third = Requests::default();
+    std::fs::write(&file, third.listen().replace("//", "//me:s3cret@") + "\n").expect("written");
+    let mut set = crate::harness::hearth();
+    set.args(["outlet", "set", "it", "--url", "-", "--at", &plant.nodes[0].address()]);
+    let moved = set.stdin(std::fs::File::open(&file).expect("it exists")).output().expect("hearth runs");
+    assert!(moved.status.success() && !complaint(&moved).contains("in an argument"), "{moved:?}");
+    assert_eq!(third.first().await.0["authorization"], "Basic bWU6czNjcmV0");
+
     std::fs::write(&file, "s3cret\n").expect("written");
     let url = |host: &str| format!("mqtt://hearth@{host}:{}/heat", broker.port);
     plant.run(&format!("outlet set it --url {} --secret-file {}", url("127.0.0.1"), file.display())).await;

@@ -77,8 +77,9 @@ async fn retire(bed: &Testbed, server: &Server, machine: &mut Machine) -> Result
         let is_empty =
             status.members.iter().any(|node| node.name == server.name && node.lines == 0 && node.spooled == 0);
         let is_written = status.members.iter().all(|node| node.spooled == 0 || node.oldest_spooled > since);
-        let is_replayed =
-            status.problems.iter().all(|(code, _)| !code.starts_with("database-") || code == "database-rolled-back");
+        // The testbed's servers have no certificate.
+        let is_lasting = |code: &str| ["database-rolled-back", "database-clear-text"].contains(&code);
+        let is_replayed = status.problems.iter().all(|(code, _)| !code.starts_with("database-") || is_lasting(code));
         is_empty && is_written && is_replayed
     };
     until(bed, "the node has no lines and an empty spool", is_idle).await?;
@@ -121,7 +122,7 @@ pub async fn join(bed: &Testbed, server: &Server, machine: &mut Machine, keeps_s
             serde_json::from_str(&bed.api.hearth(&["token", "create", "--for", "node", "-o", "json"]).await?)?;
         let token = created.get("token").and_then(Value::as_str).context("no token")?;
         let peer = bed.server(Role::Leader)?.address.to_string();
-        machine.node.command("join", &["--peer", &peer, "--token", token]).await
+        machine.node.join(&peer, token).await
     })
     .await?;
     machine.take_spool_back()?;
