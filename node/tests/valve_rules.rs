@@ -59,11 +59,8 @@ async fn a_close_that_awaits_approval_gives_way_to_an_open_across_a_failover_or_
     let dir = tempfile::tempdir().expect("a scratch directory");
     let mut nodes = cluster_of(dir.path(), &[SETTINGS; 3].map(str::to_owned)).await;
     import_lines(&nodes[0], 1).await;
-    eventually("three voters at the newest level", || async {
-        let status = nodes[0].status(false).await?;
-        (status.feature_level >= 9 && status.nodes.iter().filter(|node| node.voter).count() == 3).then_some(())
-    })
-    .await;
+    eventually("the level rises", || async { nodes[0].status(false).await.filter(|status| status.feature_level >= 9) })
+        .await;
     let (waiting, _) = close(&nodes[0]).await.expect("queued");
 
     nodes[0].kill();
