@@ -7,9 +7,13 @@ use protocol::codes::Message;
 use crate::columns::METER_NAME;
 use crate::table::{self, Choices, Column, Limits};
 
+/// The most meters that a command can list by name.
+pub const NAMES_MAX: usize = 10_000;
+
 /// The names, and what was guessed or skipped. An error has a row if it is about one.
 pub fn read(bytes: &[u8], limits: Limits) -> Result<(Vec<String>, Vec<Message>), Box<RowError>> {
     const COLUMNS: [Column; 1] = [METER_NAME];
+    let limits = Limits { rows: NAMES_MAX, ..limits };
     let table = table::read(bytes, &COLUMNS, &Choices::default(), limits).map_err(|refusal| {
         let is_missing = refusal.message.code == "key-column-missing";
         RowError::from(if is_missing { coded!(file::NameColumnMissing) } else { refusal.message })

@@ -13,7 +13,7 @@ use crate::names::find_meter;
 use crate::selection;
 
 /// Meters that a request may name one by one.
-const LISTED_MAX: usize = 10_000;
+const LISTED_MAX: usize = lists::meter_names::NAMES_MAX;
 /// Unknown names that an error tells.
 const UNKNOWN_SHOWN: usize = 5;
 

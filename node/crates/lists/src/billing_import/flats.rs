@@ -7,8 +7,8 @@ use protocol::codes::Message;
 use super::columns::FLATS;
 use super::harmless::Subject;
 use super::quantities::Quantities;
-use super::{Format, Import, Options, Report, measures};
-use crate::table::{Cell, Marks, Row, Table, shortened};
+use super::{Format, Import, LIMITS, Options, Report, measures};
+use crate::table::{Cell, Limits, Marks, Row, Table, shortened};
 
 /// Of one table.
 pub const ROWS_MAX: usize = 2_000;
@@ -22,8 +22,7 @@ const FORMAT: Format = Format {
 };
 
 pub fn read(bytes: &[u8], options: &Options) -> Import<Flat> {
-    FORMAT.read(bytes, options, |table, report| {
-        check_length(table.len())?;
+    FORMAT.read_within(Limits { rows: ROWS_MAX, ..LIMITS }, bytes, options, |table, report| {
         check_one_building(table)?;
         let areas = Quantities::new(table, "area", measures::AREA, options.marks(&[]))?;
         Ok(table.rows().filter_map(|row| flat(row, &areas, report)).collect())

@@ -193,10 +193,20 @@ impl Format {
         options: &Options,
         read: impl FnOnce(&Table, &mut Report) -> Result<Vec<T>, Message>,
     ) -> Import<T> {
+        self.read_within(LIMITS, bytes, options, read)
+    }
+
+    fn read_within<T>(
+        &self,
+        limits: Limits,
+        bytes: &[u8],
+        options: &Options,
+        read: impl FnOnce(&Table, &mut Report) -> Result<Vec<T>, Message>,
+    ) -> Import<T> {
         let preview_columns = self.preview.iter().chain(self.further).map(|name| (*name).to_owned()).collect();
         let known_columns = self.columns.iter().map(|column| column.name.to_owned()).collect();
         let mut report = Report(ImportFileReply { preview_columns, known_columns, ..ImportFileReply::default() });
-        let items = self.table(bytes, &options.choices, &mut report).and_then(|table| {
+        let items = self.table(bytes, &options.choices, limits, &mut report).and_then(|table| {
             let items = read(&table, &mut report)?;
             self.drop_absent_columns(&table, &mut report.0);
             // Only now: an addition that is a wrong unit or zone has a better message.
@@ -215,8 +225,8 @@ impl Format {
         }
     }
 
-    fn table(&self, bytes: &[u8], choices: &Choices, report: &mut Report) -> Result<Table, Message> {
-        let mut table = table::read(bytes, self.columns, choices, LIMITS).map_err(|refusal| {
+    fn table(&self, bytes: &[u8], choices: &Choices, limits: Limits, report: &mut Report) -> Result<Table, Message> {
+        let mut table = table::read(bytes, self.columns, choices, limits).map_err(|refusal| {
             report.0.headings = refusal.outline.list_headings();
             refusal.message
         })?;

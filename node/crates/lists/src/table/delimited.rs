@@ -23,6 +23,9 @@ pub fn read(text: &str, is_heading: &dyn Fn(&str) -> bool, budget: &mut Budget) 
     for field in Fields::new(text, separator) {
         let Field { row, column, text } = field?;
         sheet.add(budget, row, column, &Content::of(Kind::Untyped, text))?;
+        if sheet.is_cut {
+            break;
+        }
     }
     Ok(sheet)
 }

@@ -11,6 +11,8 @@ use protocol::codes::Message;
 /// Columns of a sheet, as in Excel and LibreOffice.
 pub const COLUMNS_MAX: u32 = 16_384;
 const SHEETS_MAX: usize = 1_000;
+/// Beyond the limit of rows and a quarter of it, a sheet may have so many rows for titles, headings and sums.
+const OTHER_ROWS_MAX: usize = 1_000;
 
 /// The size of what is read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -142,15 +144,21 @@ pub struct Sheet {
     /// Empty for a CSV file.
     pub name: String,
     pub is_hidden: bool,
+    /// Whether it has so many more rows than a list may have that the rest is not read.
+    pub is_cut: bool,
+    /// Those that have a cell.
+    filled_rows: usize,
     text: String,
     entries: Vec<Entry>,
 }
 
 impl Sheet {
     pub fn add(&mut self, budget: &mut Budget, row: u32, column: u32, content: &Content<'_>) -> Result<(), Message> {
-        if content.is_empty() {
+        if self.is_cut || content.is_empty() {
             return Ok(());
         }
+        self.filled_rows += usize::from(self.entries.last().is_none_or(|last| last.row < row));
+        self.is_cut = self.filled_rows > budget.limits.rows + budget.limits.rows / 4 + OTHER_ROWS_MAX;
         if column >= COLUMNS_MAX {
             let row = u64::from(row) + 1;
             return Err(coded!(file::ColumnsTooMany { most: COLUMNS_MAX, row }));
@@ -193,6 +201,11 @@ impl Sheet {
         }
         self.entries.dedup_by_key(|entry| place(entry));
         Ok(self)
+    }
+
+    /// Refuses a sheet that was not read to its end.
+    pub fn check_whole(&self, limits: Limits) -> Result<(), Message> {
+        if self.is_cut { Err(coded!(file::LimitRowsUnread { most: limits.rows })) } else { Ok(()) }
     }
 
     /// By row and column.

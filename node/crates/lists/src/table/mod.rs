@@ -140,7 +140,9 @@ pub fn read(bytes: &[u8], columns: &[Column], choices: &Choices, limits: Limits)
 /// The cells of a file, for a reader that finds its columns itself. The separator of a CSV file is the one that gives a row the
 /// most cells that `is_known`.
 pub(crate) fn sheets(bytes: &[u8], is_known: &dyn Fn(&str) -> bool, limits: Limits) -> Result<Vec<Sheet>, Message> {
-    file::open(bytes, None, is_known, limits).map(|file| file.sheets)
+    let sheets = file::open(bytes, None, is_known, limits)?.sheets;
+    sheets.iter().try_for_each(|sheet| sheet.check_whole(limits))?;
+    Ok(sheets)
 }
 
 /// A cell's text without what keeps a spreadsheet from taking it for a number: `="0012"` is `0012`.
@@ -178,6 +180,7 @@ impl Table {
         let sheets = self.sheets_with_table(sheets, columns, choices)?;
         let mut left_out = Vec::new();
         for blocks in sheets {
+            blocks.sheet.check_whole(limits)?;
             blocks.check_top(&headings)?;
             self.add_parts(blocks, columns, &headings, &mut left_out);
         }

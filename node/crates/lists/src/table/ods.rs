@@ -150,7 +150,9 @@ impl Reader {
     fn end_cell(&mut self, budget: &mut Budget) -> Result<(), Message> {
         let (content, first) = (self.cell.content(), self.column);
         self.column = first.saturating_add(self.cell.repeated).min(COLUMNS_MAX + 1);
-        let Some(sheet) = self.sheet.as_mut().filter(|_| !content.is_empty() && first < self.column) else {
+        let Some(sheet) =
+            self.sheet.as_mut().filter(|sheet| !sheet.is_cut && !content.is_empty() && first < self.column)
+        else {
             return Ok(());
         };
         budget.check(u64::from(self.rows_repeated) * u64::from(self.column - first))?;

@@ -313,6 +313,8 @@ fn cells_that_belong_to_no_single_column_are_faults() {
 fn limits_hold_whatever_a_small_file_stands_for() {
     assert_eq!(refusal(vec![b'a'; (1 << 20) + 1]), "limit-file");
     assert_eq!(refusal(format!("customer\n{}", "a\n".repeat(101))), "limit-rows");
+    // The open quote is behind the last row that is read.
+    assert_eq!(refusal(format!("customer\n{}\"", "a\n".repeat(2_000))), "limit-rows-unread");
     assert_eq!(refusal(format!("customer{}a", ",".repeat(16_384))), "columns-too-many");
     assert_eq!(refusal(zip(&[("content.xml", &" ".repeat(3 << 20))])), "limit-unpacked");
     assert_eq!(refusal(zip(&[("xl/sharedStrings.xml", "<sst uniqueCount=\"99999999999\"></sst>")])), "limit-cells");

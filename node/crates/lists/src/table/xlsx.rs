@@ -20,7 +20,9 @@ pub fn read_xlsb(bytes: &[u8], budget: &mut Budget) -> Result<Vec<Sheet>, Messag
     let sheets = worksheets(workbook.sheets_metadata(), budget)?;
     let fill = |mut sheet: Sheet| {
         let mut cells = workbook.worksheet_cells_reader(&sheet.name).map_err(damaged)?;
-        while let Some(cell) = cells.next_cell().map_err(damaged)? {
+        while !sheet.is_cut
+            && let Some(cell) = cells.next_cell().map_err(damaged)?
+        {
             let (row, column) = cell.get_position();
             sheet.add(budget, row, column, &content(cell.get_value(), &NumberFormat::default(), false))?;
         }
@@ -44,12 +46,17 @@ fn fill(workbook: &mut Xlsx<Cursor<&[u8]>>, mut sheet: Sheet, budget: &mut Budge
         |style: &calamine::Style| style.number_format.as_ref().map(|format| NumberFormat::parse(&format.format_code));
     let formats: Vec<_> = cells.styles().iter().map(|style| code(style).unwrap_or_default()).collect();
     let mut has_blanks = false;
-    while let Some((cell, style)) = cells.next_cell_with_style_id().map_err(damaged)? {
+    while !sheet.is_cut
+        && let Some((cell, style)) = cells.next_cell_with_style_id().map_err(damaged)?
+    {
         let (row, column) = cell.get_position();
         has_blanks |= *cell.get_value() == DataRef::Empty;
         sheet.add(budget, row, column, &content(cell.get_value(), formats.get(style).unwrap_or(&general), is_1904))?;
     }
     drop(cells);
+    if sheet.is_cut {
+        return sheet.finish(budget, &[]);
+    }
     if has_blanks {
         add_uncalculated(workbook, &mut sheet, budget)?;
     }
