@@ -10,7 +10,7 @@ use zune_png::PngDecoder;
 
 /// The longest side, in pixels. It bounds the memory that a small file can ask for.
 const SIDE_MAX: usize = 2_000;
-const PNG_SIGNATURE: &[u8] = b"\x89PNG";
+const PNG_SIGNATURE: &[u8] = b"\x89PNG\r\n\x1A\n";
 
 /// A picture whose size is known. Its pixels are decoded only on demand.
 #[derive(Debug, Clone, Copy)]
@@ -27,7 +27,35 @@ fn options() -> DecoderOptions {
 
 /// Refuses a file that could not be printed.
 pub fn check(file: &[u8]) -> Result<(), Message> {
-    Logo::of(file).and_then(Logo::pixels).map(drop).ok_or_else(|| coded!(error::LogoUnreadable { most: SIDE_MAX }))
+    let has_end = if let Some(chunks) = file.strip_prefix(PNG_SIGNATURE) { png_end(chunks) } else { jpeg_end(file) };
+    let pixels = has_end.and_then(|()| Logo::of(file)).and_then(Logo::pixels);
+    pixels.map(drop).ok_or_else(|| coded!(error::LogoUnreadable { most: SIDE_MAX }))
+}
+
+/// Finds the chunk IEND. The decoders make up the pixels of a file that is cut off, so its end is looked for apart from them.
+fn png_end(mut chunks: &[u8]) -> Option<()> {
+    loop {
+        let (length, rest) = chunks.split_first_chunk()?;
+        let (kind, rest) = rest.split_first_chunk::<4>()?;
+        // The data, and their checksum.
+        chunks = rest.get(usize::try_from(u32::from_be_bytes(*length)).ok()?..)?.get(4..)?;
+        if kind == b"IEND" {
+            return Some(());
+        }
+    }
+}
+
+/// Finds the marker EOI. Segments are skipped whole, since one may hold a thumbnail with an end of its own (ITU-T T.81, B.1.1).
+fn jpeg_end(mut rest: &[u8]) -> Option<()> {
+    loop {
+        rest = match rest {
+            [0xFF, 0xD9, ..] => return Some(()),
+            [0xFF, 0xC0..=0xCF | 0xDA..=0xFE, high, low, ..] => {
+                rest.get(2 + usize::from(u16::from_be_bytes([*high, *low]))..)?
+            }
+            _ => rest.get(1..)?,
+        };
+    }
 }
 
 impl<'a> Logo<'a> {
@@ -95,6 +123,14 @@ pub(crate) mod tests {
     fn what_is_transparent_is_white_and_another_file_is_refused() {
         assert_eq!(Logo::of(&png()).and_then(Logo::pixels), Some(vec![255, 0, 0, 255, 255, 255]));
         assert_eq!(check(b"<svg/>").map_err(|refusal| refusal.code), Err("logo-unreadable".to_owned()));
+    }
+
+    #[test]
+    fn a_file_that_is_cut_off_anywhere_is_refused_and_bytes_behind_its_end_do_no_harm() {
+        for file in [png(), include_bytes!("../../../tests/billing/logo.jpg").to_vec()] {
+            assert_eq!(check(&[&file[..], b"more"].concat()), Ok(()));
+            assert_eq!((0..file.len()).find(|length| check(&file[..*length]).is_ok()), None);
+        }
     }
 
     proptest! {
