@@ -34,6 +34,23 @@ fn a_water_meter_and_a_heat_meter_are_told_digit_for_digit() {
 }
 
 #[test]
+fn a_guessed_layout_is_flagged_until_it_is_named_and_what_is_stored_follows_it() {
+    // 123.45 m3, high byte first: without a clock, and as a short reply.
+    for data in ["161F9001000123452C000100002C000000000000000000", "091F9001000123450000"] {
+        let frame = summed(&format!("68104500002600000081{data}"));
+        let stored = |options: &[&str]| {
+            let told: Value = serde_json::from_str(&decode(&[options, &[frame.as_str()]].concat()).1).expect("JSON");
+            let is_flagged = told["stored"]["doubts"].to_string().contains("ambiguous-volume");
+            (told["stored"]["values"][0]["value"].as_i64(), is_flagged)
+        };
+        assert_eq!(stored(&[]), (Some(452_301_000_000), true));
+        assert_eq!(stored(&["--layout", "c"]), (Some(123_450_000), false));
+        assert_eq!(stored(&["--profile", "cjt188-water-layout-c"]), (Some(123_450_000), false));
+        assert_eq!(stored(&["--profile", "cjt188-water-layout-a"]), (Some(452_301_000_000), false));
+    }
+}
+
+#[test]
 fn modbus_requests_replies_and_exceptions_are_told_by_themselves_and_with_every_byte_explained() {
     // The manual of the TUF-2000F: registers 1 to 10; the standard's example of a reply (V1.1b3 clause 6.3).
     let (code, request) = decode(&["--explain", "01030000000AC5CD"]);

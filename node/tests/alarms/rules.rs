@@ -39,6 +39,7 @@ impl Town {
         }
         network.admin.write("meters.csv", &meters);
         network.admin.run("meter import meters.csv");
+        network.begin_backlog(&["roof"]).await;
         Some(Self { start: network.hour - 12 * HOUR, network, webhook })
     }
 

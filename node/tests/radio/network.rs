@@ -4,7 +4,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use serde_json::{Value, json};
 use tempfile::TempDir;
-use test_support::wmbus::{HEAT, Key, RadioMeter, hex};
+use test_support::wmbus::{HEAT, Key, RadioMeter, Record, hex};
 
 use crate::billing::office::{Clerk, pick};
 use crate::harness::{Node, cluster, eventually};
@@ -97,6 +97,15 @@ impl Network {
         let codes =
             receipt["errors"].as_array().expect("a list").iter().map(|error| format!(" {}", pick(error, "code")));
         pick(&receipt, "stored skipped unregistered undecoded refused") + &codes.collect::<String>()
+    }
+
+    /// Begins a backlog of these gateways at every node. A lone message would be flagged if it happened to be whole hours old.
+    pub async fn begin_backlog(&self, gateways: &[&str]) {
+        let telegram = heat_meter(99_999_999).clear(&[Record::kwh(1)]);
+        let oldest = Vec::from_iter(gateways.iter().map(|gateway| heard(&telegram, self.ago(48, 0), gateway)));
+        for node in 0..self.nodes.len() {
+            self.post(node, &oldest).await;
+        }
     }
 
     /// Flushes, after which `query` has to give these rows, with `|` between their cells. What the leader makes of stored rows later,

@@ -17,6 +17,7 @@ async fn a_gateway_with_a_slow_clock_takes_no_slot_from_others_and_is_named() {
         network.post(node, &[heard(&meter.clear(&[Record::kwh(kwh)]), at, gateway)]).await
     };
     let columns = format!("{KWH}, MINUTE(read_at), quality");
+    network.begin_backlog(&["right", "slow", "slower", "slowest", "daily"]).await;
 
     post(0, in_order, 100, network.ago(6, 15), "right").await;
     post(0, in_order, 120, network.ago(4, 15), "right").await;
@@ -47,6 +48,35 @@ async fn a_gateway_with_a_slow_clock_takes_no_slot_from_others_and_is_named() {
     network.problems("radio-gateway-clock-off", 1).await;
     post(0, behind_slow, 60, now(), "slow").await;
     network.problems("radio-gateway-clock-off", 0).await;
+}
+
+#[tokio::test]
+async fn a_gateway_that_is_off_by_whole_hours_has_no_sound_reading_and_a_backlog_has() {
+    let Some(network) = Network::start(1, "?zone=Asia/Shanghai").await else { return };
+    let meters = [1, 2, 3, 4].map(heat_meter);
+    meters.into_iter().for_each(|meter| network.register(meter, ""));
+    let [behind, ahead, delayed, broken] = meters;
+    let of = |meter: RadioMeter, kwh, at, gateway| heard(&meter.clear(&[Record::kwh(kwh)]), at, gateway);
+    // Its time is that of UTC, and names no zone.
+    network.post(0, &[of(behind, 5, now(), "utc").replace("Z\"", "\"")]).await;
+    let upload = [of(ahead, 5, now() - HOUR / 2, "fast"), of(ahead, 7, now() + 2 * HOUR, "fast")];
+    assert_eq!(network.post(0, &upload).await, "1|0|0|0|1 time-ahead");
+    network.post(0, &[of(delayed, 1, now() - 4 * HOUR - HOUR / 2, "offline")]).await;
+    for hours in [3, 2, 1] {
+        network.post(0, &[of(delayed, 9 - hours as u32, now() - hours * HOUR, "offline")]).await;
+    }
+    network.post(0, &[heard(&broken.clear(&[Record::kwh(5), Record::supply_temp(9_998)]), now(), "right")]).await;
+
+    let flagged = "SELECT meter, doubts FROM reading_flagged ORDER BY meter";
+    network.assert_stored(flagged, &["1|clock-off", "2|clock-off", "4|broken-sensor"]).await;
+    network.assert_stored("SELECT COUNT(*) FROM reading", &["7"]).await;
+    network.admin.says(&format!("reading export - --format csv --from {}", time(now() - 2 * HOUR)), &["broken-sensor"]);
+    let named = network.problems("radio-gateway-clock-off", 2).await;
+    assert!(named.contains(&"the clock of gateway utc of line town is 8 h 0 min behind".to_owned()), "{named:?}");
+
+    network.post(0, &[of(behind, 6, now(), "utc"), of(ahead, 8, now(), "fast")]).await;
+    network.problems("radio-gateway-clock-off", 0).await;
+    network.assert_stored("SELECT quality FROM reading WHERE energy_joule = 6 * 3600000", &["0", "0"]).await;
 }
 
 #[tokio::test]
@@ -107,6 +137,7 @@ async fn a_water_meter_without_labels_keeps_its_slots_beside_the_heat_meter_of_a
     let kwh = |meter: RadioMeter, kwh, at| heard(&meter.clear(&[Record::kwh(kwh)]), at, "a");
     let foreign_heat = RadioMeter { maker: *b"ABC", ..heat_meter(1) };
     let columns = "volume_millilitre DIV 1000, quality";
+    network.begin_backlog(&["a"]).await;
 
     network.post(0, &[litres(water, 10, network.ago(9, 5)), litres(water, 11, network.ago(8, 5))]).await;
     network.assert_past("reading", water, columns, &["9|10|0", "8|11|0"]).await;

@@ -28,7 +28,7 @@ pub mod payload;
 pub mod position;
 pub mod profile;
 pub mod push;
-pub(crate) mod reading;
+pub mod reading;
 pub mod readout;
 mod recognise;
 pub mod reply;

@@ -163,7 +163,7 @@ impl Dialogue {
         let Some(months) = profile.months else { return Ok(Err(keeps_none(profile))) };
         let current = Current::read_as(frame, profile.rules())?;
         let reading = reading::assemble(&current.data, profile, frame).reading;
-        let Some(clock) = reading.meter_time else {
+        let Some(clock) = reading.meter_time.filter(|_| !current.is_guessed) else {
             return Ok(Err(refused("its clock shows no date: nobody knows which months it means".to_owned())));
         };
         Ok(Ok(Seen {

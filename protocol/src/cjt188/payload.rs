@@ -77,8 +77,10 @@ pub enum Data {
 pub struct Current {
     /// The data.
     pub data: Data,
-    /// The layout recognised, or named.
+    /// The layout recognised, named or guessed.
     pub layout: Layout,
+    /// Whether another layout fits as well, and gives other values.
+    pub is_guessed: bool,
     /// SER as the meter means it.
     pub ser: u8,
 }
@@ -148,21 +150,21 @@ impl Current {
         let plain = plain(frame, di::CURRENT, rules)?;
         let named = plain.named(rules);
         let is_water = plain.rest.len() == body::length::<Water>();
-        let (data, layout) = match named {
-            Some(Layout::D) => (Data::Binary(binary::read(&plain.rest, rules.slots)?), Layout::D),
+        let (data, layout, is_guessed) = match named {
+            Some(Layout::D) => (Data::Binary(binary::read(&plain.rest, rules.slots)?), Layout::D, false),
             _ if WATER_TYPES.contains(&frame.meter_type) && SHORT_WATER.contains(&plain.rest.len()) => {
                 short_water(&plain.rest, named)?
             }
             _ if is_water => {
                 let (water, layout): (Water, _) = recognise::read(&plain.rest, named)?;
-                (Data::Water(water), layout)
+                (Data::Water(water), layout, named.is_none() && recognise::lacks_evidence::<Water>(&plain.rest))
             }
             _ => {
                 let (heat, layout) = recognise::read(&plain.rest, named)?;
-                (Data::Heat(heat), layout)
+                (Data::Heat(heat), layout, false)
             }
         };
-        Ok(Self { data, layout: plain.seen(layout), ser: plain.lead.ser })
+        Ok(Self { data, layout: plain.seen(layout), is_guessed, ser: plain.lead.ser })
     }
 
     /// The heat meter's data, where it is one in a decimal layout.
@@ -212,8 +214,8 @@ impl Past {
     }
 }
 
-/// Four bytes of digits, perhaps a unit, and the status. Without a unit the volume is in m3.
-fn short_water(bytes: &[u8], named: Option<Layout>) -> Result<(Data, Layout), PayloadFault> {
+/// Four bytes of digits, perhaps a unit, and the status. Without a unit the volume is in m3. Also returns whether the layout is guessed.
+fn short_water(bytes: &[u8], named: Option<Layout>) -> Result<(Data, Layout, bool), PayloadFault> {
     let (value, status) = bytes.split_last_chunk().ok_or(PayloadFault::Length(bytes.len()))?;
     let cubic_metre = [UnitCode::M3.code()];
     let value = match (value.len(), named) {
@@ -221,12 +223,11 @@ fn short_water(bytes: &[u8], named: Option<Layout>) -> Result<(Data, Layout), Pa
         (4, _) => [value, &cubic_metre].concat(),
         _ => value.to_vec(),
     };
-    let (Total(volume), layout) = match recognise::read(&value, named) {
-        Err(PayloadFault::Ambiguous(_)) => recognise::read(&value, Some(Layout::A)),
-        recognised => recognised,
-    }?;
+    let is_guessed = named.is_none() && recognise::lacks_evidence::<Total>(&value);
+    let (Total(volume), layout) = recognise::read(&value, if is_guessed { Some(Layout::A) } else { named })?;
     let is_volume = volume.unit.dimension() == Dimension::Volume;
-    is_volume.then_some((Data::Volume(volume, Status(*status)), layout)).ok_or(PayloadFault::Length(bytes.len()))
+    let data = Data::Volume(volume, Status(*status));
+    is_volume.then_some((data, layout, is_guessed)).ok_or(PayloadFault::Length(bytes.len()))
 }
 
 fn opened(wire: [u8; 2]) -> [u8; 2] {

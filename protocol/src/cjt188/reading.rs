@@ -13,6 +13,7 @@ use super::body::{Body, Heat, Water};
 use super::digits::Shown;
 use super::field::HeatField;
 use super::frame::{Frame, Scanner};
+use super::layout::Layout;
 use super::payload::{Current, Data, PayloadFault};
 use super::profile::Profile;
 use super::readout::Readout;
@@ -40,7 +41,20 @@ pub(super) fn of_frame(frame: &Frame, profiles: &Choice<Profile>) -> Result<Deco
     if let Some(read) = profile.own_data() {
         return read.body(frame).map(|body| of_own_data(read, body, profile, frame));
     }
-    Current::read_as(frame, profile.rules()).map(|current| assemble(&current.data, profile, frame))
+    let current = Current::read_as(frame, profile.rules())?;
+    let mut decoded = assemble(&current.data, profile, frame);
+    if current.is_guessed {
+        decoded.reading.quality = decoded.reading.quality.with(Quality::AMBIGUOUS_VOLUME);
+    }
+    Ok(decoded)
+}
+
+/// The same, if the profile that fits named this `layout`.
+pub fn in_layout(frame: &Frame, profiles: &Choice<Profile>, layout: Layout) -> Result<Decoded, PayloadFault> {
+    let fitting = profiles.pick(|profile| profile.knows_seen(frame.address, Some(frame.meter_type)));
+    let mut profile = Profile::clone(fitting);
+    profile.layout = Some(layout);
+    of_frame(frame, &Choice::Named(profile.into()))
 }
 
 fn of_own_data(read: &Readout, body: &[u8], profile: &Profile, frame: &Frame) -> Decoded {

@@ -7,7 +7,7 @@
 //!      |-- in both: only one has water temperatures --------------------------> read
 //!      |            century 20 last and 00 first ------------------------------> A; the other way round an A whose
 //!      |            century was never set is known, so that nothing is told
-//!      |-- a water meter without a clock ------------------------------------> A
+//!      |-- a water meter without a clock ------------------------------------> A, as a guess
 //!      +-- else --> refused: ambiguous
 //! ```
 //!
@@ -39,10 +39,20 @@ fn in_layout<B: Body>(bytes: &[u8], layout: Layout) -> Result<B, BodyFault> {
     B::decode(&layout.standardise(bytes, B::SHAPE).ok_or(BodyFault::Short)?)
 }
 
+/// The data in each layout that they fit.
+fn candidates<B: Body>(bytes: &[u8]) -> Vec<(B, Layout)> {
+    TOLD_APART.into_iter().filter_map(|layout| Some((in_layout(bytes, layout).ok()?, layout))).collect()
+}
+
+/// Whether the data differ by their layout, and have no clock that tells which it is.
+pub(super) fn lacks_evidence<B: Body>(bytes: &[u8]) -> bool {
+    let candidates = candidates::<B>(bytes);
+    let differ = candidates.array_windows().any(|[one, other]| one.0 != other.0);
+    differ && !candidates.iter().any(|(body, _)| is_of_our_times(body))
+}
+
 fn recognise<B: Body>(bytes: &[u8]) -> Result<(B, Layout), PayloadFault> {
-    let candidates: Vec<(B, Layout)> =
-        TOLD_APART.into_iter().filter_map(|layout| Some((in_layout(bytes, layout).ok()?, layout))).collect();
-    match candidates.as_slice() {
+    match candidates::<B>(bytes).as_slice() {
         [] => Err(in_layout::<B>(bytes, Layout::A).err().map_or(PayloadFault::Length(0), PayloadFault::NoLayout)),
         [first, rest @ ..] if rest.iter().all(|(body, _)| *body == first.0) => Ok(*first),
         several => tell_apart(several).map_err(PayloadFault::Ambiguous),

@@ -35,13 +35,15 @@ impl Quality {
     pub const UNREAD_REGISTER: Self = Self(1 << 13);
     /// Equal records of heat, cooling or allocator units differ, and no profile knows their order. The first is stored, and not billed.
     pub const AMBIGUOUS_ENERGY: Self = Self(1 << 14);
-    /// The same of the volume.
+    /// The same of the volume; or the volume is read in a CJ/T 188 layout that is guessed.
     pub const AMBIGUOUS_VOLUME: Self = Self(1 << 15);
     /// The same of any other value; that value is absent.
     pub const AMBIGUOUS_VALUE: Self = Self(1 << 16);
+    /// A temperature has the digits that meters send for a broken sensor. The registers are in no doubt.
+    pub const BROKEN_SENSOR: Self = Self(1 << 17);
 
     /// Every mark with its word, in the order of its bits: the word is durable.
-    pub const NAMED: [(Self, &'static str); 17] = [
+    pub const NAMED: [(Self, &'static str); 18] = [
         (Self::ROUNDED, "rounded"),
         (Self::INVALID_VALUE, "invalid-value"),
         (Self::METER_ERROR, "meter-error"),
@@ -59,6 +61,7 @@ impl Quality {
         (Self::AMBIGUOUS_ENERGY, "ambiguous-energy"),
         (Self::AMBIGUOUS_VOLUME, "ambiguous-volume"),
         (Self::AMBIGUOUS_VALUE, "ambiguous-value"),
+        (Self::BROKEN_SENSOR, "broken-sensor"),
     ];
 
     /// What says how a value came, and puts it in no doubt.

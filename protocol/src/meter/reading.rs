@@ -91,6 +91,20 @@ impl Reading {
         self.extras.iter().find(|extra| extra.quantity == quantity).map(|extra| extra.value)
     }
 
+    /// The flags that follow from its values alone, whatever the protocol.
+    pub fn flags_of_values(&self) -> Quality {
+        let mut flags = Quality::default();
+        if !self.measurements.iter().all(Measurement::is_plausible) {
+            flags = flags.with(Quality::IMPLAUSIBLE);
+        }
+        let of_water = [Quantity::SupplyTemp, Quantity::ReturnTemp].map(|quantity| self.value(quantity));
+        let mut temperatures = of_water.into_iter().flatten().chain(self.extra(ExtraQuantity::RadiatorTemp));
+        if temperatures.any(|temperature| super::sensor::PLACEHOLDERS.contains(&temperature)) {
+            flags = flags.with(Quality::BROKEN_SENSOR);
+        }
+        flags
+    }
+
     /// The name, the number and the fixed unit of each value.
     pub fn values(&self) -> impl Iterator<Item = (&'static str, i64, &'static str)> {
         let measured = self.measurements.iter().map(|one| (one.quantity.name(), one.value, one.quantity.unit()));

@@ -1,12 +1,12 @@
 //! The temperatures that only a broken sensor gives.
 //!
-//! They are stored as sent, and without a flag, which would put the meter's registers in doubt. Whatever calculates with
-//! temperatures leaves them out.
+//! They are stored as sent, with a flag that leaves the meter's registers in no doubt. Whatever calculates with temperatures
+//! leaves them out.
 
 use super::Quantity;
 
 /// What meters send as ordinary digits when a sensor is shorted or cut off, m°C.
-const PLACEHOLDERS: [i64; 2] = [0, 99_980];
+pub(super) const PLACEHOLDERS: [i64; 2] = [0, 99_980];
 
 /// Whether a temperature of water, in m°C, is such a placeholder or impossible.
 pub fn is_of_broken_sensor(temperature: i64) -> bool {

@@ -16,6 +16,8 @@ pub(super) const FILES: &[(&str, &str)] = files![
     "cjt188-maker-4259.toml",
     "cjt188-sanext-mono-cu.toml",
     "cjt188-water.toml",
+    "cjt188-water-layout-a.toml",
+    "cjt188-water-layout-c.toml",
     "mbus-allmess-cf50.toml",
     "mbus-apator-elf2-combined.toml",
     "mbus-axioma-qalcosonic-combined.toml",

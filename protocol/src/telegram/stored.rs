@@ -4,13 +4,11 @@ use super::json::Json;
 use super::wmbus::due_json;
 use crate::decoded::{Decoded, Values};
 use crate::exchange::LineFault;
-use crate::meter::{Measurement, PointValue, Quality, Reading, ValveState};
+use crate::meter::{PointValue, Reading, ValveState};
 
-/// Sets the flag that a node would set for a value beyond its range.
-pub fn flag_implausible(reading: &mut Reading) {
-    if !reading.measurements.iter().all(Measurement::is_plausible) {
-        reading.quality = reading.quality.with(Quality::IMPLAUSIBLE);
-    }
+/// Sets the flags that a node would set for its values.
+pub fn flag_values(reading: &mut Reading) {
+    reading.quality = reading.quality.with(reading.flags_of_values());
 }
 
 /// A reading, the registers that it leaves out, and the moment of its values unless they are current.

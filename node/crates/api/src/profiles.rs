@@ -94,7 +94,7 @@ fn try_telegram(profile: &CheckedProfile, digits: &str) -> Result<api::TriedTele
 }
 
 pub(super) fn tried_message(Decoded { mut reading, unread }: Decoded, raw: Vec<u8>) -> api::TriedTelegram {
-    preview::flag_implausible(&mut reading);
+    preview::flag_values(&mut reading);
     let value = |(quantity, value, unit): (&str, i64, &str)| api::Value {
         quantity: quantity.to_owned(),
         value,

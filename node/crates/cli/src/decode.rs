@@ -23,6 +23,7 @@ use protocol::en61107::message as en61107;
 use protocol::heard::{self, Paths, Source};
 use protocol::mbus::compact::Formats;
 use protocol::meter::Dialect;
+use protocol::profile::Catalogue;
 use protocol::telegram::hex::digits;
 use protocol::telegram::json::Json;
 use protocol::telegram::{Fault, Told, explain, front, hex, next_telegram, pushed, reply, rules};
@@ -162,7 +163,7 @@ pub fn run(args: &Args, format: Format) -> Result<(), Failure> {
         dialect: protocol.dialect().or(profile.map(|profile| profile.about.dialect)),
         rules: Rules { layout: args.layout.map(Layout::named).or(by_profile.layout), ..by_profile },
         formats: Formats::new(),
-        stored: StoredPreview::new(&catalogue, args.profile.as_deref()),
+        stored: StoredPreview::new(&catalogue, args.profile.as_deref(), args.layout.map(Layout::named)),
     };
     let mut is_sound = true;
     for line in lines {
@@ -170,14 +171,17 @@ pub fn run(args: &Args, format: Format) -> Result<(), Failure> {
         is_sound &= match (Source::by(line, paths), protocol) {
             (Some(source), _) => {
                 let mut outcomes = reader.telegrams(source, line, paths).into_iter();
-                outcomes
-                    .try_fold(true, |were_sound, outcome| tell_pushed(outcome, format).map(|is| is && were_sound))?
+                outcomes.try_fold(true, |were_sound, outcome| {
+                    tell_pushed(outcome, &catalogue, format).map(|is| is && were_sound)
+                })?
             }
-            (None, Protocol::Wmbus) => tell_pushed(bytes().and_then(|bytes| reader.wmbus(&bytes, None)), format)?,
+            (None, Protocol::Wmbus) => {
+                tell_pushed(bytes().and_then(|bytes| reader.wmbus(&bytes, None)), &catalogue, format)?
+            }
             (None, Protocol::Lorawan) => {
                 let no_port = || Failure::Usage("a LoRaWAN payload is read by its port: add --port".to_owned());
                 let port = args.port.ok_or_else(no_port)?;
-                tell_pushed(bytes().and_then(|bytes| reader.lorawan(port, None, &bytes)), format)?
+                tell_pushed(bytes().and_then(|bytes| reader.lorawan(port, None, &bytes)), &catalogue, format)?
             }
             (None, _) => tell_line(line, args, format, &mut decoder)?,
         };
@@ -247,10 +251,10 @@ fn tell_line(line: &str, args: &Args, format: Format, decoder: &mut Decoder<'_>)
 }
 
 /// Tells what a device has sent unasked; whether it was sound.
-fn tell_pushed(outcome: pushed::Outcome, format: Format) -> Result<bool, Failure> {
+fn tell_pushed(outcome: pushed::Outcome, catalogue: &Catalogue, format: Format) -> Result<bool, Failure> {
     let is_sound = outcome.is_ok();
     let told = outcome.map(|(mut told, values)| {
-        values.into_iter().for_each(|values| stored::show(values, &mut told));
+        values.into_iter().for_each(|values| stored::show(values, catalogue, &mut told));
         told
     });
     tell(told, None, format).map(|()| is_sound)
@@ -275,6 +279,8 @@ fn check_options(args: &Args, protocol: Protocol, has_messages: bool) -> Result<
         "only wired telegrams in hex digits can be explained: leave out --explain"
     } else if has_keys && !protocol.is_radio() && !has_messages {
         "only radio telegrams are decrypted: add --protocol wmbus, or lorawan"
+    } else if args.layout.is_some() && has_messages {
+        "only telegrams in hex digits take --layout: for a message, give a --profile that names the layout"
     } else if args.port.is_some() && (protocol != Protocol::Lorawan || has_messages) {
         "only a LoRaWAN payload in hex digits takes a port: leave out --port, or add --protocol lorawan"
     } else {

@@ -1,6 +1,7 @@
 //! Parses and dates the messages of a delivery, and compares the clocks of their gateways. It does not look at meters.
 
 use std::borrow::Cow;
+use std::collections::HashMap;
 
 use protocol::heard::{self, Content, Heard, Paths, Refusal, Sender, Time};
 use protocol::meter::Address;
@@ -8,6 +9,7 @@ use protocol::meter::Address;
 use crate::Messages;
 use crate::discards::Discard;
 use crate::gateways::Gateways;
+use crate::lag::Stated;
 use crate::timing::{Calendar, TimeSource};
 
 /// A message as it came.
@@ -36,6 +38,8 @@ pub(crate) struct Dated<'a> {
     pub(crate) dated_by: Option<DatedBy>,
     /// Whether `at` is not the time that its gateway has stated, since that gateway's clock is behind.
     pub(crate) is_corrected: bool,
+    /// Whether the clock that has dated it seems to be off by hours.
+    pub(crate) is_doubted: bool,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -79,6 +83,13 @@ impl<'a> Incoming<'a> {
         first.and_then(|reception| reception.gateway.as_deref()).unwrap_or(unnamed)
     }
 
+    /// The name of whoever has dated it: its first gateway, or of an uplink the network server, which makes the delivery.
+    pub(crate) fn clock(&'a self, deliverer: &'a str) -> &'a str {
+        let is_uplink =
+            self.heard.as_ref().as_ref().is_ok_and(|heard| matches!(heard.content, Content::Lorawan { .. }));
+        if is_uplink { deliverer } else { self.gateway(deliverer) }
+    }
+
     /// Who sent it, as far as that can be told.
     pub(crate) fn sender(&self, paths: Option<&Paths>) -> Option<Address> {
         let known = self.heard.as_ref().as_ref().ok().map(|heard| heard.sender);
@@ -102,8 +113,38 @@ impl<'a> Incoming<'a> {
             _ => gateways.number(gateway).and_then(|number| compare_with_arrival(number, stated, calendar, gateways)),
         };
         let at = calendar.moment(heard, stated)?;
-        Ok(Dated { index, part: self.part, text: self.text, heard, gateway, at, dated_by, is_corrected: false })
+        Ok(Dated {
+            index,
+            part: self.part,
+            text: self.text,
+            heard,
+            gateway,
+            at,
+            dated_by,
+            is_corrected: false,
+            is_doubted: false,
+        })
     }
+}
+
+/// Compares the times of a delivery with its arrival, and returns the names of the clocks that are in doubt.
+pub(crate) fn doubted_clocks<'a>(
+    incoming: &'a [Incoming<'a>],
+    deliverer: &'a str,
+    calendar: &Calendar,
+    gateways: &mut Gateways,
+) -> Vec<&'a str> {
+    let mut by_clock = HashMap::<&str, Stated>::new();
+    for message in incoming {
+        if let Some(moment) = message.heard.as_ref().as_ref().ok().and_then(|heard| calendar.comparable(heard)) {
+            by_clock.entry(message.clock(deliverer)).or_insert(Stated::at(moment)).add(moment);
+        }
+    }
+    let zone_ms = calendar.zone_ahead_ms();
+    by_clock.retain(|name, stated| {
+        gateways.named(name).is_some_and(|gateway| gateway.lag.delivered(*stated, calendar.arrived_at, zone_ms))
+    });
+    by_clock.into_keys().collect()
 }
 
 /// An uplink is dated by its network server, which also passes on the clocks of its gateways.

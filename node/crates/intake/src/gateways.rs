@@ -8,6 +8,7 @@ use protocol::meter::LineId;
 use roaring::RoaringTreemap;
 
 use crate::clocks::TOLERANCE_MS;
+use crate::lag::{CLOCK_KNOWN_MS, Lag};
 
 /// Gateways, at most. Further ones deliver, but are not listed.
 const GATEWAYS_MAX: usize = 5_000;
@@ -17,8 +18,6 @@ const REGULAR_UPLINKS: u32 = 24;
 const UNREADABLE_LASTING: u64 = 5;
 /// Or so many damaged ones: every receiver hears some.
 const DAMAGED_LASTING: u64 = 100;
-/// What is known of a clock holds for so long, ms.
-pub const CLOCK_KNOWN_MS: u64 = 24 * 3_600_000;
 
 #[derive(Debug, Default)]
 pub(crate) struct Gateways {
@@ -36,6 +35,7 @@ pub(crate) struct Gateway {
     /// Of one that a network server names: its uplinks since its last silence.
     uplinks: Option<u32>,
     pub(crate) clock: Clock,
+    pub(crate) lag: Lag,
     last_readable: u64,
     unreadable: Unreadable,
 }
@@ -115,15 +115,28 @@ impl Gateway {
         }
     }
 
+    /// When its clock was last judged, and how far it is ahead. A comparison with another clock counts before its lag.
+    fn clock_error(&self) -> (u64, i64) {
+        let Clock { checked_at, ahead_ms, .. } = self.clock;
+        if ahead_ms != 0 && self.lag.judged_at < checked_at + CLOCK_KNOWN_MS {
+            (checked_at, ahead_ms)
+        } else if self.lag.ahead_ms != 0 {
+            (self.lag.judged_at, self.lag.ahead_ms)
+        } else {
+            (checked_at.max(self.lag.judged_at), 0)
+        }
+    }
+
     fn report(&self, source: LineId) -> GatewayReport {
+        let (clock_checked_at, clock_ahead_ms) = self.clock_error();
         GatewayReport {
             line: source.0,
             name: self.name.clone(),
             last_delivery: self.last_delivery,
             meters: serialized(&self.meters),
             is_irregular: self.uplinks.is_some_and(|uplinks| uplinks < REGULAR_UPLINKS),
-            clock_checked_at: self.clock.checked_at,
-            clock_ahead_ms: self.clock.ahead_ms,
+            clock_checked_at,
+            clock_ahead_ms,
             last_readable: self.last_readable,
             unreadable: self.unreadable.streak(),
         }

@@ -20,6 +20,7 @@ mod gateways;
 mod heard;
 pub mod http;
 mod kept;
+mod lag;
 pub mod listing;
 pub mod mqtt;
 mod progress;

@@ -8,7 +8,7 @@ use protocol::meter::LineId;
 use raft_store::state::State;
 use roaring::RoaringTreemap;
 
-use crate::gateways::CLOCK_KNOWN_MS;
+use crate::lag::CLOCK_KNOWN_MS;
 
 /// A gateway's source and name.
 pub type GatewayKey = (LineId, String);

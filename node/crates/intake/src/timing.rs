@@ -17,7 +17,7 @@ use crate::validate::meant;
 /// A message may be so old, unless readings stay in the database for less.
 const AGE_MAX: Duration = Duration::from_secs(62 * 24 * 3_600);
 /// A gateway's clock may be ahead by so much, ms. Its messages then count from their arrival.
-const AHEAD_MAX_MS: u64 = 10 * 60_000;
+pub(crate) const AHEAD_MAX_MS: u64 = 10 * 60_000;
 
 /// What dates the messages of a delivery.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -42,6 +42,8 @@ pub(crate) struct Calendar {
     pub(crate) time_source: TimeSource,
     /// Of times that name none.
     pub(crate) zone: Zone,
+    /// Whether the line names that zone, which is otherwise the plant's.
+    pub(crate) is_zone_named: bool,
     pub(crate) arrived_at: u64,
     pub(crate) oldest: u64,
 }
@@ -68,6 +70,22 @@ impl Calendar {
                 Some(again.filter(|again| *again <= self.latest()).or(first).unwrap_or_default())
             }
         }
+    }
+
+    /// The same, if its distance from the arrival says something of its gateway's clock. Values that are measured on the hour are
+    /// rightly reported hours later, so a zone that is named for them is believed, unless it puts them into the future.
+    pub(crate) fn comparable(&self, heard: &Heard) -> Option<u64> {
+        let is_believed = match heard.measured_at {
+            Time::Unknown => false,
+            Time::Local(_) => self.is_zone_named,
+            Time::Utc(_) => true,
+        };
+        self.stated(heard).filter(|stated| !is_believed || *stated > self.latest())
+    }
+
+    /// How far its zone is ahead of UTC, ms.
+    pub(crate) fn zone_ahead_ms(&self) -> i64 {
+        self.zone.minutes_ahead(self.arrived_at) * 60_000
     }
 
     /// When a message was heard that has `stated` so.

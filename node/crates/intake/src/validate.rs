@@ -5,6 +5,7 @@
 //!   identity   expected 11110059, answered 22220000       another meter: nothing is stored for the one that was asked
 //!   clock      18:47 in the meters' zone, heard at 18:00  marked as clock-off
 //!   values     supply 999 °C                              marked as implausible
+//!              return 99.98 °C                            marked as broken-sensor
 //! ```
 //!
 //! No value is changed. Only the leader knows the earlier readings, and compares with them.
@@ -13,7 +14,7 @@ use std::time::Duration;
 
 use base::timetable::Zone;
 use jiff::civil::date;
-use protocol::meter::{Address, CivilTime, Measurement, Quality, Reading};
+use protocol::meter::{Address, CivilTime, Quality, Reading};
 use raft_store::state::{State, UnixMillis};
 
 /// Digits of an identification: it is printed on the meter, and begins its secondary address.
@@ -71,9 +72,7 @@ impl ValidationRules {
 /// The doubts about a reading that was heard at `at`.
 fn doubts(reading: &Reading, at: UnixMillis, rules: &ValidationRules) -> Quality {
     let is_off = reading.meter_time.is_some_and(|shown| is_off(shown, at, rules));
-    let is_strange = !reading.measurements.iter().all(Measurement::is_plausible);
-    let marks = [(is_off, Quality::CLOCK_OFF), (is_strange, Quality::IMPLAUSIBLE)];
-    marks.into_iter().filter(|(is_so, _)| *is_so).fold(Quality::default(), |all, (_, mark)| all.with(mark))
+    reading.flags_of_values().with(if is_off { Quality::CLOCK_OFF } else { Quality::default() })
 }
 
 /// Whether a meter's clock is further off than it may be. In the hour that comes twice, either may be meant.
@@ -167,7 +166,7 @@ pub fn check(
 
 #[cfg(test)]
 mod tests {
-    use protocol::meter::{Quantity, Shape};
+    use protocol::meter::{Measurement, Quantity, Shape};
 
     use super::*;
 
@@ -311,6 +310,17 @@ mod tests {
         ] {
             assert_eq!(marks(quantity, value), ["implausible"], "{quantity:?} {value}");
         }
+    }
+
+    #[test]
+    fn the_digits_of_a_broken_sensor_are_flagged_and_their_neighbours_are_not() {
+        let rules = ValidationRules::new(&base::config::Sanity::default());
+        let marks = |quantity, value| doubts(&reading(None, &[(quantity, value)]), UnixMillis(0), &rules).words();
+        for quantity in [Quantity::SupplyTemp, Quantity::ReturnTemp] {
+            assert_eq!([0, 99_980].map(|value| marks(quantity, value)), [["broken-sensor"]; 2]);
+            assert!([10, 99_990].into_iter().all(|value| marks(quantity, value).is_empty()));
+        }
+        assert!(marks(Quantity::TempDifference, 0).is_empty());
     }
 
     #[test]

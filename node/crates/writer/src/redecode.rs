@@ -13,7 +13,7 @@ use base::change_limits::ChangeLimits;
 use protocol::api::peer::spool_record::Content;
 use protocol::api::peer::{SpoolRecord, SpooledReading, SpooledValue};
 use protocol::mbus::compact::{Format, Formats};
-use protocol::meter::{Address, Measurement, Quality, Quantity, Reading};
+use protocol::meter::{Address, Quality, Quantity, Reading};
 use protocol::profile::Catalogue;
 use protocol::pushed;
 use protocol::wmbus::{Access, Key};
@@ -221,8 +221,8 @@ fn decode(
         return Err(format!("profile {} finds no main register", reading.profile));
     } else if let Some(at) = values.measured_at.filter(|_| old.is_none()) {
         return Err(format!("the telegram has only the values of {at}, which are not those of this slot"));
-    } else if !reading.measurements.iter().all(Measurement::is_plausible) {
-        reading.quality = reading.quality.with(Quality::IMPLAUSIBLE);
+    } else {
+        reading.quality = reading.quality.with(reading.flags_of_values());
     }
     let mut new = spooled_values(&values);
     new.values.sort_by_key(|value| value.quantity);

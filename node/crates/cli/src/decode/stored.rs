@@ -5,6 +5,9 @@
 
 use client::format::value_text;
 use protocol::api::admin::Value;
+use protocol::cjt188::frame::Frame as Cjt188Frame;
+use protocol::cjt188::layout::Layout;
+use protocol::cjt188::reading::in_layout;
 use protocol::decoded::Values;
 use protocol::detect::Frame;
 use protocol::en61107::message::Message;
@@ -20,33 +23,47 @@ use protocol::telegram::{Told, stored as preview};
 
 /// The most replies that make one reading.
 const REPLIES_MAX: usize = 64;
+const RECORDS_DIFFER: &str = "equal records differ: say in a profile which is meant, by the key occurrence";
+const LAYOUT_GUESSED: &str = "layout A is a guess: compare it and --layout c with the meter's display, and give the meter a \
+                              profile that names the layout, such as cjt188-water-layout-a or cjt188-water-layout-c";
 
 #[derive(Debug)]
 pub(super) struct StoredPreview<'a> {
     catalogue: &'a Catalogue,
     profile: Option<&'a str>,
+    /// Takes the place of the layout that a CJ/T 188 profile names or detects.
+    layout: Option<Layout>,
     /// The replies of a reading that is not complete yet.
     replies: Vec<Vec<u8>>,
 }
 
 impl<'a> StoredPreview<'a> {
-    pub(super) const fn new(catalogue: &'a Catalogue, profile: Option<&'a str>) -> Self {
-        Self { catalogue, profile, replies: Vec::new() }
+    pub(super) const fn new(catalogue: &'a Catalogue, profile: Option<&'a str>, layout: Option<Layout>) -> Self {
+        Self { catalogue, profile, layout, replies: Vec::new() }
     }
 
     /// Adds `profile` and `stored` to what is `told` of a reply with values.
     pub(super) fn add(&mut self, frame: &Frame, told: &mut Told) {
         let values = match frame {
             Frame::Mbus(frame @ MbusFrame::Long { .. }) if !frame.is_from_master() => self.mbus(frame),
-            Frame::Cjt188(frame) => self.decode(Dialect::Cjt188, &frame.encode_after(0)),
+            Frame::Cjt188(frame) => self.cjt188(frame),
             Frame::Modbus(frame, Direction::Replies) => self.modbus(frame.encode()),
             Frame::Kmp(frame) if frame.is_from_meter => self.kmp(frame),
             Frame::En61107(Message::Readout(readout)) => self.decode(Dialect::En61107, &readout.bytes),
             Frame::Mbus(_) | Frame::Modbus(..) | Frame::Kmp(_) | Frame::En61107(_) => None,
         };
-        if let Some(values) = values {
-            show(values, told);
+        let Some(values) = values else { return };
+        show(values, self.catalogue, told);
+        if let Some(layout) = self.layout.filter(|_| matches!(frame, Frame::Cjt188(_))) {
+            let layout = layout.name();
+            told.1.push_str(&format!("\nhint:    a node stores this if the meter's profile has layout = \"{layout}\""));
         }
+    }
+
+    fn cjt188(&self, frame: &Cjt188Frame) -> Option<Values> {
+        let Some(layout) = self.layout else { return self.decode(Dialect::Cjt188, &frame.encode_after(0)) };
+        let profiles = self.catalogue.cjt188(self.profile).filter(|_| frame.is_from_meter())?;
+        in_layout(frame, &profiles, layout).ok().map(Values::from)
     }
 
     fn mbus(&mut self, frame: &MbusFrame) -> Option<Values> {
@@ -89,8 +106,8 @@ impl<'a> StoredPreview<'a> {
 }
 
 /// Adds `profile` and `stored` to what is told of a telegram.
-pub(super) fn show(mut values: Values, (fields, text): &mut Told) {
-    preview::flag_implausible(&mut values.decoded.reading);
+pub(super) fn show(mut values: Values, catalogue: &Catalogue, (fields, text): &mut Told) {
+    preview::flag_values(&mut values.decoded.reading);
     let reading = &values.decoded.reading;
     fields.extend([("profile", Json::text(&reading.profile)), ("stored", preview::json(&values))]);
     text.push_str(&format!("\nprofile: {}\nstored:  {}", reading.profile, words(reading)));
@@ -101,7 +118,8 @@ pub(super) fn show(mut values: Values, (fields, text): &mut Told) {
         text.push_str(&format!("\nunread:  {register}"));
     }
     if reading.quality.has_any(Quality::AMBIGUITIES) {
-        text.push_str("\nhint:    equal records differ: say in a profile which is meant, by the key occurrence");
+        let is_cjt188 = catalogue.cjt188(Some(&reading.profile)).is_some();
+        text.push_str(&format!("\nhint:    {}", if is_cjt188 { LAYOUT_GUESSED } else { RECORDS_DIFFER }));
     }
 }
 

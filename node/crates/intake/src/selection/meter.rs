@@ -192,7 +192,7 @@ impl<'a> Selection<'a> {
             return self.discard(origin, discard);
         }
         let is_disputed = best.is_some_and(|best| choice.disputes(&best));
-        if is_disputed || message.is_corrected && dated_at.is_none() {
+        if is_disputed || (message.is_corrected || message.is_doubted) && dated_at.is_none() {
             let reading = &mut values.decoded.reading;
             reading.quality = reading.quality.with(Quality::CLOCK_OFF);
         }

@@ -107,7 +107,13 @@ impl Selector {
             listener,
             silent_after_ms: millis(state.registry.listener(source)?.silent_after()),
             gateway: &delivery.gateway,
-            calendar: Calendar { time_source: delivery.time_source, zone, arrived_at, oldest },
+            calendar: Calendar {
+                time_source: delivery.time_source,
+                zone,
+                is_zone_named: listener.zone.is_some(),
+                arrived_at,
+                oldest,
+            },
             rules: ValidationRules::of_plant(&context.config.sanity, state),
             pending: HashMap::new(),
             discards: Discards::default(),
@@ -139,11 +145,13 @@ impl<'a> Selection<'a> {
         let mut dated = Vec::with_capacity(incoming.len());
         let mut unreadable = Unreadable::default();
         let mut refused = Vec::new();
+        let doubted = arrival::doubted_clocks(incoming, self.gateway, &self.calendar, &mut lock(self.table).gateways);
         for (index, message) in incoming.iter().enumerate() {
+            let is_doubted = doubted.contains(&message.clock(self.gateway));
             let gateway = message.gateway(self.gateway);
             let result = message.date(index, gateway, &self.calendar, &mut lock(self.table).gateways);
             match result {
-                Ok(message) => dated.push(message),
+                Ok(message) => dated.push(Dated { is_doubted, ..message }),
                 Err(discard) => refused.extend(self.refuse(index, message, discard, &mut unreadable)),
             }
         }
