@@ -142,9 +142,10 @@ impl ReplayCost {
             Entry::ImportMeters { meters, .. } => (meters.len(), Some(index)),
             Entry::UpdateMeters { meters, .. } => (meters.len(), Some(index)),
             Entry::AdoptMeters { meters, .. } => (meters.len(), Some(index)),
-            Entry::SetCalendar { .. } | Entry::SetPolicy { .. } | Entry::RemovePolicy { .. } => {
-                (state.registry.meters.len(), self.last_import)
-            }
+            Entry::SetCalendar { .. }
+            | Entry::ChooseCalendar { .. }
+            | Entry::SetPolicy { .. }
+            | Entry::RemovePolicy { .. } => (state.registry.meters.len(), self.last_import),
             _ => return false,
         };
         *self = Self { meters: self.meters + meters, last_import };

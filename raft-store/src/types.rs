@@ -129,6 +129,7 @@ impl fmt::Display for state::Entry {
             Self::ForgetCommands { .. } => "forget-commands",
             Self::ReportUnits { .. } => "report-units",
             Self::SetCalendar { .. } => "set-calendar",
+            Self::ChooseCalendar { .. } => "choose-calendar",
             Self::ChangeRadio { .. } => "change-radio",
             Self::SetAlarmRule { .. } => "set-alarm-rule",
             Self::ExpirePaused { .. } => "expire-paused",

@@ -162,6 +162,7 @@ async fn prepare(
 ) -> Result<()> {
     let meters = specs.len();
     eprintln!("{meters} meters: importing");
+    cluster.choose_zone("UTC").await?;
     cluster.import_lines(lines).await?;
     cluster.import_meters(specs).await?;
     let is_ready = format!(

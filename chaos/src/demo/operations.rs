@@ -198,6 +198,7 @@ impl Demo {
                 let (field, ()) = tokio::try_join!(Field::open(&town.config), founded)?;
                 let Numbers { lines, meters, .. } = numbers;
                 events.add(format!("the simulated field is ready: {lines} lines, {meters} meters"));
+                cluster.choose_zone("UTC").await?;
                 cluster.import_lines(town.lines(field.endpoints())).await?;
                 cluster.import_meters(schedules::with_some_in_words(town.meters())).await?;
                 events.add(format!("{lines} lines and {meters} meters registered"));

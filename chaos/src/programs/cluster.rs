@@ -6,8 +6,8 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, bail, ensure};
 use futures::future::join_all;
 use protocol::api::admin::{
-    CreateJoinTokenRequest, ImportLinesRequest, ImportMetersRequest, ImportReply, Line, LineSpec, ListLinesRequest,
-    MeterSpec, Node as NodeStatus, NodeRole, StatusReply,
+    Calendar, CreateJoinTokenRequest, ImportLinesRequest, ImportMetersRequest, ImportReply, Line, LineSpec,
+    ListLinesRequest, MeterSpec, Node as NodeStatus, NodeRole, SetCalendarRequest, StatusReply,
 };
 use tokio::time::sleep;
 
@@ -94,6 +94,14 @@ impl Cluster {
     pub async fn import(&self, config: &Config, endpoints: &[String]) -> Result<()> {
         self.import_lines(import::lines(config, endpoints)).await?;
         self.import_meters(import::meters(config)).await
+    }
+
+    /// Chooses the plant's time zone. Without that, its first billing run has a doubt.
+    pub async fn choose_zone(&self, zone: &str) -> Result<()> {
+        let calendar = Some(Calendar { zone: zone.to_owned(), ..Default::default() });
+        let request = SetCalendarRequest { calendar, dry_run: false, key: secret()? };
+        self.up().next().context("no node runs")?.plant().set_calendar(request).await.context("the time zone")?;
+        Ok(())
     }
 
     pub async fn import_lines(&self, lines: Vec<LineSpec>) -> Result<()> {

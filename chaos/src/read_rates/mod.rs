@@ -20,7 +20,6 @@ use crate::aim;
 use crate::clock::Stamp;
 use crate::pages::{Pages, Times};
 use crate::programs::{Cluster, MariaDb, Node};
-use crate::random::secret;
 use crate::town::DAY_S;
 use past::{Past, YEAR_DAYS};
 
@@ -97,9 +96,7 @@ pub async fn run(hearth: &Path, options: &Options, dir: &Path) -> Result<Report>
 
 /// The meters are disabled, and their lines require a label that the node lacks: all slots are the benchmark's.
 async fn register(cluster: &Cluster, meters: u32, zone: &str) -> Result<()> {
-    let calendar = Some(api::Calendar { zone: zone.to_owned(), ..Default::default() });
-    let request = api::SetCalendarRequest { calendar, dry_run: false, key: secret()? };
-    cluster.up().next().context("no node runs")?.plant().set_calendar(request).await?;
+    cluster.choose_zone(zone).await?;
     let line = |n: u32| {
         let place = [("region", n / 4 % 2), ("station", n / 4), ("community", n / 4), ("building", n % 4)];
         api::LineSpec {

@@ -73,7 +73,8 @@ export class EmptyPlant {
   }
 
   private firstLine(cwd: string, program: string, ...args: string[]): Promise<string> {
-    const child = spawn(program, args, { cwd, env: { ...process.env, HEARTH_CONTEXTS: join(this.outer, "contexts.toml") } });
+    // A machine with a zone of its own, whose days are those of UTC.
+    const child = spawn(program, args, { cwd, env: { ...process.env, TZ: "Africa/Abidjan", HEARTH_CONTEXTS: join(this.outer, "contexts.toml") } });
     this.processes.push(child);
     let complaints = "";
     child.stderr.on("data", (more: Buffer) => (complaints += more.toString()));

@@ -36,6 +36,7 @@ impl Plant {
         let node = cluster(dir, 1, &format!("[mysql]\nbuiltin = true\n{more}")).await.remove(0);
         let plant = Self { admin: Clerk::admin(dir, &node), node };
         let (admin, database) = (&plant.admin, plant.database());
+        admin.run("calendar set --zone UTC --yes");
         admin.write("lines.csv", &format!("name,endpoint,baud\ncellar,tcp://127.0.0.1:{},9600\n", field::serve([1])));
         admin.run("line import lines.csv");
         let header = "name,line,dialect,address,schedule,building,household,labels";

@@ -248,7 +248,7 @@ async fn the_ledger_tells_a_silent_meter_from_a_silent_gateway_which_is_one_prob
 }
 
 #[tokio::test]
-async fn a_bill_takes_pushed_readings_and_leaves_out_what_measures_no_heat() {
+async fn a_bill_takes_pushed_readings_leaves_out_what_measures_no_heat_and_waits_for_a_time_zone() {
     let Some(network) = Network::start(1, "").await else { return };
     let (admin, meter, sensor) = (&network.admin, heat_meter(1), RadioMeter { medium: ROOM_SENSOR, ..heat_meter(2) });
     for device in [meter, sensor] {
@@ -258,7 +258,8 @@ async fn a_bill_takes_pushed_readings_and_leaves_out_what_measures_no_heat() {
     let of_hour = |hours: u64| {
         let at = today - (9 * 24 - hours) * HOUR + 30_000;
         [
-            heard(&meter.clear(&[Record::kwh(5_000 + 2 * hours as u32)]), at, "a"),
+            // Its sensor is broken, which holds no bill.
+            heard(&meter.clear(&[Record::kwh(5_000 + 2 * hours as u32), Record::supply_temp(0)]), at, "a"),
             heard(&sensor.clear(&[Record::room_temp(2_100)]), at, "a"),
         ]
     };
@@ -275,7 +276,20 @@ async fn a_bill_takes_pushed_readings_and_leaves_out_what_measures_no_heat() {
         admin.list(&format!("billing statements {run}"), "statements", "heat_kwh amount problems"),
         ["288|28.80|"]
     );
-    admin.run(&format!("billing issue {run} --yes"));
+
+    let issue = format!("billing issue {run} --yes");
+    let redraft = format!("billing draft {run}");
+    admin.is_refused(&issue, "nobody has chosen the plant's time zone");
+    admin.says("calendar set --season 10-01..04-30 --yes", &["UTC (not chosen yet)"]);
+    admin.run(&redraft);
+    admin.is_refused(&issue, "nobody has chosen the plant's time zone");
+    admin.run(&format!("billing confirm {run} --all --reason later"));
+    admin.run("calendar set --zone Asia/Shanghai --yes");
+    admin.is_refused(&issue, "(time zone Asia/Shanghai): draft it again");
+    admin.run("calendar set --zone UTC --yes");
+    admin.run(&redraft);
+    assert_eq!(admin.json(&format!("billing show {run}"))["totals"]["doubts"], serde_json::json!([]));
+    admin.run(&issue);
 }
 
 #[tokio::test]

@@ -11,17 +11,19 @@ use crate::state::State;
 #[derive(Debug, Clone, PartialEq, Encode, Decode)]
 pub(super) struct Version13 {
     replacements: Replacements,
+    is_zone_named: bool,
 }
 
 impl Version13 {
     /// Takes these parts from `state`.
     pub(super) fn of(state: &State) -> Self {
-        Self { replacements: state.commands.replacements.to_layout() }
+        Self { replacements: state.commands.replacements.to_layout(), is_zone_named: state.is_zone_named }
     }
 
     /// Puts these parts into `state`, which has those of all earlier versions.
     pub(super) fn complete(self, state: &mut State) -> Result<(), CodecError> {
         state.commands.replacements = HasLayout::from_layout(self.replacements)?;
+        state.is_zone_named = self.is_zone_named;
         Ok(())
     }
 }

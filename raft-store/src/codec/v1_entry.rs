@@ -72,6 +72,7 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Entry = state::E
     ChangeOutlet { name: String, change: OutletChange },
     SetAlarmRule { name: String, rule: Option<AlarmRule> },
     ExpirePaused { at: u64, asked_before: u64 },
+    ChooseCalendar { at: u64, calendar: Calendar },
 });
 
 layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Reply = state::Reply {

@@ -58,6 +58,7 @@ impl HasLayout for state::State {
             spools: _,
             alarm_rules: _,
             command_replay: _,
+            is_zone_named: _,
         } = self;
         State {
             membership: membership.to_layout(),

@@ -409,6 +409,13 @@ pub enum Entry {
         /// Batches that were submitted before this moment are too old.
         asked_before: UnixMillis,
     },
+    /// Like [`Self::SetCalendar`], with a zone that a person has named.
+    ChooseCalendar {
+        /// When it was proposed.
+        at: UnixMillis,
+        /// From now on.
+        calendar: Calendar,
+    },
 }
 
 /// What became of an entry.

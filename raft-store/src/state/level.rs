@@ -240,6 +240,7 @@ impl Entry {
             }
             Self::ChangeRadio { .. } => FeatureLevel::INVENTORY,
             Self::ChangeOutlet { .. } => FeatureLevel::FEED,
+            Self::ChooseCalendar { .. } => FeatureLevel::SAFE_DEFAULTS,
             Self::SetValveRules { .. } => FeatureLevel::VALVE_RULES,
             Self::ChangeAccess { change: AccessChange::SetOpenIdUser { .. }, .. } => FeatureLevel::FIELD_DEVICES,
             Self::ChangeRecovery { .. }

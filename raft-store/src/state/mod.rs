@@ -174,6 +174,8 @@ pub struct State {
     pub alarm_rules: AlarmRules,
     /// The newest commands that have moved to the database.
     pub command_replay: CommandReplay,
+    /// Whether a person has named the plant's zone. It tells a chosen UTC from the default.
+    pub is_zone_named: bool,
 }
 
 /// Carries out one entry.
@@ -197,10 +199,8 @@ pub fn apply(state: &mut State, position: LogPosition, entry: &Entry) -> Reply {
         Entry::RemoveLine { name } => state.remove_line(name).into(),
         Entry::RemoveMeter { at, name } => state.remove_meter(*at, name).into(),
         Entry::SetMeterEnabled { at, name, enabled } => state.set_meter_enabled(*at, name, *enabled).into(),
-        Entry::SetCalendar { at, calendar } => state.change_schedules(*at, None, |plant| {
-            plant.calendar = calendar.clone();
-            Ok(Reply::Done)
-        }),
+        Entry::SetCalendar { at, calendar } => state.set_calendar(*at, calendar),
+        Entry::ChooseCalendar { at, calendar } => state.choose_calendar(*at, calendar),
         Entry::SetPolicy { at, policy } => {
             state.change_schedules(*at, Some(&policy.name), |plant| plant.set_policy(policy))
         }

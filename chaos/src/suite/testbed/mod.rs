@@ -141,6 +141,8 @@ impl Testbed {
         let called = listeners.get(..usize::from(schedule.nodes)).unwrap_or_default();
         let config = plant::config(&dir.join("field"), schedule.seed, called, schedule.mixed_versions)?;
         let field = Field::open_at(&config, own(network::METERS)).await?;
+        // Nodes of the release before cannot store that UTC itself is chosen.
+        cluster.choose_zone("Etc/UTC").await?;
         cluster.import_lines(import::lines(&config, field.endpoints())).await?;
         cluster.import_meters(plant::meter_specs(&config).0).await?;
 

@@ -11,6 +11,7 @@ use protocol::api::admin as api;
 use protocol::api::admin::plant_server::Plant;
 use protocol::coded;
 use protocol::codes::Message;
+use raft_store::state::level::FeatureLevel;
 use raft_store::state::plant::calendar::{Calendar, Date};
 use raft_store::state::plant::{Policy, Selector};
 use raft_store::state::registry::{Meter, MeterSchedule};
@@ -40,14 +41,21 @@ impl Plant for Admin {
 
 impl Admin {
     async fn get_calendar(&self, _: api::GetCalendarRequest) -> Result<api::Calendar, Status> {
-        Ok(calendar_message(&self.read().await?.state.plant.calendar))
+        let state = self.read().await?.state;
+        Ok(api::Calendar { is_zone_default: state.has_default_zone(), ..calendar_message(&state.plant.calendar) })
     }
 
     async fn set_calendar(&self, request: api::SetCalendarRequest) -> Result<api::ScheduleEffect, Status> {
         let api::SetCalendarRequest { calendar, dry_run, .. } = request;
-        let calendar = calendar_from(&calendar.unwrap_or_default()).map_err(Message::invalid_argument)?;
+        let message = calendar.unwrap_or_default();
+        let calendar = calendar_from(&message).map_err(Message::invalid_argument)?;
         let state = self.read().await?.state;
-        self.change_schedules(state, dry_run, |at| Entry::SetCalendar { at, calendar: calendar.clone() }).await
+        let is_choice = names_zone(&message) && state.level >= FeatureLevel::SAFE_DEFAULTS;
+        let entry = |at| {
+            let calendar = calendar.clone();
+            if is_choice { Entry::ChooseCalendar { at, calendar } } else { Entry::SetCalendar { at, calendar } }
+        };
+        self.change_schedules(state, dry_run, entry).await
     }
 
     async fn list_policies(&self, _: api::ListPoliciesRequest) -> Result<api::ListPoliciesReply, Status> {
@@ -175,6 +183,12 @@ fn upcoming(state: &State, name: &str, after: u64, rows: u32) -> Result<api::Upc
     })
 }
 
+/// Whether somebody has named its zone, and has not only passed the default back.
+fn names_zone(message: &api::Calendar) -> bool {
+    let is_default = message.zone.is_empty() || message.is_zone_default && message.zone == Calendar::default().zone;
+    !is_default
+}
+
 fn calendar_from(message: &api::Calendar) -> Result<Calendar, Message> {
     let zone = if message.zone.is_empty() { "UTC" } else { message.zone.as_str() };
     let seasons = message.seasons.iter().map(|season| (season.year, season.days.as_str()));
@@ -189,7 +203,7 @@ fn calendar_message(calendar: &Calendar) -> api::Calendar {
         days: format!("{first}..{last}"),
     };
     let seasons = calendar.seasons.iter().map(of_year).collect();
-    api::Calendar { zone: calendar.zone.clone(), season, seasons }
+    api::Calendar { zone: calendar.zone.clone(), season, seasons, is_zone_default: false }
 }
 
 fn policy_from(message: api::SchedulePolicy) -> Result<Policy, Message> {
@@ -288,7 +302,12 @@ mod tests {
     #[test]
     fn a_calendar_is_shown_as_it_was_set() {
         let seasons = vec![api::SeasonOf { year: 2026, days: "2026-11-01..2027-04-05".to_owned() }];
-        let message = api::Calendar { zone: "Asia/Shanghai".to_owned(), season: "11-15..03-15".to_owned(), seasons };
+        let message = api::Calendar {
+            zone: "Asia/Shanghai".to_owned(),
+            season: "11-15..03-15".to_owned(),
+            seasons,
+            is_zone_default: false,
+        };
         assert_eq!(calendar_from(&message).map(|calendar| calendar_message(&calendar)), Ok(message));
         let default = calendar_message(&calendar_from(&api::Calendar::default()).expect("the default"));
         assert_eq!((default.zone.as_str(), default.season.as_str()), ("UTC", ""));
@@ -298,8 +317,13 @@ mod tests {
     fn a_wrong_calendar_is_refused_by_the_value_that_is_wrong() {
         let with = |zone: &str, season: &str, year, days: &str| {
             let seasons = if days.is_empty() { vec![] } else { vec![api::SeasonOf { year, days: days.to_owned() }] };
-            calendar_from(&api::Calendar { zone: zone.to_owned(), season: season.to_owned(), seasons })
-                .expect_err("refused")
+            calendar_from(&api::Calendar {
+                zone: zone.to_owned(),
+                season: season.to_owned(),
+                seasons,
+                is_zone_default: false,
+            })
+            .expect_err("refused")
         };
         assert!(with("Asia/Peking", "", 0, "").contains("Asia/Peking"));
         assert!(with("", "11-15", 0, "").contains("11-15..03-15"));

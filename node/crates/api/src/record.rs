@@ -79,7 +79,7 @@ fn describe(state: &State, entry: &Entry) -> Audited<Message> {
         Entry::RemoveMeter { name, .. } => coded!(act::MeterRemoved { meter: name }),
         Entry::SetMeterEnabled { name, enabled: true, .. } => coded!(act::MeterEnabled { meter: name }),
         Entry::SetMeterEnabled { name, enabled: false, .. } => coded!(act::MeterDisabled { meter: name }),
-        Entry::SetCalendar { calendar, .. } => {
+        Entry::SetCalendar { calendar, .. } | Entry::ChooseCalendar { calendar, .. } => {
             let text = |calendar: &raft_store::state::plant::calendar::Calendar| {
                 let yearly = calendar
                     .yearly

@@ -35,6 +35,11 @@ fn is_further(doubt: &api::Doubt) -> bool {
     doubt.what.as_ref().is_some_and(|what| what.code == FURTHER)
 }
 
+/// Whether it is a doubt of the whole run, and not counted from its statements.
+fn is_of_zone(doubt: &api::Doubt) -> bool {
+    doubt.what.as_ref().is_some_and(|what| what.code == protocol::codes::remark::ZoneNotChosen::CODE)
+}
+
 fn add_money(sums: &mut HashMap<String, String>, currency: &str, amount: Decimal) {
     let sum = sums.remove(currency).and_then(|sum| sum.parse().ok()).unwrap_or(Decimal::ZERO) + amount;
     sums.extend((!sum.is_zero()).then(|| (currency.to_owned(), money(sum, currency).to_string())));
@@ -48,7 +53,7 @@ impl RunningTotals {
             totals.doubts.iter().chain(inherited).filter(|doubt| !doubt.confirmed_by.is_empty()).cloned().collect();
         let further = totals.doubts.iter().filter(|doubt| is_further(doubt)).map(|doubt| doubt.statements).sum();
         let mut totals = totals.clone();
-        totals.doubts.retain(|doubt| doubt.statements > 0 && !is_further(doubt));
+        totals.doubts.retain(|doubt| doubt.statements > 0 && !is_further(doubt) && !is_of_zone(doubt));
         Self { totals, confirmed, further }
     }
 
@@ -96,8 +101,8 @@ impl RunningTotals {
         }
     }
 
-    /// Completes the totals that the tables give.
-    pub fn complete(&self, of_tables: api::RunTotals) -> api::RunTotals {
+    /// Completes the totals that the tables give. `doubts_zone`: nobody has chosen the time zone of the run's days.
+    pub fn complete(&self, of_tables: api::RunTotals, doubts_zone: bool) -> api::RunTotals {
         let api::RunTotals {
             carried,
             first_bills,
@@ -111,6 +116,12 @@ impl RunningTotals {
         let further = new_doubt(&coded!(remark::DoubtsFurther { doubts: self.further }));
         doubts.push(api::Doubt { statements: self.further, ..further });
         doubts.retain(|doubt| doubt.statements > 0);
+        if doubts_zone {
+            doubts.insert(
+                0,
+                api::Doubt { statements: of_tables.statements, ..new_doubt(&coded!(remark::ZoneNotChosen)) },
+            );
+        }
         for doubt in &mut doubts {
             if let Some(confirmed) = self.confirmed.iter().find(|confirmed| confirmed.key == doubt.key) {
                 *doubt = api::Doubt { statements: doubt.statements, ..confirmed.clone() };
@@ -152,7 +163,7 @@ mod tests {
     fn a_cause_is_one_doubt_whose_confirmation_outlasts_a_new_calculation() {
         let mut running = RunningTotals::default();
         (0..LISTED + 3).chain([0, 0]).for_each(|cause| running.add(&with_doubt(cause)));
-        let mut totals = running.complete(api::RunTotals::default());
+        let mut totals = running.complete(api::RunTotals::default(), false);
         let counts: Vec<u64> = totals.doubts.iter().map(|doubt| doubt.statements).collect();
         assert_eq!((counts.len(), counts.first(), counts.last()), (LISTED + 1, Some(&3), Some(&3)));
 
@@ -160,7 +171,7 @@ mod tests {
         let mut running = RunningTotals::new(&totals, std::iter::empty());
         (1..LISTED + 3).for_each(|cause| running.remove(&with_doubt(cause)));
         running.add(&with_doubt(1_000));
-        let doubts = running.complete(api::RunTotals::default()).doubts;
+        let doubts = running.complete(api::RunTotals::default(), false).doubts;
         assert_eq!(Vec::from_iter(doubts.iter().map(|doubt| doubt.confirmed_by.as_str())), ["li", ""]);
     }
 }

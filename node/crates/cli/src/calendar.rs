@@ -67,6 +67,7 @@ async fn set_calendar(
 fn changed(mut calendar: api::Calendar, set: &Set) -> Result<api::Calendar, Failure> {
     if let Some(zone) = &set.zone {
         calendar.zone.clone_from(zone);
+        calendar.is_zone_default = false;
     }
     match set.season.as_deref() {
         None => {}
@@ -89,7 +90,8 @@ fn changed(mut calendar: api::Calendar, set: &Set) -> Result<api::Calendar, Fail
 
 fn calendar_text(calendar: &api::Calendar) -> String {
     let season = if calendar.season.is_empty() { "all year" } else { calendar.season.as_str() };
-    let mut rows = vec![format!("zone    {}", calendar.zone), format!("season  {season}")];
+    let remark = if calendar.is_zone_default { " (not chosen yet)" } else { "" };
+    let mut rows = vec![format!("zone    {}{remark}", calendar.zone), format!("season  {season}")];
     rows.extend(calendar.seasons.iter().map(|season| format!("{}    {}", season.year, season.days)));
     rows.join("\n")
 }
@@ -110,6 +112,7 @@ mod tests {
             zone: "Asia/Shanghai".to_owned(),
             season: "11-15..03-15".to_owned(),
             seasons: vec![own(2025, "a"), own(2026, "b")],
+            is_zone_default: false,
         };
         let after = changed(before.clone(), &set(None, None, &["2026=yearly", "2024=c"])).expect("valid");
         assert_eq!(after, api::Calendar { seasons: vec![own(2024, "c"), own(2025, "a")], ..before.clone() });

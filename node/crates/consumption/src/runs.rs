@@ -71,6 +71,7 @@ pub async fn calculate<F: Future<Output = ()>>(
     go_on(store, run).await?;
     draft.reconcile_networks(store).await?;
     run.totals.device_labels = store.device_labels(run.id).await?;
+    draft.calculator.zone_name().clone_into(&mut run.totals.zone);
     (run.totals, run.state) = (draft.totals(store, run).await?, RunState::Draft);
     store.update_run(run).await?;
     store.commit().await?;

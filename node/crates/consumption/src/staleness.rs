@@ -21,6 +21,13 @@ pub(crate) async fn cause(
     runs: &[Run],
 ) -> Result<Option<Message>, DatabaseError> {
     let found = |cause: &str, what: &str| Ok(Some(stale(run.id, cause, what)));
+    let zone = calculator.zone_name();
+    // The draft of an earlier release names no zone, and lacks the doubt about it.
+    let has_other_zone =
+        if run.totals.zone.is_empty() { calculator.doubts_zone(runs) } else { run.totals.zone != zone };
+    if has_other_zone {
+        return found("time zone", zone);
+    }
     if let Some(meter) = store.row_edited_since(run).await? {
         return found("meter", &meter);
     }

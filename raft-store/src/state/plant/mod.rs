@@ -24,7 +24,7 @@ use imbl::OrdMap;
 use protocol::meter::MeterId;
 
 use super::registry::{Meter, MeterSchedule, Registry};
-use super::{Refused, Reply, UnixMillis};
+use super::{Refused, Reply, State, UnixMillis};
 use calendar::Calendar;
 use duty::{Duties, ZonedSchedule};
 pub use protocol::labels::Selector;
@@ -52,6 +52,26 @@ pub struct Policy {
     pub selector: Selector,
     /// When they are read.
     pub schedule: Schedule,
+}
+
+impl State {
+    /// Whether the plant's zone is UTC only because nobody has chosen one.
+    pub fn has_default_zone(&self) -> bool {
+        !self.is_zone_named && self.plant.calendar.zone == Calendar::default().zone
+    }
+
+    pub(super) fn set_calendar(&mut self, at: UnixMillis, calendar: &Calendar) -> Reply {
+        self.change_schedules(at, None, |plant| {
+            plant.calendar = calendar.clone();
+            Ok(Reply::Done)
+        })
+    }
+
+    pub(super) fn choose_calendar(&mut self, at: UnixMillis, calendar: &Calendar) -> Reply {
+        let reply = self.set_calendar(at, calendar);
+        self.is_zone_named |= reply == Reply::Done;
+        reply
+    }
 }
 
 impl Plant {

@@ -83,7 +83,7 @@ function CalendarPanel({ calendar }: { calendar: Calendar }) {
       </div>
       <Facts
         of={[
-          [w.zone, calendar.zone || "UTC"],
+          [w.zone, calendar.isZoneDefault ? w.zoneDefault : calendar.zone],
           [w.season, days(calendar.season, yearlyText) || w.allYear],
           ...calendar.seasons.map((season) => [w.seasonOf(season.year), days(season.days, dayText)] as const),
         ]}

@@ -18,7 +18,8 @@ const days = (text: string): Days => {
 const text = ([first, last]: Days): string => (first || last ? `${first.trim()}..${last.trim()}` : "");
 
 export const filled = (calendar: Calendar): Filled => ({
-  zone: calendar.zone || "UTC",
+  // The default is not offered: whoever saves the form has chosen its zone.
+  zone: calendar.isZoneDefault ? "" : calendar.zone,
   yearly: days(calendar.season),
   others: calendar.seasons.map((season) => days(season.days)),
 });

@@ -80,6 +80,7 @@ export const w = words({
   calendar: ["Calendar", "日历", "Kalender"],
   change: ["Change…", "更改…", "Ändern…"],
   zone: ["Time zone", "时区", "Zeitzone"],
+  zoneDefault: ["UTC (not chosen yet)", "UTC（尚未选择）", "UTC (noch nicht gewählt)"],
   season: ["Heating season", "采暖季", "Heizperiode"],
   allYear: ["all year", "全年", "ganzjährig"],
   seasonOf: (year: number) => [`Season of ${year}`, `${year} 年采暖季`, `Heizperiode ${year}`],

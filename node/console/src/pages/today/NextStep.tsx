@@ -14,6 +14,12 @@ import { words } from "../../language/words";
 
 const w = words({
   title: ["Next step to the first bill", "首次出账的下一步", "Nächster Schritt zur ersten Abrechnung"],
+  zone: [
+    "Choose the plant's time zone. Until then its days and months begin at midnight UTC.",
+    "请选择时区。在此之前，每天和每月都从 UTC 零点（北京时间 8 点）开始。",
+    "Wählen Sie die Zeitzone der Anlage. Bis dahin beginnen ihre Tage und Monate um Mitternacht UTC.",
+  ],
+  zoneAct: ["Choose the time zone", "选择时区", "Zeitzone wählen"],
   flats: [
     "Say which meter is in which flat, and who lives there.",
     "登记每户的热表和住户。",
@@ -38,11 +44,12 @@ const w = words({
 const EVERY_MS = 60_000;
 const HIDDEN = "next-step-hidden";
 
-const STEPS = { flats: at.flats(), tariff: at.billing("tariffs"), readings: at.billing("import") };
+const STEPS = { zone: `${at.schedules()}?edit=calendar`, flats: at.flats(), tariff: at.billing("tariffs"), readings: at.billing("import") };
 
 async function nextStep(options: { signal: AbortSignal }): Promise<keyof typeof STEPS | undefined> {
   const { runs } = await api.billing.listRuns({}, options);
   if (runs.some(({ state }) => state === "issued")) return undefined;
+  if ((await api.plant.getCalendar({}, options)).isZoneDefault) return "zone";
   if ((await api.billing.listHouseholds({ limit: 1 }, options)).total === 0) return "flats";
   if ((await api.billing.listTariffs({}, options)).tariffs.length === 0) return "tariff";
   if (runs.some(({ state }) => state === "draft")) return undefined;

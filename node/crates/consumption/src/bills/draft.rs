@@ -40,6 +40,16 @@ pub struct Charged {
 }
 
 impl Calculator {
+    /// The name of the zone in which its days begin.
+    pub fn zone_name(&self) -> &str {
+        &self.state.plant.calendar.zone
+    }
+
+    /// Whether nobody has chosen that zone, and none of these `runs` has been issued in it.
+    pub fn doubts_zone(&self, runs: &[Run]) -> bool {
+        self.state.has_default_zone() && !runs.iter().any(|run| run.state == RunState::Issued)
+    }
+
     /// The rows of `bills` with the readings and telegrams that they rest on.
     pub async fn with_evidence(
         store: &mut BillingStore,
@@ -116,7 +126,9 @@ impl Draft {
     pub async fn totals(&self, store: &mut BillingStore, run: &Run) -> Result<RunTotals, DatabaseError> {
         let last_serial = self.last_serial.as_ref().map_or(0, |last| last.load(Ordering::Relaxed));
         let of_tables = store.totals(run).await?;
-        Ok(self.running().complete(RunTotals { last_serial, device_labels: run.totals.device_labels, ..of_tables }))
+        let zone = run.totals.zone.clone();
+        let totals = RunTotals { last_serial, device_labels: run.totals.device_labels, zone, ..of_tables };
+        Ok(self.running().complete(totals, self.calculator.doubts_zone(self.issued_runs.issued())))
     }
 
     /// Comes before the rows of a whole draft, so that they are held against those that other runs have billed for the same days.
