@@ -102,6 +102,27 @@ async fn a_spool_without_room_stops_the_node_with_a_clear_word_and_keeps_what_wa
     assert!(node.stop().success());
 }
 
+#[tokio::test]
+async fn a_spool_on_a_small_disk_takes_less_and_less_and_the_node_runs_on() {
+    let root = tempfile::tempdir().expect("a directory");
+    let mut node = Node::new(root.path(), "n1", "[polling]\nstart_spread = \"0s\"\n[backup]\nkeep = 0");
+    node.init();
+    let on_small_disk = "mv $1 $1.first && mkdir $1 && mount -t tmpfs -o size=8m disk $1 && cp -a $1.first/. $1 && \
+                         exec \"$0\" serve --config $2 $3";
+    let mut serve = std::process::Command::new("unshare");
+    serve.args(["--map-root-user", "--mount", "sh", "-c", on_small_disk, env!("CARGO_BIN_EXE_hearth")]);
+    node.spawn(serve.arg(&node.data_dir).arg(&node.config));
+    node.ready().await;
+    import_meters(&node, 8).await;
+    let is_full = async || {
+        let report = node.status(false).await?.nodes.first()?.report.clone()?;
+        (report.spool_level == 3 && report.slots_passed_over > 0).then_some(report)
+    };
+    let report = eventually("the spool takes no readings", is_full).await;
+    assert!(report.readings_accepted > 1_000 && report.disk_free_bytes > Some(1 << 20), "{report:?}");
+    assert!(node.stop().success());
+}
+
 /// Imports lines, `at_once` in one entry, until the node is gone; how many were acknowledged.
 async fn import_until_it_ends(node: &mut Node, at_once: usize) -> usize {
     let (began, mut acknowledged) = (std::time::Instant::now(), 0);

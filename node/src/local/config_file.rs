@@ -97,8 +97,7 @@ fn write(file: &Path, text: &str, force: bool) -> Result<(), Failure> {
 }
 
 pub(super) fn machine_name() -> String {
-    let name = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default();
-    let name = name.trim().split('.').next().unwrap_or_default().to_owned();
+    let name = base::machine::host_name().split('.').next().unwrap_or_default().to_owned();
     if name.is_empty() { "node-1".to_owned() } else { name }
 }
 

@@ -39,6 +39,7 @@ fn identifying(code: &str) -> &'static [&'static str] {
         "alarms-not-sent" | "alarm-recipients-refused" => &["channel"],
         "outlet-behind" => &["outlet"],
         "token-ends" | "token-ended" | "join-token-lasting" => &["token"],
+        "disk-fills" | "archive-not-set" => &["node"],
         "disk-low" | "backup-failed" | "public-certificate-ends" | "public-certificate-unreadable" => &["node"],
         "node-silent" | "node-dead" | "node-suspect" | "node-draining" | "logins-refused" | "certificate-ends"
         | "clock-off" | "clock-too-far-off" | "open-files-low" | "unit-unknown" | "unit-contested" | "spool-fills"
@@ -181,7 +182,10 @@ const fn mark_text(mark: Quality) -> (&'static str, &'static str) {
     match mark {
         Quality::METER_ERROR => ("the meter reports an error", "look up its error flags in the maker's manual"),
         Quality::LOW_BATTERY => ("the battery is low", "exchange it, or the meter, before it falls silent"),
-        Quality::CLOCK_OFF => ("the clock is wrong", "set it: `hearth command submit METER set-clock`"),
+        Quality::CLOCK_OFF => (
+            "the clock is wrong",
+            "set it: `hearth command submit METER set-clock`; for a meter that pushes, see `hearth radio gateways`",
+        ),
         Quality::INVALID_VALUE => {
             ("the meter marks a value as invalid", "check the sensor of the value that is missing")
         }
@@ -192,8 +196,9 @@ const fn mark_text(mark: Quality) -> (&'static str, &'static str) {
             "`hearth decode` names it: add a column or a skip to the profile",
         ),
         Quality::AMBIGUOUS_ENERGY => ("the telegram has two energies under one header, so the bill is held", BY_ORDER),
-        Quality::AMBIGUOUS_VOLUME => {
-            ("the telegram has two volumes under one header, so a bill by volume is held", BY_ORDER)
+        Quality::AMBIGUOUS_VOLUME => ("the volume can be read in two ways, so a bill by volume is held", BY_ORDER),
+        Quality::BROKEN_SENSOR => {
+            ("a temperature sensor is broken", "check the sensors and their cables: the meter may count no heat")
         }
         Quality::AMBIGUOUS_VALUE => ("the telegram has two values under one header, so neither is stored", BY_ORDER),
         Quality::IMPLAUSIBLE => ("no such meter can measure these values", "check the meter's profile and its sensors"),

@@ -211,6 +211,7 @@ impl Config {
         config.mysql.endpoints.iter_mut().for_each(|url| *url = database_url::with_encoded_login(url));
         let secrets = |config: &mut Self| {
             config.use_builtin()?;
+            config.spool.shares_disk_with_database = config.mysql.builtin;
             config.mysql.read_password()?;
             config.archive.read_secret()?;
             config.mysql.archive = config.archive.clone();

@@ -7,6 +7,7 @@ pub mod config;
 pub mod disk;
 pub mod encoding;
 pub mod identity;
+pub mod machine;
 pub mod metrics;
 pub mod open_files;
 pub mod profiles;

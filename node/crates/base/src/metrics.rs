@@ -52,6 +52,7 @@ struct Values {
     backup_error: Mutex<String>,
     has_backups_on_own_disk: AtomicBool,
     disk_free_bytes: Mutex<Option<u64>>,
+    disk_daily_bytes: Gauge,
     public_certificate: Mutex<Option<PublicCertificate>>,
     log_stalled_ms: Gauge,
     exchanges: Counter,
@@ -120,7 +121,8 @@ impl Metrics {
         self.values.public_certificate.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    pub fn self_checked(&self, disk_free_bytes: Option<u64>, log_stalled: Duration) {
+    pub fn self_checked(&self, disk_free_bytes: Option<u64>, disk_daily_bytes: u64, log_stalled: Duration) {
+        self.values.disk_daily_bytes.set(signed(disk_daily_bytes));
         *self.values.disk_free_bytes.lock().unwrap_or_else(PoisonError::into_inner) = disk_free_bytes;
         self.values.log_stalled_ms.set(i64::try_from(log_stalled.as_millis()).unwrap_or(i64::MAX));
     }
@@ -327,6 +329,7 @@ impl Metrics {
             backup_error: n.backup_error.lock().unwrap_or_else(PoisonError::into_inner).clone(),
             has_backups_on_own_disk: n.has_backups_on_own_disk.load(Ordering::Relaxed),
             disk_free_bytes: *n.disk_free_bytes.lock().unwrap_or_else(PoisonError::into_inner),
+            disk_daily_bytes: value(&n.disk_daily_bytes),
             public_certificate: self.public_certificate(),
             log_stalled_ms: value(&n.log_stalled_ms),
             exchanges: n.exchanges.get(),

@@ -109,6 +109,8 @@ fn node(id: u64, name: &str, role: api::NodeRole, health: api::NodeHealth, lines
         backup_error: String::new(),
         has_backups_on_own_disk: false,
         disk_free_bytes: Some(23),
+        disk_daily_bytes: 25,
+        lacks_archive: false,
         log_stalled_ms: 24,
     };
     api::Node {
@@ -184,6 +186,7 @@ impl FullAnswers {
                 zone: text("Asia/Shanghai"),
                 season: text("11-15..03-15"),
                 seasons: vec![api::SeasonOf { year: 2026, days: text("2026-11-01..2027-04-05") }],
+                is_zone_default: false,
             },
             policy: api::SchedulePolicy {
                 name: text("bills"),
@@ -350,6 +353,9 @@ fn full_status() -> api::StatusReply {
             clock_ahead_ms: 5,
             held: vec![api::Deletion { setting: text("mysql.retention"), from: 6, before: 7 }],
             archive_error: text("the bucket is gone"),
+            has_archived_days: true,
+            daily_bytes: 8,
+            free_bytes: Some(9),
         }),
     };
     let counts = full_counts();
@@ -448,6 +454,8 @@ fn full_node() -> api::Node {
         backup_error: String::new(),
         has_backups_on_own_disk: false,
         disk_free_bytes: Some(23),
+        disk_daily_bytes: 25,
+        lacks_archive: false,
         log_stalled_ms: 24,
     };
     api::Node {

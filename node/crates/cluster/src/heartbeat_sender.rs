@@ -196,6 +196,7 @@ impl<T: HeartbeatTransport> HeartbeatSender<T> {
             certificate_hosts: credentials.certificate.hosts.clone(),
             certificate_signed_by: certificate::hex(&credentials.signed_by),
             alarm_settings: self.alarm_settings.clone(),
+            lacks_archive: self.config.archive.url.is_none(),
             feature_level: self.config.feature_level().0,
             ..self.metrics.report()
         };

@@ -4,13 +4,8 @@
 use std::time::{Duration, Instant};
 
 use base::clock::wall_now;
-use jiff::ToSpan as _;
 use mysql_async::Value;
-use raft_store::state::UnixMillis;
-use sql::connection::{DatabaseError, Session, cell, only};
-use sql::schema::partitions::partition_name;
-
-use crate::plant_zone::PlantZone;
+use sql::connection::{DatabaseError, Session, cell};
 
 /// The middle one of so many measurements counts.
 const MEASUREMENTS: usize = 15;
@@ -60,33 +55,6 @@ pub async fn examine(session: &mut Session) -> Result<ServerFacts, DatabaseError
         })
     });
     facts.ok_or_else(|| session.unexpected("answer", "to a question about its settings"))
-}
-
-/// How large the database is, and how fast its readings grow. The sizes are the server's estimates.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Growth {
-    pub bytes: u64,
-    /// Bytes and rows of readings and missed slots, as the mean of the whole days of the last week; `None` before the first.
-    pub daily: Option<(u64, u64)>,
-}
-
-pub async fn growth(session: &mut Session, now: UnixMillis) -> Result<Growth, DatabaseError> {
-    const SIZE: &str = "CAST(COALESCE(SUM(data_length + index_length), 0) AS UNSIGNED)";
-    let all = format!("SELECT {SIZE} FROM information_schema.tables WHERE table_schema = DATABASE()");
-    let bytes = session.query(&all, ()).await?.first().and_then(only).unwrap_or(0);
-    let days = format!(
-        "SELECT {SIZE} AS bytes, CAST(SUM(table_rows) AS UNSIGNED) AS n FROM information_schema.partitions \
-         WHERE table_schema = DATABASE() AND table_name IN ('reading', 'missed') AND partition_name >= ? AND partition_name < ? \
-         GROUP BY partition_name HAVING n > 0 ORDER BY partition_name DESC"
-    );
-    let today = PlantZone::utc().day_of(now);
-    let rows = session.query(&days, [today.saturating_sub(8.days()), today].map(partition_name).to_vec()).await?;
-    // The oldest one may be the day on which the readings began.
-    let days =
-        rows.iter().take(rows.len().saturating_sub(1).max(1)).filter_map(|row| cell(row, "bytes").zip(cell(row, "n")));
-    let (count, daily_bytes, daily_rows) =
-        days.fold((0, 0, 0), |sums, (bytes, rows): (u64, u64)| (sums.0 + 1, sums.1 + bytes, sums.2 + rows));
-    Ok(Growth { bytes, daily: (count > 0).then(|| (daily_bytes / count, daily_rows / count)) })
 }
 
 /// Does what migrations and the writer do. Returns how long a commit takes.

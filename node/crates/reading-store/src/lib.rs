@@ -31,6 +31,7 @@ pub mod extra;
 pub mod feed;
 mod flagged;
 mod growing_spans;
+mod growth;
 pub mod heat_requests;
 pub mod inventory;
 mod kept;
@@ -51,10 +52,11 @@ pub mod testing;
 mod write;
 
 pub use clocks::{CLOCK_TOLERANCE_MS, Clocks, repair_duties, repair_latest, repair_progress};
-pub use examine::{Growth, ServerFacts, examine, growth};
+pub use examine::{ServerFacts, examine};
 pub use feed::expire_feed;
 pub use flagged::verify as flag_index;
 pub use flagged::{forget_old_flags, index_older_flags};
+pub use growth::{Growth, growth};
 pub use kept::{KeptRow, kept_telegrams};
 pub use order::{Columns, Order, Page};
 pub use plant_zone::{PlantZone, QUARTER_MS};
@@ -65,7 +67,7 @@ pub use read::{
     MeterDay, MeterPlace, MissedFreeze, MissingFreezes, Reader, ReadingQuery, ReadingRow, StoredCommand,
 };
 pub use redecode::{Correction, SlotSpan, StoredRecord, TelegramStore};
-pub use retention::Retention;
+pub use retention::{Retention, has_archived_days};
 pub use retired::withdraw_retired_sums;
 pub use rollup::counter_days::Register;
 pub use rollup::counter_months::CounterMonth;

@@ -7,7 +7,7 @@ use std::time::Duration;
 use base::config;
 use protocol::api::admin::Deletion;
 use raft_store::state::UnixMillis;
-use sql::connection::{DatabaseError, Session, millis, only};
+use sql::connection::{DatabaseError, Session, if_table_exists, millis, only};
 use sql::schema::partitions::has_day_before;
 use sql::schema::progress;
 
@@ -61,7 +61,7 @@ impl Retention {
         // An approval that reaches into the future was given by a wrong clock.
         let covers =
             |(setting, upto): &(String, UnixMillis)| setting == self.setting() && (usual..=now.0).contains(&upto.0);
-        if (kept == Duration::ZERO && self != Self::Ledger) || approved.iter().any(covers) {
+        if kept == Duration::ZERO || approved.iter().any(covers) {
             return Ok(None);
         }
         let is_partitioned = matches!(self, Self::Readings | Self::Missed | Self::Frames);
@@ -91,4 +91,10 @@ async fn oldest(
     );
     let rows = session.query(&sql, vec![session.moment(within.start)?, session.moment(within.end)?]).await?;
     Ok(rows.first().and_then(only))
+}
+
+/// Whether the database lists files of the archive.
+pub async fn has_archived_days(session: &mut Session) -> Result<bool, DatabaseError> {
+    let listed = if_table_exists(session.query("SELECT 1 FROM archive_file WHERE is_verified = 1 LIMIT 1", ()).await)?;
+    Ok(listed.is_some_and(|rows| !rows.is_empty()))
 }

@@ -12,7 +12,7 @@ use super::Pressure;
 pub enum SpoolError {
     /// Nothing was stored.
     #[error(
-        "spool holds {bytes} of {max_bytes} bytes: bring the database back, or raise spool.max_bytes where the disk has room"
+        "spool holds {bytes} of {max_bytes} bytes: bring the database back, free space on the disk, or raise spool.max_bytes"
     )]
     Full { bytes: u64, max_bytes: u64 },
     /// Nothing was stored: the oldest record has waited as long as it may, or the spool was full and is not yet well below

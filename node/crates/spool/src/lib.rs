@@ -9,11 +9,12 @@
 //!   leader  <- pull_chunk --- sorted chunk <---- spool.redb   a backlog, sorted by meter
 //! ```
 //!
-//! The leader calls over gRPC (`service`). Sequences grow and are never used again. `pressure` says what a spool that fills up
-//! still accepts; `window` moves acknowledged records on into `segments`; `recovery` takes over what is intact in a damaged file,
+//! The leader calls over gRPC (`service`). Sequences grow and are never used again. `capacity` says how much the spool may hold, and
+//! `pressure` what it still accepts as it fills up. `window` moves acknowledged records on into `segments`; `recovery` takes over what is intact in a damaged file,
 //! and `opening` counts the rest by the high-water `mark`.
 
 mod acceptance_log;
+mod capacity;
 mod committer;
 mod error;
 mod file_format;
@@ -39,6 +40,7 @@ use base::clock::cluster_now;
 use base::config;
 use base::metrics::Metrics;
 use bytes::Bytes;
+use capacity::Capacity;
 use committer::{CommitJob, Committer, CommitterStatus};
 pub use error::SpoolError;
 use error::{catch_panic, is_damage};
@@ -97,6 +99,7 @@ struct Shared {
     path: PathBuf,
     spool_id: u64,
     max_record_bytes: u64,
+    capacity: Arc<Capacity>,
     pressure: PressureGauge,
     chunks: ChunkCache,
 }
@@ -114,6 +117,7 @@ impl Spool {
             path: store.path().to_owned(),
             spool_id: store.spool_id(),
             max_record_bytes: config.pull_bytes.as_u64(),
+            capacity: store.capacity(),
             pressure: PressureGauge::new(config),
             chunks: ChunkCache::new(config.sorted_bytes.as_u64()),
         });
@@ -269,7 +273,8 @@ impl Spool {
 
     pub fn pressure(&self) -> Pressure {
         let contents = *self.contents.borrow();
-        let pressure = self.shared.pressure.measure(contents, cluster_now().0);
+        let max_bytes = self.shared.capacity.limits(&contents).readings;
+        let pressure = self.shared.pressure.measure(contents, max_bytes, cluster_now().0);
         self.metrics.spool_pressed(pressure.max_bytes, pressure.percent(), pressure.level.number());
         pressure
     }

@@ -1,7 +1,7 @@
 //! How full the spool is, and what it still accepts.
 //!
 //! ```text
-//!   percent of spool.max_bytes or of spool.max_age, whichever is higher:
+//!   percent of the capacity or of spool.max_age, whichever is higher:
 //!
 //!   0 .............. PRESSURE_PERCENT ....... SLOW_PERCENT ........... 100
 //!     Everything     | NoReadNow              | FewerSlots              | MissedSlotsOnly
@@ -65,7 +65,7 @@ impl Pressure {
     /// Of the bound in bytes or in age, whichever is nearer.
     pub fn percent(&self) -> u64 {
         let share = |part: u128, whole: u128| u64::try_from(part * 100 / whole.max(1)).unwrap_or(u64::MAX);
-        let bytes = share(self.bytes.into(), self.max_bytes.into());
+        let bytes = if self.max_bytes == 0 { 100 } else { share(self.bytes.into(), self.max_bytes.into()) };
         bytes.max(share(self.age.as_millis(), self.max_age.as_millis()))
     }
 }
@@ -78,7 +78,7 @@ impl std::fmt::Display for Pressure {
         write!(
             f,
             "the spool holds {bytes} of {max_bytes} bytes, the oldest record for {} of {} (spool.max_age): bring the \
-             database back, or raise spool.max_bytes where the disk has room",
+             database back, free space on the disk, or raise spool.max_bytes",
             seconds(age),
             seconds(max_age)
         )
@@ -90,7 +90,6 @@ impl std::fmt::Display for Pressure {
 pub(super) struct PressureGauge {
     /// From how many percent on each level applies, but for the first.
     levels: Vec<(SpoolLevel, u64)>,
-    max_bytes: u64,
     max_age: Duration,
     level: Mutex<SpoolLevel>,
 }
@@ -106,17 +105,17 @@ impl PressureGauge {
             ],
             config::WhenFull::Stop => vec![full],
         };
-        Self { levels, max_bytes: config.readings_bytes(), max_age: config.max_age, level: Mutex::default() }
+        Self { levels, max_age: config.max_age, level: Mutex::default() }
     }
 
-    /// The pressure of a spool with these `contents` at `now`, Unix ms.
-    pub(super) fn measure(&self, contents: SpoolContents, now: u64) -> Pressure {
+    /// The pressure of a spool with these `contents` and room for `max_bytes` of readings at `now`, Unix ms.
+    pub(super) fn measure(&self, contents: SpoolContents, max_bytes: u64, now: u64) -> Pressure {
         let age_ms =
             if contents.records == 0 { 0 } else { now.saturating_sub(contents.oldest_at.max(contents.rewound_at)) };
         let mut pressure = Pressure {
             records: contents.records,
             bytes: contents.bytes,
-            max_bytes: self.max_bytes,
+            max_bytes,
             age: Duration::from_millis(age_ms),
             max_age: self.max_age,
             level: SpoolLevel::default(),
@@ -144,19 +143,23 @@ impl PressureGauge {
 
 #[cfg(test)]
 mod tests {
-    use bytesize::ByteSize;
-
     use super::*;
 
+    const MAX_BYTES: u64 = 1_000;
+
     fn gauge(change: impl FnOnce(&mut config::Spool)) -> PressureGauge {
-        let mut config = config::Spool { max_bytes: ByteSize(1_000), reserve_percent: 0, ..config::Spool::default() };
+        let mut config = config::Spool::default();
         change(&mut config);
         PressureGauge::new(&config)
     }
 
     fn level(gauge: &PressureGauge, bytes: u64) -> u32 {
         gauge
-            .measure(SpoolContents { last: 9, records: 9, bytes, oldest_at: 1_000, ..SpoolContents::default() }, 1_000)
+            .measure(
+                SpoolContents { last: 9, records: 9, bytes, oldest_at: 1_000, ..SpoolContents::default() },
+                MAX_BYTES,
+                1_000,
+            )
             .level
             .number()
     }
@@ -169,6 +172,11 @@ mod tests {
     }
 
     #[test]
+    fn an_empty_spool_without_room_is_full() {
+        assert_eq!(gauge(|_| {}).measure(SpoolContents::default(), 0, 0).level, SpoolLevel::MissedSlotsOnly);
+    }
+
+    #[test]
     fn with_stop_everything_is_accepted_up_to_the_bound() {
         let gauge = gauge(|config| config.when_full = config::WhenFull::Stop);
         assert_eq!([0, 700, 999, 1_000, 960, 949].map(|bytes| level(&gauge, bytes)), [0, 0, 0, 3, 3, 0]);
@@ -178,11 +186,11 @@ mod tests {
     fn an_old_record_counts_like_many_bytes_and_an_empty_spool_has_no_age() {
         let gauge = gauge(|config| config.max_age = Duration::from_secs(100));
         let old = SpoolContents { last: 1, records: 1, bytes: 1, oldest_at: 1_000, ..SpoolContents::default() };
-        let at = |seconds: u64| gauge.measure(old, 1_000 + seconds * 1_000).level.number();
+        let at = |seconds: u64| gauge.measure(old, MAX_BYTES, 1_000 + seconds * 1_000).level.number();
         assert_eq!([at(69), at(70), at(85), at(100)], [0, 1, 2, 3]);
         let empty = SpoolContents { last: 1, records: 0, bytes: 0, oldest_at: 0, ..SpoolContents::default() };
-        assert_eq!(gauge.measure(empty, u64::MAX).level, SpoolLevel::Everything);
-        assert_eq!(gauge.measure(old, 0).age, Duration::ZERO, "a clock that was set back makes nothing old");
+        assert_eq!(gauge.measure(empty, MAX_BYTES, u64::MAX).level, SpoolLevel::Everything);
+        assert_eq!(gauge.measure(old, MAX_BYTES, 0).age, Duration::ZERO, "a clock that was set back makes nothing old");
     }
 
     #[test]
@@ -191,6 +199,7 @@ mod tests {
         let text = gauge
             .measure(
                 SpoolContents { last: 1, records: 1, bytes: 900, oldest_at: 0, ..SpoolContents::default() },
+                MAX_BYTES,
                 86_400_000,
             )
             .to_string();

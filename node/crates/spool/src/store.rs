@@ -13,6 +13,7 @@ use raft_store::planted::Bug;
 use redb::{Database, DatabaseError, Error, ReadableDatabase, ReadableTable, ReadableTableMetadata};
 
 use super::SpoolError;
+use super::capacity::Capacity;
 use super::error::catch_panic;
 use super::file_format::{
     CheckedRecord, META, Meta, RECORDS, Records, ReplayWindow, VERSION, WINDOW_VERSION, accepted_at, record_bytes,
@@ -116,7 +117,7 @@ pub(super) struct Store {
     database: Arc<Database>,
     path: PathBuf,
     spool_id: u64,
-    max_reading_bytes: u64,
+    capacity: Arc<Capacity>,
     max_bytes: u64,
     window_ms: u64,
     disk_reserve: u64,
@@ -172,9 +173,9 @@ impl Store {
         let contents = SpoolContents { sealed: segments.size(), ..contents };
         Ok(Self {
             database: Arc::new(database),
+            capacity: Arc::new(Capacity::new(path.clone(), config)),
             path,
             spool_id: meta.spool,
-            max_reading_bytes: config.readings_bytes(),
             max_bytes: config.max_bytes.as_u64(),
             window_ms: u64::try_from(config.replay_window.as_millis()).unwrap_or(u64::MAX),
             disk_reserve: config.disk_reserve.as_u64(),
@@ -195,6 +196,10 @@ impl Store {
 
     pub(super) const fn spool_id(&self) -> u64 {
         self.spool_id
+    }
+
+    pub(super) fn capacity(&self) -> Arc<Capacity> {
+        Arc::clone(&self.capacity)
     }
 
     pub(super) fn database(&self) -> Weak<Database> {
@@ -253,7 +258,7 @@ impl Store {
 
     /// Bytes that waiting records and the replay window may take together.
     fn room(&mut self) -> u64 {
-        let free = rustix::fs::statvfs(&self.path).map_or(u64::MAX, |disk| disk.f_bavail.saturating_mul(disk.f_frsize));
+        let free = base::disk::free_bytes(&self.path).unwrap_or(u64::MAX);
         let held = self.contents.bytes.saturating_add(self.contents.replayable().bytes);
         // Records and segments go whole, so a limit that followed `held` would fall with each commit.
         self.low_disk_bytes = (free < self.disk_reserve).then(|| self.low_disk_bytes.unwrap_or(held));
@@ -268,9 +273,10 @@ impl Store {
     ) -> Result<ChangeResult, Error> {
         match change {
             StoreChange::Append(record, kind) => {
+                let limits = self.capacity.limits(&self.contents);
                 let max_bytes = match kind {
-                    RecordKind::Reading => self.max_reading_bytes,
-                    RecordKind::MissedSlot => self.max_bytes,
+                    RecordKind::Reading => limits.readings,
+                    RecordKind::MissedSlot => limits.all,
                 };
                 let bytes = contents.bytes.saturating_add(record.len() as u64);
                 if bytes > max_bytes {

@@ -23,6 +23,7 @@ use base::timetable::Zone;
 use cluster::capacity::LineLoads;
 use cluster::{Applied, Leadership};
 pub use problems::continuity::{log_stalled, no_leader};
+pub use problems::disks::{DATABASE_REMEDY, UNKNOWN_REMEDY};
 use protocol::api::admin as api;
 use protocol::api::admin::database_status::State;
 use protocol::api::peer::{HeardNode, LeaderViewReply};

@@ -7,6 +7,7 @@ mod access;
 mod alarms;
 pub(super) mod continuity;
 mod database_recovery;
+pub(super) mod disks;
 mod fleet;
 mod mail;
 mod meter_clocks;
@@ -54,6 +55,7 @@ pub fn find(view: &ClusterView<'_>, reply: &StatusReply) -> Vec<Problem> {
     problems.extend(voters_alive(reply));
     problems.extend(database(view, reply));
     problems.extend(database_recovery::find(view, reply));
+    problems.extend(disks::find(view, reply));
     problems.extend(restores::find(view, reply));
     problems.extend(spool_losses::find(view, reply));
     problems.extend(rejected_rows(reply));

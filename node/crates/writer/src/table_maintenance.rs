@@ -26,6 +26,8 @@ const LOOK_MAX: Duration = Duration::from_secs(60);
 const MAINTENANCE_EVERY: Duration = Duration::from_secs(10);
 /// How often the leader looks whether partitions are needed.
 const PARTITIONS_EVERY: Duration = Duration::from_secs(3600);
+/// How often the leader measures the growth of the database and its free space.
+const GROWTH_EVERY: Duration = Duration::from_secs(60);
 /// The number of ticks that are left out after a change of partitions failed: whoever uses the table has to wait behind such a change.
 const TICKS_BETWEEN_TRIES: u32 = 6;
 
@@ -35,6 +37,7 @@ pub(super) struct TableMaintenance {
     leader_status: LeaderStatus,
     config: Arc<Config>,
     partitioned_at: Option<Moment>,
+    measured_at: Option<Moment>,
     packer: Packer,
     /// The ticks that are left before partitions are changed again.
     ticks_left: u32,
@@ -50,6 +53,7 @@ impl TableMaintenance {
             leader_status,
             config,
             partitioned_at: None,
+            measured_at: None,
             packer: Packer::default(),
             ticks_left: 0,
             is_failing: false,
@@ -98,16 +102,37 @@ impl TableMaintenance {
         if let Err(DatabaseError::Lost(_)) = partitioned {
             return partitioned;
         }
+        self.measure_growth(session, clocks.reached()).await?;
         self.roll_up(session, clocks.reached()).await?;
         partitioned
+    }
+
+    async fn measure_growth(&mut self, session: &mut Session, now: UnixMillis) -> Result<(), DatabaseError> {
+        if self.measured_at.is_some_and(|at| Moment::now().since(at) < GROWTH_EVERY) {
+            return Ok(());
+        }
+        self.measured_at = Some(Moment::now());
+        let growth = reading_store::growth(session, now).await?;
+        self.leader_status.change_retention(|status| {
+            status.daily_bytes = growth.threatening_daily_bytes(&self.config.mysql);
+            status.free_bytes = growth.free_bytes;
+        });
+        Ok(())
     }
 
     async fn guard_retention(&mut self, session: &mut Session, clocks: Clocks) -> Result<(), DatabaseError> {
         let approved = self.cluster.state().state.database.approved_deletions.clone();
         let mut held = Vec::new();
         let mut deletions = Vec::new();
+        let has_archived_days = reading_store::has_archived_days(session).await?;
+        let lacks_archive = has_archived_days && self.config.archive.url.is_none();
         for retention in Retention::ALL {
-            if let Some(deletion) = retention.held(session, &self.config.ledger, clocks.reached(), &approved).await? {
+            // The other nodes keep these for the archive.
+            if lacks_archive && matches!(retention, Retention::Readings | Retention::Frames) {
+                held.push(retention);
+            } else if let Some(deletion) =
+                retention.held(session, &self.config.ledger, clocks.reached(), &approved).await?
+            {
                 held.push(retention);
                 deletions.push(deletion);
             }
@@ -116,7 +141,11 @@ impl TableMaintenance {
             (self.held, self.partitioned_at) = (held, None);
         }
         let ahead_ms = clocks.agreed().map_or(clocks.database.cast_signed() - clocks.cluster.cast_signed(), |_| 0);
-        self.leader_status.change_retention(|status| (status.held, status.clock_ahead_ms) = (deletions, ahead_ms));
+        self.leader_status.change_retention(|status| {
+            status.held = deletions;
+            status.clock_ahead_ms = ahead_ms;
+            status.has_archived_days = has_archived_days;
+        });
         Ok(())
     }
 

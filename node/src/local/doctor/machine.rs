@@ -101,13 +101,12 @@ fn disk(config: &Config) -> Vec<Finding> {
     let (room, syncs) = (free_bytes(&dir), sync_time(&dir));
     let mut findings = Vec::new();
     if let Some(free) = room {
-        let (wanted, free) = (config.spool.max_bytes, ByteSize::b(free));
+        let free = ByteSize::b(free);
         let text = format!("{free} are free in {}", dir.display());
-        findings.push(if free >= wanted {
+        findings.push(if free >= base::disk::LOW {
             Finding::ok("disk", text)
         } else {
-            let remedy = "make room, or lower spool.max_bytes: a full disk stops the node";
-            Finding::warning("disk", format!("{text}, and the spool may take {wanted} (spool.max_bytes)"), remedy)
+            Finding::warning("disk", text, "make room: the spool holds few readings while the database is away")
         });
     }
     findings.push(match syncs {

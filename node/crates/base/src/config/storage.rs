@@ -12,7 +12,7 @@ use super::{Archive, DatabaseMove, days};
 settings! {
     /// The node's own store of readings that are not yet in the database.
     pub struct Spool {
-        /// The most bytes it may hold.
+        /// The most bytes it may hold. It holds fewer where its disk lacks the space.
         max_bytes: ByteSize = ByteSize::gib(64),
         /// The longest that its oldest record may wait. Bytes and age both count; the one nearer its limit decides.
         max_age: Duration as "humantime_serde" = Duration::from_secs(30 * 24 * 3600),
@@ -41,6 +41,10 @@ settings! {
         disk_reserve: ByteSize = ByteSize::gib(1),
         /// Up to this size the spool grows on such a disk too: deleting so small a window would free no space worth its readings.
         low_disk_min_bytes: ByteSize = ByteSize::mib(16),
+        /// The spool leaves so much of its disk to the Raft log, or a quarter of a small disk.
+        disk_left_free: ByteSize = ByteSize::mib(256),
+        /// Whether the records go to a database on the same disk, so that passing them on frees no space.
+        shares_disk_with_database: bool = false,
         /// The most records in one durable commit.
         batch_records: usize = 256,
         /// The most records that wait to be made durable; further ones wait at their line.
@@ -139,12 +143,15 @@ settings! {
         connections: usize = 2,
         /// A backlog is written in portions that take about this long. New readings wait for the portion under way.
         gather_time: Duration as "humantime_serde" = Duration::from_secs(2),
+        /// How much space the database may take on its server, for the warning of a full disk. 0: the free space of the disk, which
+        /// hearth knows if the server runs on the leader's machine, or is MariaDB with the plugin DISKS.
+        disk_size: ByteSize = ByteSize(0),
         /// How long readings are kept, in whole days; 0: for ever. With an archive, none are deleted.
-        retention: Duration as "humantime_serde" = days(1096),
+        retention: Duration as "humantime_serde" = Duration::ZERO,
         /// How long records of missed slots are kept, in whole days; 0: for ever.
-        missed_retention: Duration as "humantime_serde" = days(400),
+        missed_retention: Duration as "humantime_serde" = Duration::ZERO,
         /// How long the audit log is kept, in whole days; 0: for ever.
-        audit_retention: Duration as "humantime_serde" = days(400),
+        audit_retention: Duration as "humantime_serde" = Duration::ZERO,
         /// How long a reader of the feed or an outlet may stay away without a gap, in whole days; 0: as long as readings are kept.
         feed_retention: Duration as "humantime_serde" = days(35),
         /// How long the raw telegrams of readings are kept, in whole days; 0: as long as their readings. With an archive, none are deleted.
@@ -182,6 +189,8 @@ settings! {
         retry_max: Duration = Duration::from_secs(5),
         /// Daily partitions that exist ahead of time.
         partitions_ahead: u32 = 14,
+        /// A table with so many partitions gets further ones by the month: servers allow 8,192.
+        daily_partitions_max: usize = 3_660,
         /// The most pulls of one node that wait to be written.
         waiting_pulls: usize = 20,
         /// The most pulls of new readings of one node that wait to be written while it has a backlog.
@@ -210,8 +219,8 @@ settings! {
     pub struct Ledger {
         /// How long slots of a silent node stay open, because its spool may still hold their readings.
         silent_node_limit: Duration as "humantime_serde" = Duration::from_secs(3600),
-        /// How long slots are kept, but never longer than their readings.
-        keep: Duration as "humantime_serde" = Duration::from_secs(400 * 86_400),
+        /// How long slots are kept, but never longer than their readings; 0: as long as these.
+        keep: Duration as "humantime_serde" = Duration::ZERO,
     }
     unlisted {
         /// How often the leader closes slots.
@@ -241,9 +250,8 @@ const CLOCKS_APART: Duration = Duration::from_secs(60);
 const STATEMENTS: u32 = 10;
 
 impl Spool {
-    /// What readings may use; the rest of `spool.max_bytes` is for marks of missed slots.
-    pub fn readings_bytes(&self) -> u64 {
-        let all = self.max_bytes.as_u64();
+    /// What readings may use of `all` bytes; the rest is for marks of missed slots.
+    pub fn readings_bytes(&self, all: u64) -> u64 {
         all.saturating_sub(all / 100 * u64::from(self.reserve_percent))
     }
 

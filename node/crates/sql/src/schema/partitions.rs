@@ -8,6 +8,9 @@
 //! ```
 //!
 //! Rows in `p_future` move when the partition of their day is made. A row is never deleted by itself.
+//!
+//! A partition is named after its last day. A table that keeps many years gets new partitions by the month, so that it stays below
+//! the servers' limit for centuries, and no rows have to be copied.
 
 use std::time::Duration;
 
@@ -47,7 +50,8 @@ async fn make(session: &mut Session, table: &str, today: Date, planned: &str) ->
 
 async fn missing(session: &mut Session, table: &str, today: Date) -> Result<Option<String>, DatabaseError> {
     let days = partitioned_days(session, table).await?;
-    Ok(statement_for_missing(table, &days, today, session.settings.partitions_ahead))
+    let by_month = days.len() >= session.settings.daily_partitions_max;
+    Ok(statement_for_missing(table, &days, today, session.settings.partitions_ahead, by_month))
 }
 
 /// The days that have a partition, oldest first. Partitions of other names are nobody's business here.
@@ -60,12 +64,17 @@ pub async fn partitioned_days(session: &mut Session, table: &str) -> Result<Vec<
 }
 
 /// The statement that makes the days missing between yesterday and `ahead` days from `today`, if any are.
-fn statement_for_missing(table: &str, partitioned: &[Date], today: Date, ahead: u32) -> Option<String> {
+fn statement_for_missing(table: &str, partitioned: &[Date], today: Date, ahead: u32, by_month: bool) -> Option<String> {
     let yesterday = today.saturating_sub(1.day());
     let end = today.saturating_add(i64::from(ahead).days());
+    // A month's partition is not split again when the table has become shorter.
+    let in_month = partitioned.last() == Some(&end.last_of_month());
+    let end = if by_month || in_month { end.last_of_month() } else { end };
     let last = partitioned.iter().filter(|day| **day <= end).max();
     let first = last.map_or(yesterday, |last| last.saturating_add(1.day()).max(yesterday));
-    let days: Vec<_> = first.series(1.day()).take_while(|day| *day <= end).map(definition).collect();
+    let ends_partition = |day: &Date| !by_month || *day == day.last_of_month();
+    let days: Vec<_> =
+        first.series(1.day()).take_while(|day| *day <= end).filter(ends_partition).map(definition).collect();
     // A clock that was ahead has left later days: the first of them holds the missing ones.
     let (split, rest) = match partitioned.iter().filter(|day| **day > end).min() {
         Some(later) => (later.strftime(NAME).to_string(), definition(*later)),
@@ -219,7 +228,7 @@ mod tests {
     #[test]
     fn only_missing_days_from_yesterday_to_as_far_ahead_as_asked_are_made() {
         let today = date(2026, 12, 31);
-        let first = statement_for_missing("reading", &[], today, 1).expect("days are missing");
+        let first = statement_for_missing("reading", &[], today, 1, false).expect("days are missing");
         let expected = "ALTER TABLE reading REORGANIZE PARTITION p_future INTO \
             (PARTITION p20261230 VALUES LESS THAN ('2026-12-31 00:00:00'), \
             PARTITION p20261231 VALUES LESS THAN ('2027-01-01 00:00:00'), \
@@ -227,10 +236,28 @@ mod tests {
             PARTITION p_future VALUES LESS THAN (MAXVALUE))";
         assert_eq!(first, expected);
         let partitioned = [today, date(2027, 1, 1)];
-        let next = statement_for_missing("reading", &partitioned, date(2027, 1, 1), 1).expect("a day is missing");
+        let next =
+            statement_for_missing("reading", &partitioned, date(2027, 1, 1, false), 1).expect("a day is missing");
         assert!(next.contains("p20270102") && !next.contains("p20270101 "), "{next}");
-        assert_eq!(statement_for_missing("reading", &partitioned, today, 1), None);
-        let after_a_gap = statement_for_missing("reading", &[date(2025, 1, 1)], today, 0).expect("days are missing");
+        assert_eq!(statement_for_missing("reading", &partitioned, today, 1, false), None);
+        let after_a_gap =
+            statement_for_missing("reading", &[date(2025, 1, 1, false)], today, 0).expect("days are missing");
         assert!(after_a_gap.contains("INTO (PARTITION p20261230 "), "one partition takes the gap: {after_a_gap}");
+    }
+
+    #[test]
+    fn a_century_without_a_retention_stays_below_the_servers_limit_and_copies_no_rows() {
+        let settings = base::config::Mysql::default();
+        let mut partitioned: Vec<Date> = Vec::new();
+        for today in date(2027, 1, 1).series(5.days()).take(7_305) {
+            let by_month = partitioned.len() >= settings.daily_partitions_max;
+            let statement = statement_for_missing("reading", &partitioned, today, settings.partitions_ahead, by_month);
+            if let Some(statement) = statement {
+                assert!(statement.contains("REORGANIZE PARTITION p_future"), "{statement}");
+                partitioned.extend(statement.split(' ').filter_map(|word| Date::strptime(NAME, word).ok()));
+            }
+            assert!(partitioned.last().is_some_and(|last| *last > today));
+        }
+        assert!(partitioned.len() < 4_800, "{} of 8,192", partitioned.len());
     }
 }

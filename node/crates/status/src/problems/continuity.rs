@@ -1,6 +1,5 @@
-//! Problems that stop the cluster or endanger its recovery: quorum, the Raft log, disks, backups and unfinished upgrades.
+//! Problems that stop the cluster or endanger its recovery: quorum, the Raft log, backups and unfinished upgrades.
 
-use bytesize::ByteSize;
 use protocol::api::admin::database_status::State as Database;
 use protocol::api::admin::{Node, NodeReport, Problem, StatusReply};
 use protocol::coded;
@@ -14,9 +13,6 @@ use crate::ClusterView;
 
 /// Proposals time out after this long.
 const LOG_STALLED_MS: u64 = 10_000;
-const DISK_WARNING: ByteSize = ByteSize::gib(1);
-/// One file of the Raft log.
-const DISK_CRITICAL: ByteSize = ByteSize::mib(64);
 /// Peers that a problem names, at most.
 const PEERS_NAMED: usize = 6;
 
@@ -27,7 +23,7 @@ pub(super) fn find(view: &ClusterView<'_>, reply: &StatusReply) -> Vec<Problem> 
         leader.and_then(|leader| log_stalled(NodeId(leader.id), &report(leader))),
         commands_held(view, reply),
     ];
-    let of_nodes = reply.nodes.iter().flat_map(|node| [disk_low(node), backup_failed(node), level_held(reply, node)]);
+    let of_nodes = reply.nodes.iter().flat_map(|node| [backup_failed(node), level_held(reply, node)]);
     of_cluster.into_iter().chain(of_nodes).flatten().collect()
 }
 
@@ -64,14 +60,6 @@ fn commands_held(view: &ClusterView<'_>, reply: &StatusReply) -> Option<Problem>
     (is_away && commands > 0).then(|| warning(coded!(problem::CommandsHeld { commands }), what, remedy))
 }
 
-fn disk_low(node: &Node) -> Option<Problem> {
-    let free = node.report.as_ref()?.disk_free_bytes.map(ByteSize).filter(|free| *free < DISK_WARNING)?;
-    let coded = coded!(problem::DiskLow { node: node.id, name: node.name, bytes: free.as_u64() });
-    let what = format!("{} has {free} of disk space left: it stops when the disk is full", node_text(node));
-    let remedy = "free some space in the file system of node.data_dir, or enlarge it";
-    Some(if free < DISK_CRITICAL { critical(coded, what, remedy) } else { warning(coded, what, remedy) })
-}
-
 fn backup_failed(node: &Node) -> Option<Problem> {
     let error = Some(&node.report.as_ref()?.backup_error).filter(|error| !error.is_empty())?;
     Some(warning(
@@ -103,13 +91,6 @@ mod tests {
         view.nodes.first_mut().expect("the leader").report = Some(report);
         let problems = status_of(cluster_of_three(), Some(&view), Some(1)).problems;
         problems.iter().find(|problem| problem.code == code).map(Problem::severity)
-    }
-
-    #[test]
-    fn a_disk_that_fills_up_is_a_warning_and_then_critical() {
-        let with = |disk_free_bytes| severity("disk-low", NodeReport { disk_free_bytes, ..NodeReport::default() });
-        let found = [None, Some(2 << 30), Some(500 << 20), Some(144 << 10)].map(with);
-        assert_eq!(found, [None, None, Some(Severity::Warning), Some(Severity::Critical)]);
     }
 
     #[test]

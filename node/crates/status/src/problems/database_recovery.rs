@@ -1,24 +1,37 @@
 //! A database that went back, and deletions that wait for a person or for the archive (docs/operate/recovery.md).
 
-use protocol::api::admin::{Deletion, Problem, StatusReply};
+use protocol::api::admin::{Deletion, Node, Problem, StatusReply};
 use protocol::coded;
 use protocol::codes::counted;
 use raft_store::state::State;
 use raft_store::state::database::Losses;
 use raft_store::state::inventory::Inventory;
 
-use super::{critical, warning};
+use super::{critical, node_text, warning};
 use crate::ClusterView;
 use crate::names::utc_text;
 
 pub(super) fn find(view: &ClusterView<'_>, reply: &StatusReply) -> impl Iterator<Item = Problem> {
     let retention = reply.database.as_ref().and_then(|database| database.retention.clone()).unwrap_or_default();
     let of_retention = [clock(retention.clock_ahead_ms), held(&retention.held), archive(&retention.archive_error)];
+    let without_archive =
+        Vec::from_iter(reply.nodes.iter().filter(|_| retention.has_archived_days).filter_map(lacks_archive));
     let state = &view.applied.state;
     [rollback(state), missing(&state.inventory), archive_faults(&state.inventory)]
         .into_iter()
         .chain(of_retention)
         .flatten()
+        .chain(without_archive)
+}
+
+fn lacks_archive(node: &Node) -> Option<Problem> {
+    let what = format!(
+        "{} has no archive.url, but the database lists archived days: it cannot read them, and as the leader it archives nothing",
+        node_text(node)
+    );
+    let remedy = "give it the section [archive] of the other nodes, and restart it";
+    let coded = || coded!(problem::ArchiveNotSet { node: node.id, name: node.name });
+    node.report.as_ref()?.lacks_archive.then(|| warning(coded(), what, remedy))
 }
 
 fn missing(inventory: &Inventory) -> Option<Problem> {

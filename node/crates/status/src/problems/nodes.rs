@@ -104,7 +104,9 @@ fn spool_filling(view: &ClusterView<'_>, reply: &StatusReply, node: &Node) -> Op
     let NodeReport { spool_level: level, spool_percent: percent, spool_bytes: bytes, .. } = report(node);
     let what = format!("the spool of {} is {percent} % full ({bytes} bytes)", node_text(node));
     let state = reply.database.as_ref().map_or(Database::Unspecified, DatabaseStatus::state);
+    let is_disk_low = report(node).disk_free_bytes.is_some_and(|free| free < base::disk::LOW.as_u64());
     let first = match state {
+        Database::Ok if is_disk_low => "free some space in the file system of node.data_dir",
         Database::Ok => "the database is too slow: see its load",
         Database::None => "set mysql.endpoints in the configuration of every node",
         _ => "bring the database back",

@@ -151,8 +151,15 @@ async fn every_retention_waits_for_approval_of_more_than_a_week() {
     writer.write_all(&[reading(1, now, 5)]).await.unwrap();
     write_acts(&mut writer.session, &[act(1)]).await.unwrap();
     db.sql("INSERT INTO schedule_slot VALUES (1, NOW(), NOW(), NOW(), 2, NULL)").await;
-    let ledger = config::Ledger::default();
-    let settings = config::Mysql { retention: ledger.keep, raw_retention: ledger.keep, ..db.config() };
+    let keep = std::time::Duration::from_millis(400 * DAY);
+    let ledger = config::Ledger { keep, ..Default::default() };
+    let settings = config::Mysql {
+        retention: keep,
+        raw_retention: keep,
+        missed_retention: keep,
+        audit_retention: keep,
+        ..db.config()
+    };
     let mut session = connect(&settings, SessionPurpose::Maintain).await.unwrap();
     let day = |days: u64| UnixMillis(now + days * DAY);
     for retention in Retention::ALL {

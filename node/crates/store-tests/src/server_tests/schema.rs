@@ -221,6 +221,31 @@ async fn rows_of_days_without_a_partition_are_kept_and_move_when_it_is_made() {
 }
 
 #[tokio::test]
+async fn by_default_nothing_is_deleted_and_a_long_history_gets_partitions_by_the_month() {
+    let Some(db) = TestDatabase::shared().await else { return };
+    let config = config::Mysql { daily_partitions_max: 10, ..db.config() };
+    let mut writer = RecordWriter::connect(&config).await.unwrap();
+    migrate_at(&mut writer.session, FeatureLevel::NEWEST, UnixMillis(NINE)).await.unwrap();
+    for days in [0, 20, 60] {
+        make_partitions(&mut writer.session, UnixMillis(NINE + days * DAY)).await.unwrap();
+        writer.write_all(&[reading(1, NINE + days * DAY, 5)]).await.unwrap();
+    }
+    let newest = "SELECT partition_name FROM information_schema.partitions WHERE table_schema = DATABASE() \
+                  AND table_name = 'reading' AND partition_name LIKE 'p2%' ORDER BY 1 DESC LIMIT 3";
+    assert_eq!(db.sql(newest).await, ["p20270228", "p20270131", "p20261231"]);
+
+    db.sql("ANALYZE TABLE reading").await;
+    let growth = reading_store::growth(&mut writer.session, UnixMillis(NINE + 80 * DAY)).await.unwrap();
+    assert!(growth.daily.is_some_and(|(bytes, _)| (1..4_000).contains(&bytes)), "a page or two a month: {growth:?}");
+    assert!(growth.free_bytes.is_some(), "the server runs on this machine");
+
+    let much_later = UnixMillis(NINE + 5_000 * DAY);
+    assert_eq!(drop_old_days(&mut writer.session, much_later).await, Ok(0));
+    assert_eq!(empty_old_frames(&mut writer.session, much_later).await, Ok(false));
+    assert_eq!(db.sql("SELECT COUNT(*) FROM reading WHERE raw <> ''").await, ["3"]);
+}
+
+#[tokio::test]
 async fn old_days_are_dropped_and_a_reading_older_than_all_of_them_is_written_all_the_same() {
     let Some(db) = TestDatabase::shared().await else { return };
     let days = |days: u64| Duration::from_secs(days * 86_400);

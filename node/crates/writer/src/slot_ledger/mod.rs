@@ -234,9 +234,10 @@ impl LedgerUpdater {
             return Ok(());
         }
         let approved = &state.database.approved_deletions;
+        let before = if settings.keep.is_zero() { 0 } else { now.saturating_sub(millis(settings.keep)) };
         let begins = match Retention::Ledger.held(open.ledger.session(), settings, UnixMillis(now), approved).await? {
             Some(_) => open.state.begins,
-            None => open.ledger.prune(open.duties.applied(), now.saturating_sub(millis(settings.keep))).await?,
+            None => open.ledger.prune(open.duties.applied(), before).await?,
         };
         let to = open.state.horizon;
         let from = to.saturating_sub(millis(CHECK_SPAN)).max(begins);
