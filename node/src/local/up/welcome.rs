@@ -124,16 +124,13 @@ async fn calendar(session: &Session) -> Result<api::Calendar, Failure> {
 /// Never for a plant that has meters or a zone: its days would change.
 async fn set_zone(session: &Session) -> Result<(), Failure> {
     let present = calendar(session).await?;
-    if present.zone != "UTC" || session.status(true).await?.meters > 0 {
+    if !present.is_zone_default || session.status(true).await?.meters > 0 {
         return Ok(());
     }
-    let Some(zone) = zone::of_machine() else {
-        eprintln!("warning: this machine names no time zone: set the plant's with `hearth calendar set --zone ZONE`");
+    let Some(zone) = zone::of_machine().filter(|zone| *zone != present.zone) else {
+        eprintln!("This machine has no time zone but UTC: choose the plant's with `hearth calendar set --zone ZONE`.");
         return Ok(());
     };
-    if zone == present.zone {
-        return Ok(());
-    }
     let calendar = Some(api::Calendar { zone, ..present });
     let request = api::SetCalendarRequest { calendar, dry_run: false, key: String::new() };
     session.plant().set_calendar(request).await.map(drop).map_err(Failure::of_change)
