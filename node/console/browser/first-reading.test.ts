@@ -15,7 +15,7 @@ const steps = { clicks: 0, forms: new Set<string>() };
 
 async function logIn(page: Page): Promise<void> {
   const origin = new URL(visitor.demo.link).origin;
-  await page.goto(`${origin}/healthz`);
+  await page.goto(`${origin}/login`);
   const body = JSON.stringify({ user: "admin", password: PASSWORD });
   await page.evaluate((body) => fetch("/session", { method: "POST", headers: { "content-type": "application/json" }, body }), body);
   await page.goto(origin);
@@ -56,6 +56,7 @@ const column = (page: Page, name: string) =>
   page.$$eval(`.flats-table [name=${name}]`, (fields) => fields.map((field) => (field as HTMLInputElement).value).filter(Boolean));
 
 test("the link of hearth up has a password chosen, and works once", async () => {
+  visitor.allow("400");
   const page = await visitor.newPage();
   const choose = async (password: string, again: string) => {
     await fill(page, "form", { password, again });

@@ -31,7 +31,7 @@ export const w = words({
     `Dieser Link gilt einmal. Danach melden Sie sich als ${user} mit diesem Passwort an.`,
   ],
   newPassword: ["New password", "新密码", "Neues Passwort"],
-  again: ["The same again", "再次输入", "Noch einmal"],
+  again: ["Repeat new password", "再次输入新密码", "Neues Passwort wiederholen"],
   saveAndLogIn: ["Save and log in", "保存并登录", "Speichern und anmelden"],
   havePassword: ["I have a password", "我已有密码", "Ich habe ein Passwort"],
   differ: ["The two passwords differ.", "两次输入的密码不一致。", "Die beiden Passwörter sind verschieden."],
