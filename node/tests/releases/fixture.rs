@@ -11,7 +11,7 @@ use crate::harness::{access, complaint, hearth};
 /// The only release whose data needs `hearth convert`.
 pub const FORMAT_1: &str = "4dc8e1c";
 /// All later ones.
-pub const RELEASES: &[&str] = &["d6fe9fb", "efceca59", "7681cb03", "f77a23fc"];
+pub const RELEASES: &[&str] = &["d6fe9fb", "efceca59", "7681cb03", "f77a23fc", "592e1062"];
 
 pub struct Fixture {
     pub release: &'static str,
