@@ -1,4 +1,4 @@
-//! Starts a program that the kernel kills when this process ends, even by `kill -9`.
+//! Starts a program that the kernel tells to stop when this process ends, even by `kill -9`.
 //!
 //! Only a process itself can ask for that, and code between fork and exec is unsafe. So this program is executed once more, asks,
 //! and then becomes the other one:
@@ -31,8 +31,8 @@ pub fn exec_if_child() -> Option<ExitCode> {
     let parent = std::env::var(PARENT_VARIABLE).ok()?.parse().ok().and_then(Pid::from_raw);
     let mut args = std::env::args_os().skip(1);
     let program = args.next()?;
-    // Not SIGTERM, which a server that is starting or hangs may ignore. InnoDB recovers as after a power failure.
-    let error = match set_parent_process_death_signal(Some(Signal::KILL)) {
+    // Not SIGKILL: a server that is killed while it creates partitions may never start again. The next start kills one that hangs.
+    let error = match set_parent_process_death_signal(Some(Signal::TERM)) {
         Ok(()) if getppid() != parent => std::io::Error::other("its parent has ended"),
         Ok(()) => Command::new(&program).args(args).env_remove(PARENT_VARIABLE).exec(),
         Err(error) => error.into(),

@@ -4,6 +4,7 @@
 //!   FOLDER/          only its owner may enter; locked by the process that runs the server
 //!     data/          MariaDB's data directory; it is data.new until it is complete
 //!     mariadb.log    the output of MariaDB's programs; they inherit its lock, so it is free only when the last has ended
+//!     server.pid     the last server that was started; MariaDB's own file is absent while it starts and stops
 //!     my.cnf         options that the user may change
 //! ```
 
@@ -21,11 +22,14 @@ use crate::{Error, apparmor, child, programs};
 
 pub const OPTIONS_FILE: &str = "my.cnf";
 pub(crate) const PID_FILE: &str = "mariadb.pid";
+const STARTED_FILE: &str = "server.pid";
 const LOG_FILE: &str = "mariadb.log";
 /// A longer log is emptied before a program starts.
 const LOG_BYTES_MAX: u64 = 16 << 20;
+/// For a server to write everything down and end; then it is killed.
+pub(crate) const STOP_LIMIT: Duration = Duration::from_secs(50);
 /// For the programs of an earlier run to end.
-const LEFTOVER_LIMIT: Duration = Duration::from_secs(60);
+const LEFTOVER_LIMIT: Duration = Duration::from_secs(70);
 /// From look to look at a process or a lock.
 pub(crate) const LOOK: Duration = Duration::from_millis(50);
 
@@ -69,14 +73,17 @@ impl Folder {
         Ok(folder)
     }
 
-    /// The installer's children outlive a killed hearth by seconds. So does a server whose file has capabilities, for good: the kernel
-    /// clears its parent-death signal.
+    /// The server and the installer's children outlive a killed hearth by seconds. A server whose file has capabilities does so for
+    /// good: the kernel clears its parent-death signal.
     fn end_leftovers(&self, log: &Path) -> Result<(), Error> {
         let began = Instant::now();
+        let mut last_signal = None;
         while !try_lock(&self.log, log)? {
-            if let Some(server) = self.last_server() {
+            let signal = if began.elapsed() > STOP_LIMIT { Signal::KILL } else { Signal::TERM };
+            if let Some(server) = self.last_server().filter(|_| last_signal != Some(signal)) {
                 // It may have ended meanwhile.
-                let _ = kill_process(server, Signal::KILL);
+                let _ = kill_process(server, signal);
+                last_signal = Some(signal);
             }
             if began.elapsed() > LEFTOVER_LIMIT {
                 let what = format!("of an earlier start does not end: end the process that has {} open", log.display());
@@ -88,9 +95,13 @@ impl Folder {
     }
 
     fn last_server(&self) -> Option<Pid> {
-        let pid: i32 = fs::read_to_string(self.data().join(PID_FILE)).ok()?.trim().parse().ok()?;
-        let name = fs::read_to_string(format!("/proc/{pid}/comm")).ok()?;
-        Pid::from_raw(pid).filter(|_| name.trim() == programs::SERVER)
+        [self.path.join(STARTED_FILE), self.data().join(PID_FILE)].iter().find_map(|file| server_named_in(file))
+    }
+
+    /// Tells the next start which process to end, should this one be killed.
+    pub(crate) fn note_server(&self, server: &Process) {
+        // On a full disk, MariaDB's own file has to do.
+        let _ = fs::write(self.path.join(STARTED_FILE), server.child.id().to_string());
     }
 
     pub(crate) fn data(&self) -> PathBuf {
@@ -169,6 +180,13 @@ impl Folder {
         let advice = advice.map(|advice| format!("\n\n{advice}")).unwrap_or_default();
         Error::Failed { program: process.name, what: format!("{what}: see {}{said}{advice}", path.display()) }
     }
+}
+
+/// Returns the process whose id is in `file`, if that is a server.
+fn server_named_in(file: &Path) -> Option<Pid> {
+    let pid: i32 = fs::read_to_string(file).ok()?.trim().parse().ok()?;
+    let name = fs::read_to_string(format!("/proc/{pid}/comm")).ok()?;
+    Pid::from_raw(pid).filter(|_| name.trim() == programs::SERVER)
 }
 
 fn try_lock(file: &File, path: &Path) -> Result<bool, Error> {

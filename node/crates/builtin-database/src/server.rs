@@ -15,7 +15,7 @@ use std::time::{Duration, Instant};
 
 use rustix::process::{Pid, Signal, kill_process};
 
-use crate::folder::{Folder, LOOK, OPTIONS_FILE, PID_FILE, Process};
+use crate::folder::{Folder, LOOK, OPTIONS_FILE, PID_FILE, Process, STOP_LIMIT};
 use crate::programs::{self, SERVER};
 use crate::version::Series;
 use crate::{Error, child};
@@ -26,8 +26,6 @@ const INIT_FILE: &str = "init.sql";
 const START_LIMIT: Duration = Duration::from_secs(20 * 60);
 /// For its greeting on a connection.
 const GREETING_LIMIT: Duration = Duration::from_secs(1);
-/// For it to write everything down and end; then it is killed.
-const STOP_LIMIT: Duration = Duration::from_secs(50);
 /// From look to look at a server that runs.
 const WATCH: Duration = Duration::from_millis(250);
 /// The pause before a restart doubles from the first to the longest. It begins anew once a server has run for the longest.
@@ -161,6 +159,7 @@ impl Supervisor {
             .args(["--skip-networking", "--skip-log-error"])
             .args(rustix::process::geteuid().is_root().then_some("--user=root"));
         let mut process = self.folder.spawn(SERVER, &mut command)?;
+        self.folder.note_server(&process);
         let outcome = self.await_greeting(&mut process).and_then(|greets| {
             if let Some(upgrader) = upgrader.filter(|_| greets) {
                 tracing::warn!("upgrading the built-in database to MariaDB {installed}");
