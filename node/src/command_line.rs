@@ -65,7 +65,7 @@ pub enum Command {
     #[command(subcommand)]
     Token(token::Command),
     Audit(audit::Args),
-    /// Create, verify and restore backups of the cluster's state
+    /// Create, verify and restore backups of the whole plant
     #[command(subcommand)]
     Backup(backup::Command),
     Recover(recover::Args),

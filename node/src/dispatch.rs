@@ -59,11 +59,7 @@ pub fn run_once(cli: Cli, out: Out) -> Result<(), Failure> {
         Command::User(command) => with_session(global, async |session| user::run(command, session, out).await),
         Command::Token(command) => with_session(global, async |session| token::run(command, session, out).await),
         Command::Audit(args) => with_session(global, async |session| audit::run(args, session, out).await),
-        Command::Backup(backup::Command::Create(args)) => {
-            with_session(global, async |session| backup::create(args, session, out).await)
-        }
-        Command::Backup(backup::Command::Verify(args)) => backup::verify(&args, out),
-        Command::Backup(backup::Command::Restore(args)) => with_runtime(backup::restore(&args, &global.reason, out)),
+        Command::Backup(command) => backup::run(command, global, out),
         Command::Recover(args) => with_runtime(recover::run(&args, &global.reason, out)),
         Command::Authority(command) => {
             with_session(global, async |session| authority::run(command, session, out).await)

@@ -53,5 +53,6 @@ mod strangers;
 mod tutorial;
 mod up;
 mod valve_rules;
+mod whole_plant;
 
 use test_support::skip;

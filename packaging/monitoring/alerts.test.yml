@@ -151,3 +151,40 @@ tests:
             value: 1
           - labels: '{alertname="HearthCertificateEnds", instance="b"}'
             value: 1
+
+  - name: A backup of any node counts, and a plant that is backed up by other means needs none
+    interval: 1m
+    input_series:
+      - series: hearth_backup_timestamp_seconds{cluster="north", instance="a"}
+        values: 0x180
+      - series: hearth_backup_timestamp_seconds{cluster="north", instance="b"}
+        values: 3600x180
+      - series: hearth_backup_max_age_seconds{cluster="north", instance="a"}
+        values: 3600x180
+      - series: hearth_backup_timestamp_seconds{cluster="south", instance="c"}
+        values: 0x180
+      - series: hearth_backup_max_age_seconds{cluster="south", instance="c"}
+        values: 0x180
+      - series: hearth_backups_unreadable{cluster="north", instance="b"}
+        values: 0x120 2x60
+    alert_rule_test:
+      - alertname: HearthBackupOverdue
+        eval_time: 2h
+      - alertname: HearthBackupOverdue
+        eval_time: 3h
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: north }
+            exp_annotations:
+              summary: Cluster north has no recent backup
+              description: Its newest readable backup is overdue, or there is none.
+              action: "Run `hearth status`: it says why. If the plant is backed up by other means, set backup.external."
+      - alertname: HearthBackupUnreadable
+        eval_time: 2h
+      - alertname: HearthBackupUnreadable
+        eval_time: 3h
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: north, instance: b }
+            exp_annotations:
+              summary: 2 backups of node b are damaged
+              description: A restore cannot use them.
+              action: "Check the disk of backup.dir, and delete the files that `hearth status` names."

@@ -122,6 +122,28 @@ groups:
           description: "The slots of these readings are marked as missed. The alert ends when the node is started again."
           action: "Check the disk, then restart the node."
 
+      - alert: HearthBackupOverdue
+        expr: |
+          time() - max by (cluster) (hearth_backup_timestamp_seconds)
+            > (max by (cluster) (hearth_backup_max_age_seconds) > 0)
+        for: 30m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Cluster {{ $labels.cluster }} has no recent backup"
+          description: "Its newest readable backup is overdue, or there is none."
+          action: "Run `hearth status`: it says why. If the plant is backed up by other means, set backup.external."
+
+      - alert: HearthBackupUnreadable
+        expr: hearth_backups_unreadable > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} backups of node {{ $labels.instance }} are damaged"
+          description: "A restore cannot use them."
+          action: "Check the disk of backup.dir, and delete the files that `hearth status` names."
+
       - alert: HearthClockOff
         expr: abs(hearth_clock_offset_seconds) > 5
         for: 15m

@@ -25,7 +25,7 @@ pub const INLINE: [&str; 2] = ["Line.spec", "Meter.spec"];
 /// Left out where absent. Only a single line that listens has it, and lists get no column for it.
 pub const OMITTED_IF_ABSENT: [&str; 1] = ["Line.messages"];
 /// For the nodes themselves; people are told by the problems of a status.
-pub const LEFT_OUT: [&str; 18] = [
+pub const LEFT_OUT: [&str; 19] = [
     "StatusReply.state_digest",
     "DatabaseStatus.is_clear_text",
     "NodeReport.stopping",
@@ -43,6 +43,7 @@ pub const LEFT_OUT: [&str; 18] = [
     "NodeReport.lines_open_max",
     "NodeReport.alarm_settings",
     "NodeReport.has_backups_on_own_disk",
+    "NodeReport.backups",
     "NodeReport.public_certificate",
 ];
 /// A stream of these is a file, whose bytes are in the field `data`.

@@ -130,6 +130,7 @@ impl fmt::Display for state::Entry {
             Self::ReportUnits { .. } => "report-units",
             Self::SetCalendar { .. } => "set-calendar",
             Self::ChooseCalendar { .. } => "choose-calendar",
+            Self::ChangeRecoveryKey { .. } => "change-recovery-key",
             Self::ChangeRadio { .. } => "change-radio",
             Self::SetAlarmRule { .. } => "set-alarm-rule",
             Self::ExpirePaused { .. } => "expire-paused",

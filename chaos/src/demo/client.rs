@@ -12,8 +12,9 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail};
 use protocol::api::admin::{
-    Command, GetCommandRequest, ListReadingsRequest, Reading, StatusReply, StatusRequest, SubmitCommandRequest,
-    cluster_client::ClusterClient, commands_client::CommandsClient, readings_client::ReadingsClient,
+    Command, ConfirmRecoveryKeyRequest, GetCommandRequest, ListReadingsRequest, Reading, RevealRecoveryKeyRequest,
+    StatusReply, StatusRequest, SubmitCommandRequest, backups_client::BackupsClient, cluster_client::ClusterClient,
+    commands_client::CommandsClient, readings_client::ReadingsClient,
 };
 use protocol::meter::Action;
 use tokio::time::timeout;
@@ -151,6 +152,17 @@ impl Client {
         let call =
             async |channel| ClusterClient::new(channel).status(StatusRequest { local, ..Default::default() }).await;
         self.ask("status", STATUS_LIMIT, call).await
+    }
+
+    /// Ends the status's request for a copy of the recovery key: nobody has to keep the demo's backups.
+    pub(super) async fn confirm_recovery_key(&self) -> Result<()> {
+        let call = async |channel| {
+            let mut backups = BackupsClient::new(channel);
+            let recovery_key =
+                backups.reveal_recovery_key(RevealRecoveryKeyRequest {}).await?.into_inner().recovery_key;
+            backups.confirm_recovery_key(ConfirmRecoveryKeyRequest { recovery_key }).await
+        };
+        self.ask("the recovery key", CALL_LIMIT, call).await.map(drop)
     }
 
     /// The stored readings of slots from `from` on, Unix milliseconds; the newest first.

@@ -9,7 +9,7 @@
 use std::cell::RefCell;
 use std::net::SocketAddr;
 use std::ops::Range;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::rc::Rc;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -154,23 +154,12 @@ fn settings(database: &MariaDb, units: SocketAddr, more: &str) -> String {
     )
 }
 
-/// The settings of `plan`. Backups have the keys of the radio district only if they are encrypted.
-fn with_encrypted_backups(plan: &Plan, dir: &Path) -> Result<String> {
-    let own: toml::Table = plan.settings.parse().unwrap_or_default();
-    if plan.radio_buildings == 0 || own.contains_key("backup") {
-        return Ok(plan.settings.clone());
-    }
-    let file = dir.join("backup-passphrase");
-    std::fs::write(&file, secret()?).with_context(|| file.display().to_string())?;
-    Ok(format!("{}\n[backup]\npassphrase_file = {file:?}\n", plan.settings))
-}
-
 impl Demo {
     /// Starts everything.
     pub(super) async fn open(plan: &Plan, directory: Directory, events: EventLog) -> Result<Self> {
         let mut database = MariaDb::plan(&directory.path().join("database"), BUFFER_POOL_MIB)?;
         let called: Vec<_> = (1..=plan.nodes).map(node_address).collect::<Result<_>>()?;
-        let more = with_encrypted_backups(plan, directory.path())?;
+        let more = plan.settings.clone();
         let node_settings: Vec<_> = called.iter().map(|units| settings(&database, *units, &more)).collect();
         let numbers = Numbers { dir: directory.path().join("field"), call: called, ..plan.field.clone() };
         let began = Stamp::now();
@@ -397,6 +386,7 @@ async fn found(
                 Err(error) => events.add(format!("you are not logged in: {error:#}")),
             }
             node.add_administrator(BROWSER_USER, password).await?;
+            client.confirm_recovery_key().await?;
             let link = format!("in a browser: {}", browser_address(&node.address.to_string(), password));
             events.add(link.clone());
             events.keep_essential(link);

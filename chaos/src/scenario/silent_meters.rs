@@ -90,11 +90,13 @@ fn reading(status: &StatusReply) -> MetersStatus {
     status.reading.clone().unwrap_or_default()
 }
 
-/// Every meter is read, and there is no problem.
+/// Every meter is read, and there is no problem but the request for a copy of the recovery key.
 fn is_sound(status: &StatusReply) -> bool {
     let reading = reading(status);
     let known = reading.counts.unwrap_or_default().known;
-    known == status.meters && reading.silent == 0 && status.problems.is_empty()
+    known == status.meters
+        && reading.silent == 0
+        && status.problems.iter().all(|problem| problem.code == "recovery-key-unconfirmed")
 }
 
 fn has(status: &StatusReply, code: &str) -> bool {

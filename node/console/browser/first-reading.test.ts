@@ -157,6 +157,20 @@ test("Today leads from there to an issued bill, twenty clicks after the empty co
   expect(steps.clicks).toBe(20);
 }, 120_000);
 
+test("Today asks for a copy of the recovery key until the right one is entered", async () => {
+  const page = await opened("/");
+  await press(page, "Save the key…");
+  await reads(page, ".recovery-key", "HEARTH-");
+  const key = await downloaded(page, "Download as a file", "dialog");
+  await isUsable(page);
+  await fitsPhone(page);
+  await fill(page, "dialog", { copy: key.trim().slice(0, -1) });
+  await press(page, "A copy is elsewhere", "dialog");
+  await reads(page, "[role=alert]", "not the recovery key");
+  await answer(page, { copy: key.trim().toLowerCase() });
+  await expect.poll(() => textOf(page), { timeout: 30_000 }).not.toContain("Save the key…");
+});
+
 test("a building's table is opened again, for a flat whose meter is read by hand", async () => {
   const page = await opened("/plant?place=building%3DElm+Road+3");
   await press(page, "Edit flats");

@@ -21,7 +21,7 @@ pub enum Command {
     Flush(cli::database_flush::Args),
     /// Write the whole database to a file, while the cluster runs
     ///
-    /// An earlier dump of that name is replaced only when the new one is whole. The file has names and consumption, and is not encrypted.
+    /// An earlier dump of that name is replaced only when the new one is whole. The file is encrypted with the recovery key.
     Dump(database_dump::Args),
     /// Replace the database by a dump of `hearth database dump`; the nodes may run, and put back what is newer
     ///

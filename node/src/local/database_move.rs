@@ -166,7 +166,6 @@ async fn has_stopped(builtin: &Mysql) -> bool {
 }
 
 fn say_next(config: &Config) {
-    eprintln!("hearth's backups no longer have the database: back the server up (docs/operate/recovery.md)");
     if config.builtin_dir().exists() {
         eprintln!("the old files stay in {}: delete that folder when all is well", config.builtin_dir().display());
     }

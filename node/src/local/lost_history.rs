@@ -43,7 +43,7 @@ pub async fn assume(config: &Config, state: &mut State, saved_at: UnixMillis) ->
     if state.registry.sources().next().is_some() {
         steps.push("Add newer keys of radio meters, and set the brokers' passwords that are missing.".to_owned());
     }
-    if !state.outlets.all.is_empty() {
+    if state.outlets.all.values().any(|outlet| outlet.settings.secrets.is_none()) {
         steps.push("Run `hearth outlet list`, and give each outlet that asks for them its URL and secret.".to_owned());
     }
     steps.extend(

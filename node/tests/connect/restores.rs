@@ -182,10 +182,9 @@ async fn every_reader_and_outlet_ends_with_the_readings_of_the_database_in_any_o
         plant.node.kill();
         plant.on_its_machine("database restore plant.dump --yes");
         plant.restore("plant.backup").await;
-        plant.admin.run(&format!("outlet set erp --url {url} --secret-file secret"));
         plant.expect(&mut followers, &saved).await;
         assert_eq!(followers[0].gaps.last(), Some(&plant.slot(late)));
-        plant.until_done("database acknowledge").await;
+        plant.until_done("database acknowledge restore").await;
     }
     plant.expect(&mut lagging, &saved).await;
     plant.expect(&mut absent, &saved).await;

@@ -33,6 +33,8 @@ const LOOK_MIN: Duration = Duration::from_millis(25);
 const LOOK_MAX: Duration = Duration::from_millis(400);
 /// With the default timing three idle debug nodes take half a CPU, and a busy machine makes them elect. The chaos tests keep it.
 const RAFT: &str = "[raft]\nheartbeat = \"400ms\"\nelection_min = \"1200ms\"\nelection_max = \"1800ms\"\n";
+/// A test with a database server takes its own dumps, unless it has a section `[backup]`. That spares every cluster the automatic ones.
+const BACKUP: &str = "[backup]\nexternal = true\n";
 
 /// The binary under test.
 pub fn hearth() -> Command {
@@ -110,8 +112,9 @@ impl Node {
             Some((before, after)) => format!("{before}{RAFT}{after}"),
             None => format!("{RAFT}\n{}", self.extra),
         };
+        let backup = if extra.contains("endpoints") && !extra.contains("[backup]") { BACKUP } else { "" };
         let text = format!(
-            "[node]\nname = \"{name}\"\ndata_dir = \"{dir}\"\nlisten = \"127.0.0.1:{port}\"\n\n\
+            "{backup}[node]\nname = \"{name}\"\ndata_dir = \"{dir}\"\nlisten = \"127.0.0.1:{port}\"\n\n\
              [membership]\nstable_for = \"500ms\"\n\n{extra}\n"
         );
         std::fs::write(&self.config, text).expect("the configuration can be written");

@@ -101,8 +101,13 @@ fn a_database_of_format_1_alone_is_enough_to_recover_its_meters() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_backup_of_release_0_3_is_restored_and_assumes_that_life_went_on() {
-    let mut site = Site::of("7681cb03");
+async fn the_automatic_backups_of_releases_0_2_and_0_3_are_restored_and_assume_that_life_went_on() {
+    for release in ["efceca59", "7681cb03"] {
+        restore_automatic_backup(Site::of(release)).await;
+    }
+}
+
+async fn restore_automatic_backup(mut site: Site) {
     let backups = site.fixture.path("n1/backups").read_dir().expect("its backups").flatten();
     fs::rename(backups.last().expect("a backup").path(), site.fixture.path("old.backup")).expect("moved");
     fs::remove_dir_all(site.fixture.path("n1")).expect("removed");
@@ -115,8 +120,13 @@ async fn a_backup_of_release_0_3_is_restored_and_assumes_that_life_went_on() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_dump_a_journal_and_a_backup_of_release_0_4_are_restored() {
-    let mut site = Site::of("f77a23fc");
+async fn the_dumps_journals_and_backups_of_releases_0_4_and_0_5_are_restored() {
+    for release in ["f77a23fc", "592e1062"] {
+        restore_dump_and_backup(Site::of(release)).await;
+    }
+}
+
+async fn restore_dump_and_backup(mut site: Site) {
     let restore_dump = "database restore plant.dump --config n1.toml --yes";
     site.fixture.succeeds(restore_dump);
     let tariffs = "SELECT DISTINCT name FROM tariff_entry";
@@ -136,7 +146,7 @@ async fn a_dump_a_journal_and_a_backup_of_release_0_4_are_restored() {
     };
     assert_eq!(names(&site.answer("meter list -o json").await), names(&site.fixture.text("answers/meter list.json")));
     site.answer("reading export - --format csv --from 2020-01-01").await;
-    site.answer("database acknowledge").await;
+    site.answer("database acknowledge restore").await;
 }
 
 struct Site {

@@ -2,6 +2,7 @@
 
 mod folder;
 mod link;
+mod restore;
 
 use std::ffi::OsStr;
 use std::net::TcpListener;
@@ -59,10 +60,11 @@ async fn the_database_is_restarted_when_it_is_killed_and_ends_when_hearth_is_kil
     let [second] = folder.servers().try_into().expect("one server runs");
     assert!(first != second && folder.log().contains("is restarted"));
 
-    // Not even one that hangs is left behind.
+    // It shuts down in order, even if it was stopped.
     kill_process(second, Signal::STOP).expect("it runs");
     folder.kill();
     eventually("mariadbd ends", || async { folder.servers().is_empty().then_some(()) }).await;
+    assert!(read(&folder.database("mariadb.log")).contains("Shutdown complete"));
     folder.up().await;
     assert!(folder.has_reading("before") && folder.has_reading("after"));
 

@@ -4,6 +4,7 @@ use bincode::{Decode, Encode};
 
 use super::CodecError;
 use super::layout::HasLayout;
+use super::v13_recovery_key::RecoveryKey;
 use super::v13_replacements::Replacements;
 use crate::state::State;
 
@@ -12,18 +13,24 @@ use crate::state::State;
 pub(super) struct Version13 {
     replacements: Replacements,
     is_zone_named: bool,
+    recovery_key: Option<RecoveryKey>,
 }
 
 impl Version13 {
     /// Takes these parts from `state`.
     pub(super) fn of(state: &State) -> Self {
-        Self { replacements: state.commands.replacements.to_layout(), is_zone_named: state.is_zone_named }
+        Self {
+            replacements: state.commands.replacements.to_layout(),
+            is_zone_named: state.is_zone_named,
+            recovery_key: state.recovery_key.to_layout(),
+        }
     }
 
     /// Puts these parts into `state`, which has those of all earlier versions.
     pub(super) fn complete(self, state: &mut State) -> Result<(), CodecError> {
         state.commands.replacements = HasLayout::from_layout(self.replacements)?;
         state.is_zone_named = self.is_zone_named;
+        state.recovery_key = HasLayout::from_layout(self.recovery_key)?;
         Ok(())
     }
 }

@@ -16,6 +16,7 @@ use super::v9_inventory::InventoryChange;
 use super::v9_radio::RadioChange;
 use super::v11_outlets::OutletChange;
 use super::v12_alarm_rules::AlarmRule;
+use super::v13_recovery_key::RecoveryKeyChange;
 use super::{CodecError, Kind, from_bytes};
 use crate::state::plant::schedule::Schedule;
 use crate::state::plant::{self, Selector, calendar};
@@ -73,6 +74,7 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Entry = state::E
     SetAlarmRule { name: String, rule: Option<AlarmRule> },
     ExpirePaused { at: u64, asked_before: u64 },
     ChooseCalendar { at: u64, calendar: Calendar },
+    ChangeRecoveryKey { change: RecoveryKeyChange },
 });
 
 layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Reply = state::Reply {

@@ -59,6 +59,7 @@ impl HasLayout for state::State {
             alarm_rules: _,
             command_replay: _,
             is_zone_named: _,
+            recovery_key: _,
         } = self;
         State {
             membership: membership.to_layout(),

@@ -24,6 +24,7 @@ use super::plant::calendar::Calendar;
 use super::radio::RadioChange;
 use super::record::{Act, RecordedAct};
 use super::recovery::RecoveryChange;
+use super::recovery_key::RecoveryKeyChange;
 use super::registry::{LineSpec, LineUpdate, MeterSpec, MeterUpdate, RowFault};
 use super::servers::ServerChange;
 use super::valve_rules::Demands;
@@ -415,6 +416,11 @@ pub enum Entry {
         at: UnixMillis,
         /// From now on.
         calendar: Calendar,
+    },
+    /// Creates or confirms the recovery key.
+    ChangeRecoveryKey {
+        /// The change.
+        change: RecoveryKeyChange,
     },
 }
 

@@ -238,6 +238,7 @@ impl Entry {
             Self::ChangeAlarms { changes, .. } => {
                 changes.iter().map(AlarmChange::level).fold(FeatureLevel::LOWEST, Ord::max)
             }
+            Self::ChangeRecoveryKey { .. } => FeatureLevel::SAFE_DEFAULTS,
             Self::ChangeRadio { .. } => FeatureLevel::INVENTORY,
             Self::ChangeOutlet { .. } => FeatureLevel::FEED,
             Self::ChooseCalendar { .. } => FeatureLevel::SAFE_DEFAULTS,

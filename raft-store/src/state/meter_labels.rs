@@ -8,7 +8,7 @@ use super::membership::Labels;
 const USUAL_BYTES: usize = 256;
 
 /// In the order of their names, each name once.
-#[derive(Clone, PartialEq, Eq, Default)]
+#[derive(Clone, PartialEq, Eq, Hash, Default)]
 pub struct MeterLabels {
     /// Names and values in turns, each after its length in bytes: `4:unit1:2`.
     packed: Box<str>,

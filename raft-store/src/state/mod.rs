@@ -22,6 +22,7 @@
 //!                  +-- inventory    what has to be in the database, the archive and the spools
 //!                  +-- radio        keys, formats, tokens and gateways of meters that push
 //!                  +-- recovery     whether this state may be older than the database
+//!                  +-- recovery_key  the key that encrypts the backups
 //!                  +-- restores     what is in doubt after a restore, until a person has decided
 //!                  +-- outlets      where the feed is pushed to, and how far
 //!                  +-- spools       what the spools have lost, until a person has acknowledged it
@@ -61,6 +62,7 @@ pub mod presence;
 pub mod radio;
 pub mod record;
 pub mod recovery;
+pub mod recovery_key;
 pub mod registry;
 pub mod restores;
 pub mod servers;
@@ -92,6 +94,7 @@ use protocol::meter::{Action, CommandId, Epoch, LineId, MeterId, NodeId};
 use radio::Radio;
 use record::{Act, Record, RecordedAct};
 use recovery::Recovery;
+use recovery_key::RecoveryKey;
 use registry::{LineSpec, LineUpdate, Meter, MeterSpec, MeterUpdate, Registry};
 use restores::Restores;
 use servers::Servers;
@@ -176,6 +179,8 @@ pub struct State {
     pub command_replay: CommandReplay,
     /// Whether a person has named the plant's zone. It tells a chosen UTC from the default.
     pub is_zone_named: bool,
+    /// The key that encrypts the backups; `None` until a node has made one.
+    pub recovery_key: Option<RecoveryKey>,
 }
 
 /// Carries out one entry.
@@ -275,6 +280,7 @@ pub fn apply(state: &mut State, position: LogPosition, entry: &Entry) -> Reply {
         Entry::ChangeServers { at, change, .. } => state.change_servers(*at, change).into(),
         Entry::SetValveRules { node, demands } => state.set_valve_rules(*node, *demands),
         Entry::ChangeInventory { change, .. } => state.change_inventory(change).into(),
+        Entry::ChangeRecoveryKey { change } => state.change_recovery_key(change).into(),
         Entry::ChangeRadio { change } => state.radio.change(change, &state.registry).into(),
         Entry::SetAlarmRule { name, rule } => state.alarm_rules.set(name, rule.as_ref()).into(),
         Entry::ChangeOutlet { name, change } => state.outlets.change(name, change).into(),

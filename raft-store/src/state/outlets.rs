@@ -31,7 +31,7 @@ pub struct Outlet {
 pub struct OutletSettings {
     /// The URL as it may be shown. Its scheme says what kind of outlet this is.
     pub receiver: String,
-    /// `None` after the restore of a backup that was not encrypted, unless there were none.
+    /// `None` after the restore of an unencrypted backup of release 0.5.0 or earlier, unless there were none.
     pub secrets: Option<OutletSecrets>,
     /// `None`: all meters.
     pub selector: Option<Selector>,
@@ -71,16 +71,6 @@ pub enum OutletChange {
 }
 
 impl Outlets {
-    /// Leaves what a backup that is not encrypted may hold.
-    pub fn remove_secrets(&mut self) {
-        let without_secrets = |(name, mut outlet): (String, Outlet)| {
-            // Only a webhook's URL is secret, and every webhook has a secret.
-            outlet.settings.secrets.take_if(|secrets| secrets.secret.is_some());
-            (name, outlet)
-        };
-        self.all = std::mem::take(&mut self.all).into_iter().map(without_secrets).collect();
-    }
-
     pub(super) fn change(&mut self, name: &str, change: &OutletChange) -> Result<Reply, Refused> {
         let missing = || Refused::missing("outlet", name);
         match change {
@@ -118,16 +108,6 @@ mod tests {
         let password = |text: &str| Password { text: text.to_owned() };
         let secrets = Some(OutletSecrets { url: password("url"), secret: secret.map(password) });
         Outlet { settings: OutletSettings { secrets, ..OutletSettings::default() }, cursor: "0".to_owned() }
-    }
-
-    #[test]
-    fn only_an_outlet_with_a_secret_loses_its_url_in_a_plain_backup() {
-        let mut outlets = Outlets::default();
-        outlets.change("folder", &OutletChange::Add(outlet(None))).expect("valid");
-        outlets.change("webhook", &OutletChange::Add(outlet(Some("sesame")))).expect("valid");
-        outlets.remove_secrets();
-        let kept = Vec::from_iter(outlets.all.values().map(|outlet| outlet.settings.secrets.is_some()));
-        assert_eq!(kept, [true, false]);
     }
 
     proptest! {

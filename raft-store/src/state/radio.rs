@@ -149,16 +149,6 @@ impl Radio {
         self.lost_keys.insert(scope);
     }
 
-    /// Whether it has what only an encrypted backup may hold.
-    pub fn has_secrets(&self) -> bool {
-        !self.keys.is_empty() || !self.passwords.is_empty()
-    }
-
-    /// Leaves what a backup that is not encrypted may hold.
-    pub fn remove_secrets(&mut self) {
-        (self.keys, self.passwords) = Default::default();
-    }
-
     /// Carries out `change`, or changes nothing.
     pub fn change(&mut self, change: &RadioChange, registry: &Registry) -> Result<Reply, Refused> {
         let listener = |line: LineId| registry.listener(line).ok_or_else(|| Refused::missing("line", line));

@@ -121,7 +121,7 @@ pub struct MeterUpdate {
 }
 
 /// A meter.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Meter {
     /// Its id.
     pub id: MeterId,
@@ -144,7 +144,7 @@ pub struct Meter {
 }
 
 /// The schedule that a meter has of its own.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Hash, Default)]
 pub enum MeterSchedule {
     /// None: it follows a policy, its line, or the default.
     #[default]

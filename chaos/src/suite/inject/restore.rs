@@ -77,7 +77,7 @@ async fn save(injection: &Injection<'_>) -> Result<Saved> {
     let passphrase = bed.dir.join("passphrase").display().to_string();
     std::fs::write(&passphrase, secret()?).with_context(|| passphrase.clone())?;
     injection.begin_copy();
-    hearth(bed, &["backup", "create", &backup, "--passphrase-file", &passphrase]).await?;
+    hearth(bed, &["backup", "create", &backup, "--passphrase-file", &passphrase, "--without-database"]).await?;
     let dump =
         (injection.step.fault == Fault::RestorePlant).then(|| Dump { file: format!("{backup}.dump"), began: now() });
     if let Some(dump) = &dump {

@@ -25,7 +25,7 @@ pub async fn acknowledge_spool_losses(bed: &Testbed, episode: usize) -> Result<(
         return Ok(());
     }
     retry("the loss is acknowledged", async || {
-        let answer = bed.api.hearth(&["database", "acknowledge"]).await;
+        let answer = bed.api.hearth(&["database", "acknowledge", "spool"]).await;
         // An attempt that got no answer may have done it.
         ensure!(lost_records(&status(bed).await?) == 0, "{answer:?}");
         Ok(())

@@ -29,6 +29,7 @@ export const api = {
   access: createClient(messages.Access, transport),
   alarms: createClient(messages.Alarms, transport),
   audit: createClient(messages.Audit, transport),
+  backups: createClient(messages.Backups, transport),
   billing: createClient(Billing, transport),
   cluster: createClient(messages.Cluster, transport),
   commands: createClient(messages.Commands, transport),

@@ -40,6 +40,7 @@ fn identifying(code: &str) -> &'static [&'static str] {
         "outlet-behind" => &["outlet"],
         "token-ends" | "token-ended" | "join-token-lasting" => &["token"],
         "disk-fills" | "archive-not-set" => &["node"],
+        "backup-unreadable" => &["node"],
         "disk-low" | "backup-failed" | "public-certificate-ends" | "public-certificate-unreadable" => &["node"],
         "node-silent" | "node-dead" | "node-suspect" | "node-draining" | "logins-refused" | "certificate-ends"
         | "clock-off" | "clock-too-far-off" | "open-files-low" | "unit-unknown" | "unit-contested" | "spool-fills"
@@ -49,8 +50,15 @@ fn identifying(code: &str) -> &'static [&'static str] {
 }
 
 /// Problems that are no news: they say what somebody is doing, or how the cluster was set up.
-const NO_ALARM: [&str; 6] =
-    ["feature-level-held", "node-draining", "one-voter", "database-none", "database-clear-text", "backups-on-own-disk"];
+const NO_ALARM: [&str; 7] = [
+    "feature-level-held",
+    "node-draining",
+    "one-voter",
+    "database-none",
+    "database-clear-text",
+    "backups-on-own-disk",
+    "recovery-key-unconfirmed",
+];
 
 /// Everything that is wrong.
 pub fn find(view: &ClusterView<'_>, status: &api::StatusReply, marked: &[MarkedGroup]) -> Vec<FoundTrouble> {

@@ -7,7 +7,7 @@ use protocol::coded;
 use protocol::codes::Message;
 use raft_store::state::database::DatabaseChange;
 use raft_store::state::inventory::InventoryChange;
-use raft_store::state::{Entry, UnixMillis};
+use raft_store::state::{Entry, State, UnixMillis};
 use reading_store::Retention;
 use status::names::utc_text;
 use tonic::Status;
@@ -15,6 +15,51 @@ use tonic::Status;
 use super::Admin;
 
 const KEEPS_LINKS: [(&str, Option<bool>); 3] = [("", None), ("keep", Some(true)), ("revoke", Some(false))];
+const REPORTS: [(&str, Report); 3] =
+    [("restore", Report::Restore), ("rollback", Report::Rollback), ("spool", Report::Spool)];
+
+/// What stays in the status until a person acknowledges it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Report {
+    Restore,
+    Rollback,
+    Spool,
+}
+
+impl Report {
+    fn all_in(state: &State) -> Vec<Self> {
+        let is_open = |report: &Self| match report {
+            Self::Restore => state.restores.unacknowledged().is_some(),
+            Self::Rollback => state.database.unacknowledged_rollback().is_some(),
+            Self::Spool => !state.spools.losses.is_empty(),
+        };
+        REPORTS.into_iter().map(|(_, report)| report).filter(is_open).collect()
+    }
+
+    fn names(reports: &[Self]) -> Vec<String> {
+        REPORTS.iter().filter(|(_, report)| reports.contains(report)).map(|(name, _)| (*name).to_owned()).collect()
+    }
+
+    /// Returns those of the `open` reports that a request means. Unless it names them, that is one at most.
+    fn meant(request: &api::AcknowledgeRollbackRequest, open: &[Self]) -> Result<Vec<Self>, Status> {
+        let mut named = Vec::new();
+        for name in request.reports.iter().filter(|name| !name.is_empty()) {
+            let report = ::billing::choice("reports", name, &REPORTS).map_err(Message::invalid_argument)?;
+            if !open.contains(&report) {
+                return Err(coded!(error::ReportAbsent { report: name }).failed_precondition());
+            }
+            named.push(report);
+        }
+        match open {
+            _ if !named.is_empty() => Ok(named),
+            _ if !request.links.is_empty() => {
+                Ok(open.iter().copied().filter(|it| *it != Self::Spool).take(1).collect())
+            }
+            [] | [_] => Ok(open.to_vec()),
+            _ => Err(coded!(error::ReportsAmbiguous { reports: Self::names(open).join(", ") }).failed_precondition()),
+        }
+    }
+}
 
 impl Database for Admin {
     type VerifyStream = crate::client_stream::ClientStream<api::VerifiedPart>;
@@ -51,11 +96,14 @@ impl Admin {
     ) -> Result<api::AcknowledgeRollbackReply, Status> {
         let chosen = ::billing::choice("links", &request.links, &KEEPS_LINKS).map_err(Message::invalid_argument)?;
         let state = self.read().await?.state;
-        let rollback = state.database.unacknowledged_rollback();
-        let is_restored = state.restores.unacknowledged().is_some();
+        let mut open = Report::all_in(&state);
+        let meant = Report::meant(&request, &open)?;
+        open.retain(|report| !meant.contains(report));
+        let rollback = state.database.unacknowledged_rollback().filter(|_| meant.contains(&Report::Rollback));
+        let is_restored = meant.contains(&Report::Restore);
         let are_suspended = state.restores.links.are_suspended();
-        let spool_losses: Vec<_> = state.spools.losses.clone().into_iter().collect();
-        let has_report = rollback.is_some() || is_restored || !spool_losses.is_empty();
+        let spool_losses = state.spools.losses.clone().into_iter().collect();
+        let has_report = !meant.is_empty();
         if !has_report && !are_suspended {
             return Err(coded!(error::NoRollback).failed_precondition());
         }
@@ -78,7 +126,7 @@ impl Admin {
         let changes = [
             keeps.map(|keeps| InventoryChange::DecideLinks { keeps }),
             is_restored.then_some(InventoryChange::AcknowledgeRestore),
-            (!spool_losses.is_empty()).then_some(InventoryChange::AcknowledgeSpoolLosses(spool_losses)),
+            meant.contains(&Report::Spool).then_some(InventoryChange::AcknowledgeSpoolLosses(spool_losses)),
         ];
         for change in changes.into_iter().flatten() {
             self.propose(Entry::ChangeInventory { term: None, change }).await?;
@@ -86,7 +134,8 @@ impl Admin {
         if let Some(rollback) = rollback {
             self.change_database::<()>(DatabaseChange::Acknowledge { rollback: rollback.number }).await?;
         }
-        Ok(api::AcknowledgeRollbackReply { are_links_suspended: are_suspended && keeps.is_none() })
+        let are_links_suspended = are_suspended && keeps.is_none();
+        Ok(api::AcknowledgeRollbackReply { are_links_suspended, reports_left: Report::names(&open) })
     }
 
     /// `false` if the database does not tell.
@@ -171,5 +220,28 @@ pub(super) fn act(change: &DatabaseChange) -> Option<Message> {
         | DatabaseChange::Rewound { .. }
         | DatabaseChange::Replayed { .. }
         | DatabaseChange::SlotsLost(_) => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Report::{Restore, Rollback, Spool};
+    use super::*;
+
+    fn meant(names: &[&str], links: &str, open: &[Report]) -> Result<Vec<Report>, String> {
+        let reports = names.iter().map(ToString::to_string).collect();
+        let request = api::AcknowledgeRollbackRequest { links: links.to_owned(), reports };
+        Report::meant(&request, open).map_err(|status| Message::from(&status).code)
+    }
+
+    #[test]
+    fn no_report_is_cleared_along_with_another() {
+        let all = [Restore, Rollback, Spool];
+        assert_eq!(meant(&[], "", &[Spool]), Ok(vec![Spool]));
+        assert_eq!(meant(&[], "", &all), Err("reports-ambiguous".to_owned()));
+        assert_eq!(meant(&[], "keep", &all), Ok(vec![Restore]));
+        assert_eq!(meant(&[], "keep", &[Spool]), Ok(Vec::new()));
+        assert_eq!(meant(&["spool", "rollback"], "", &all), Ok(vec![Spool, Rollback]));
+        assert_eq!(meant(&["restore"], "", &[Spool]), Err("report-absent".to_owned()));
     }
 }

@@ -14,6 +14,7 @@ use raft_store::state::batch::NewBatch;
 use raft_store::state::inventory::InventoryChange;
 use raft_store::state::plant::{Policy, Selector};
 use raft_store::state::record::{Act, shortened};
+use raft_store::state::recovery_key::RecoveryKeyChange;
 use raft_store::state::{Entry, State};
 use security::caller::Caller;
 use security::openid::is_from_provider;
@@ -119,6 +120,7 @@ fn describe(state: &State, entry: &Entry) -> Audited<Message> {
             Some(act) => act,
             None => return Audited::NotForUsers,
         },
+        Entry::ChangeRecoveryKey { change: RecoveryKeyChange::Confirm } => coded!(act::RecoveryKeyConfirmed),
         Entry::ChangeFleet { changes, .. } => super::fleet::act(state, changes),
         Entry::SetValveRules { demands, .. } => control::valve_rules::act(*demands),
         Entry::ChangeInventory { change: InventoryChange::AcceptLoss(_), .. } => {
@@ -167,6 +169,7 @@ fn describe(state: &State, entry: &Entry) -> Audited<Message> {
         | Entry::RaiseLevel { .. }
         | Entry::ChangeInventory { .. }
         | Entry::ChangeRecovery { .. }
+        | Entry::ChangeRecoveryKey { change: RecoveryKeyChange::Create(_) }
         | Entry::ChangeServers { .. } => return Audited::NotForUsers,
     })
 }

@@ -13,19 +13,25 @@ use base::config::{self, ArchivePlace};
 use bytes::Bytes;
 use futures::TryStreamExt as _;
 use object_store::aws::{AmazonS3Builder, Checksum};
+use object_store::buffered::BufWriter;
 use object_store::client::{HttpClient, HttpConnector};
 use object_store::local::LocalFileSystem;
 use object_store::path::Path;
 use object_store::prefix::PrefixStore;
 use object_store::{ClientOptions, GetOptions, ObjectMeta, ObjectStore, ObjectStoreExt as _, RetryConfig};
+use tokio::io::AsyncWriteExt as _;
 
 /// The file with the id of the cluster.
 const MARK: &str = "hearth-cluster";
 /// A person may be waiting for an export, and the leader tries again by itself.
 const RETRY_FOR: Duration = Duration::from_secs(10);
 const RETRIES: usize = 3;
-/// The backup of a million meters has about 100 MB.
+/// For a file of readings, or a part of an upload.
 const REQUEST_LIMIT: Duration = Duration::from_secs(120);
+/// The least size of a part of an upload.
+const PART_BYTES: u64 = 16 << 20;
+/// S3 takes 10,000 parts.
+const PARTS_MAX: u64 = 9_000;
 
 /// The entity tag of each file that this process has found damaged in a bucket, by its URL.
 static DAMAGED_TAGS: Mutex<BTreeMap<String, String>> = Mutex::new(BTreeMap::new());
@@ -105,9 +111,21 @@ impl Store {
         self.write(path, bytes).await
     }
 
-    /// In a folder, only its owner may read the file.
-    pub async fn put_private(&self, path: &str, bytes: Bytes) -> Result<(), StoreError> {
-        self.put(path, bytes).await?;
+    /// Copies the file `source` in parts, so that its size takes no memory. In a folder, only its owner may read the copy.
+    pub async fn upload_private(&self, path: &str, source: &std::path::Path) -> Result<(), StoreError> {
+        self.require_mark().await?;
+        let unreadable = |error| self.failed(format!("{}: {error}", source.display()));
+        let mut file = tokio::fs::File::open(source).await.map_err(unreadable)?;
+        let part_bytes = PART_BYTES.max(file.metadata().await.map_err(unreadable)?.len() / PARTS_MAX);
+        let capacity = usize::try_from(part_bytes).unwrap_or(usize::MAX);
+        let mut upload =
+            BufWriter::with_capacity(Arc::clone(&self.files), Path::from(path), capacity).with_max_concurrency(1);
+        if let Err(error) = tokio::io::copy(&mut file, &mut upload).await {
+            // A bucket keeps the parts otherwise. The first error says more than that of the abort.
+            let _ = upload.abort().await;
+            return Err(self.failed(error));
+        }
+        upload.shutdown().await.map_err(|error| self.failed(error))?;
         let restrict = |folder: &PathBuf| std::fs::set_permissions(folder.join(path), Permissions::from_mode(0o600));
         self.folder.as_ref().map_or(Ok(()), restrict).map_err(|error| self.failed(format!("{path}: {error}")))
     }

@@ -12,7 +12,7 @@ use std::time::Duration;
 use kinds::{Durations, Reasons};
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::gauge::Gauge;
-use protocol::api::admin::{MeterCounts, NodeReport, PublicCertificate, UnknownUnit};
+use protocol::api::admin::{BackupReport, MeterCounts, NodeReport, PublicCertificate, UnknownUnit};
 use protocol::miss_reason::MissReason;
 
 use crate::clock::{Moment, cluster_now};
@@ -50,6 +50,7 @@ impl Default for Metrics {
 struct Values {
     backup_at: Gauge,
     backup_error: Mutex<String>,
+    backups: Mutex<BackupReport>,
     has_backups_on_own_disk: AtomicBool,
     disk_free_bytes: Mutex<Option<u64>>,
     disk_daily_bytes: Gauge,
@@ -107,6 +108,14 @@ impl Metrics {
     pub fn backed_up(&self, newest: u64, error: String) {
         self.values.backup_at.set(signed(newest));
         *self.values.backup_error.lock().unwrap_or_else(PoisonError::into_inner) = error;
+    }
+
+    pub fn set_backup_report(&self, report: BackupReport) {
+        *self.values.backups.lock().unwrap_or_else(PoisonError::into_inner) = report;
+    }
+
+    fn backup_report(&self) -> BackupReport {
+        self.values.backups.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     pub fn set_backups_on_own_disk(&self, are_on_own_disk: bool) {
@@ -327,6 +336,7 @@ impl Metrics {
             clocks_alike,
             backup_at: value(&n.backup_at),
             backup_error: n.backup_error.lock().unwrap_or_else(PoisonError::into_inner).clone(),
+            backups: Some(self.backup_report()),
             has_backups_on_own_disk: n.has_backups_on_own_disk.load(Ordering::Relaxed),
             disk_free_bytes: *n.disk_free_bytes.lock().unwrap_or_else(PoisonError::into_inner),
             disk_daily_bytes: value(&n.disk_daily_bytes),

@@ -57,7 +57,8 @@ pub fn read(path: &Path) -> Result<String, ProfilesError> {
     text.map_err(|source| ProfilesError::Unreadable { path: path.to_owned(), source })
 }
 
-fn files(folder: &Path) -> Result<Vec<PathBuf>, ProfilesError> {
+/// The profile files in `folder`, by name.
+pub fn files(folder: &Path) -> Result<Vec<PathBuf>, ProfilesError> {
     let unreadable = |source| ProfilesError::Unreadable { path: folder.to_owned(), source };
     let mut files = Vec::new();
     for entry in std::fs::read_dir(folder).map_err(unreadable)? {

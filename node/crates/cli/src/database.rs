@@ -23,6 +23,9 @@ pub enum Decision {
     },
     /// Clear a database rollback, a restore or a spool's loss from the status
     Acknowledge {
+        /// The reports that you have dealt with; needed if the status has several
+        #[arg(value_name = "REPORT", value_parser = ["rollback", "restore", "spool"])]
+        reports: Vec<String>,
         /// Let the residents' links that the restore has suspended work again; first repeat the revocations that it has lost
         #[arg(long, conflicts_with = "revoke_links")]
         keep_links: bool,
@@ -58,7 +61,7 @@ pub async fn run(decision: Decision, session: &Session, out: Out) -> Result<(), 
             let reply = client.resume(api::ResumeDatabaseRequest {}).await.map_err(Failure::of_change)?;
             (json::message(reply.get_ref()), "writing resumes within seconds: `hearth status` shows the replay")
         }
-        Decision::Acknowledge { keep_links, revoke_links } => {
+        Decision::Acknowledge { reports, keep_links, revoke_links } => {
             let links = if keep_links {
                 "keep"
             } else if revoke_links {
@@ -66,12 +69,15 @@ pub async fn run(decision: Decision, session: &Session, out: Out) -> Result<(), 
             } else {
                 ""
             };
-            let request = api::AcknowledgeRollbackRequest { links: links.to_owned() };
+            let request = api::AcknowledgeRollbackRequest { links: links.to_owned(), reports };
             let reply = client.acknowledge_rollback(request).await.map_err(Failure::of_change)?.into_inner();
             if reply.are_links_suspended {
                 eprintln!(
                     "hearth: warning: residents' links stay suspended until you add --keep-links or --revoke-links"
                 );
+            }
+            if !reply.reports_left.is_empty() {
+                eprintln!("hearth: these reports stay in the status: {}", reply.reports_left.join(", "));
             }
             (json::message(&reply), "the report is acknowledged")
         }

@@ -179,10 +179,15 @@ fn counts(status: &api::StatusReply) -> String {
 }
 
 fn backup(status: &api::StatusReply) -> String {
-    match status.backup_at {
-        0 => "no automatic backup is known".to_owned(),
-        at => format!("the newest is {} old", duration(status.at.saturating_sub(at))),
+    if status.backup_at == 0 {
+        return "no automatic backup is known".to_owned();
     }
+    let age = duration(status.at.saturating_sub(status.backup_at));
+    let place = status.nodes.iter().find_map(|node| {
+        let backups = node.report.as_ref().filter(|report| report.backup_at == status.backup_at)?.backups.as_ref()?;
+        Some(format!(", by {}, {} the database", node.name, if backups.has_database { "with" } else { "without" }))
+    });
+    format!("the newest is {age} old{}", place.unwrap_or_default())
 }
 
 pub fn meters(status: &api::StatusReply) -> String {

@@ -74,9 +74,11 @@ pub async fn connect(config: &config::Mysql, purpose: SessionPurpose) -> Result<
     Err(most_urgent(errors))
 }
 
+/// The error of a server that has no database of that name.
+pub const UNKNOWN_DATABASE: u16 = 1049;
+
 /// Creates the database of the first endpoint if it does not exist. Returns whether it did.
 pub async fn create_database(config: &config::Mysql) -> Result<bool, DatabaseError> {
-    const UNKNOWN_DATABASE: u16 = 1049;
     let url = config.endpoints.first().ok_or_else(|| most_urgent(Vec::new()))?;
     match Session::open(url, config, SessionPurpose::Write).await {
         Err(error) if error.fault().code == UNKNOWN_DATABASE => {}

@@ -21,13 +21,15 @@ mod target;
 pub use excerpt::{excerpt, write_excerpt};
 pub use file::{Dump, DumpError, is_dump, load, restore, verify};
 pub use mirror::Mirror;
-pub use target::remove_copy_marker;
+pub use target::{Occupancy, occupancy, remove_copy_marker};
 
 /// What a dump or a copy has.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Contents {
     pub tables: u64,
     pub rows: u64,
+    /// The number of the checkpoint in it.
+    pub checkpoint: u64,
     /// For each view of the user's own that the target refused: its name and the error.
     pub refused_views: Vec<String>,
     /// What became of tables of the user's own that do not suit the target, one sentence each.

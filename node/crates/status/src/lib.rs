@@ -84,8 +84,7 @@ pub fn build(view: ClusterView<'_>) -> api::StatusReply {
         feature_level: state.level.0,
         backup_at: 0,
     };
-    let reports = reply.nodes.iter().filter_map(|node| node.report.as_ref());
-    reply.backup_at = reports.map(|report| report.backup_at).max().unwrap_or(0);
+    reply.backup_at = problems::backups::living_reports(&reply).map(|report| report.backup_at).max().unwrap_or(0);
     reply.reading = view.leader_view.map(|leader_view| meters_status(&view, leader_view));
     reply.problems = problems::find(&view, &reply);
     reply

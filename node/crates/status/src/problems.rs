@@ -5,6 +5,7 @@
 
 mod access;
 mod alarms;
+pub(super) mod backups;
 pub(super) mod continuity;
 mod database_recovery;
 pub(super) mod disks;
@@ -56,7 +57,8 @@ pub fn find(view: &ClusterView<'_>, reply: &StatusReply) -> Vec<Problem> {
     problems.extend(database(view, reply));
     problems.extend(database_recovery::find(view, reply));
     problems.extend(disks::find(view, reply));
-    problems.extend(restores::find(view, reply));
+    problems.extend(restores::find(view));
+    problems.extend(backups::find(view, reply));
     problems.extend(spool_losses::find(view, reply));
     problems.extend(rejected_rows(reply));
     problems.extend(unaccounted_slots(reply));

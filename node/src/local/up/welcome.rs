@@ -10,7 +10,7 @@ use base::config::Config;
 use cli::login;
 use client::failure::Failure;
 use client::session::Session;
-use control::backup::rotation;
+use control::backup::automatic;
 use protocol::api::admin as api;
 use protocol::api::admin::database_status::State;
 use security::tls::credentials::write_secret;
@@ -21,6 +21,8 @@ use crate::local::setup::ADMIN;
 
 /// In the data directory, until a new cluster has its time zone.
 const PENDING_FILE: &str = "first-start";
+/// The problem that asks for a copy of the recovery key.
+const KEY_UNCONFIRMED: &str = "recovery-key-unconfirmed";
 /// From look to look at a node that starts.
 const LOOK: Duration = Duration::from_millis(100);
 /// For the tables to be made or migrated. The link is printed after that in any case.
@@ -74,8 +76,11 @@ pub(super) async fn run(config: &Config, state: &str, link: Link) -> Result<(), 
     eprintln!("\nFor a new link, or if you forget the password, run `hearth up` again while hearth runs.");
     eprintln!("The browser warns of the certificate until you import that of `hearth authority browser-certificate`.");
     eprintln!("{commands}");
-    if config.mysql.builtin && rotation::are_on_own_disk(config) {
+    if config.mysql.builtin && automatic::are_on_own_disk(config) {
         eprintln!("The automatic backups are on the same disk as the data: set backup.dir, or copy them elsewhere.");
+    }
+    if session.status(false).await.is_ok_and(|status| status.problems.iter().any(|it| it.code == KEY_UNCONFIRMED)) {
+        eprintln!("Backups are encrypted. Keep their recovery key elsewhere: `hearth backup key save FILE`.");
     }
     Ok(())
 }

@@ -10,7 +10,7 @@ export function AcknowledgeSpool({ onClose }: { onClose: () => void }) {
       sub={w.spoolText}
       leave={w.spoolLeave}
       act={w.spoolAct}
-      onAct={(reason) => api.database.acknowledgeRollback({}, because(reason))}
+      onAct={(reason) => api.database.acknowledgeRollback({ reports: ["spool"] }, because(reason))}
       onClose={onClose}
     />
   );

@@ -1,6 +1,6 @@
 // What is wrong with the cluster, worst first. While all is well, nobody needs to know of it.
 import { useState } from "preact/hooks";
-import { Database, DatabaseStatus_State, NodeHealth, type Problem, Problem_Severity, type StatusReply } from "../../api/generated/admin_pb";
+import { Backups, Database, DatabaseStatus_State, NodeHealth, type Problem, Problem_Severity, type StatusReply } from "../../api/generated/admin_pb";
 import { at } from "../../browser/places";
 import { isCause, problemText } from "../../codes/problems";
 import { Act } from "../../parts/Act";
@@ -9,6 +9,7 @@ import { Sentence } from "../../parts/Sentence";
 import { AcceptLoss } from "./AcceptLoss";
 import { Acknowledge, type LinksDecision } from "./Acknowledge";
 import { AcknowledgeSpool } from "./AcknowledgeSpool";
+import { RecoveryKey } from "./RecoveryKey";
 import { w } from "./words";
 
 const OF_ONE_NODE = ["one-voter", "backups-on-own-disk"];
@@ -29,6 +30,7 @@ export function ClusterLine({ status, problems }: { status: StatusReply; problem
   const [missing, setMissing] = useState<string>();
   const [links, setLinks] = useState<LinksDecision>();
   const [isAskingSpool, setAskingSpool] = useState(false);
+  const [isSavingKey, setSavingKey] = useState(false);
   const leader = status.nodes.find((node) => node.id === status.leader)?.name ?? "";
   const alive = status.nodes.filter((node) => node.health === NodeHealth.ALIVE).length;
   const waiting = status.nodes.reduce((sum, node) => sum + (node.report?.spoolRecords ?? 0), 0);
@@ -63,6 +65,11 @@ export function ClusterLine({ status, problems }: { status: StatusReply; problem
                     {w.loss}
                   </Act>
                 )}
+                {problem.code === "recovery-key-unconfirmed" && (
+                  <Act call={Backups.method.revealRecoveryKey} onClick={() => setSavingKey(true)}>
+                    {w.saveKey}
+                  </Act>
+                )}
                 {OF_SPOOL.includes(problem.code) && (
                   <Act call={Database.method.acknowledgeRollback} onClick={() => setAskingSpool(true)}>
                     {w.spool}
@@ -85,6 +92,7 @@ export function ClusterLine({ status, problems }: { status: StatusReply; problem
       )}
       {links && <Acknowledge links={links} onClose={() => setLinks(undefined)} />}
       {isAskingSpool && <AcknowledgeSpool onClose={() => setAskingSpool(false)} />}
+      {isSavingKey && <RecoveryKey onClose={() => setSavingKey(false)} />}
       {missing && <AcceptLoss what={missing} onClose={() => setMissing(undefined)} />}
     </>
   );

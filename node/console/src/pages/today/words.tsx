@@ -102,6 +102,8 @@ export const w = words({
     `${counted(n, "Ablesung wartet", "Ablesungen warten")} auf die Datenbank`,
   ],
 
+  saveKey: ["Save the key…", "保存密钥…", "Schlüssel sichern…"],
+
   // what the database lacks
   keepLinks: ["Done, keep the links…", "已处理，保留链接…", "Erledigt, Links behalten…"],
   keepLinksTitle: ["Let the older links work again?", "让较早的链接恢复可用？", "Ältere Links wieder gelten lassen?"],
@@ -132,9 +134,9 @@ export const w = words({
   spool: ["Acknowledge the loss…", "确认此丢失…", "Verlust quittieren…"],
   spoolTitle: ["Acknowledge the lost records?", "确认丢失的记录？", "Die verlorenen Datensätze quittieren?"],
   spoolText: [
-    "The records do not come back. This clears the losses of all nodes from the status, and any report of a rollback or a restore.",
-    "这些记录无法找回。此操作会从状态中清除所有节点的丢失报告，以及数据库回退或集群恢复的报告。",
-    "Die Datensätze kommen nicht zurück. Aus dem Status verschwinden die Verluste aller Knoten und jede Meldung eines Rücksprungs oder einer Wiederherstellung.",
+    "The records do not come back. This clears the losses of all nodes from the status.",
+    "这些记录无法找回。此操作会从状态中清除所有节点的丢失报告。",
+    "Die Datensätze kommen nicht zurück. Aus dem Status verschwinden die Verluste aller Knoten.",
   ],
   spoolLeave: ["Cancel", "取消", "Abbrechen"],
   spoolAct: ["Acknowledge", "确认", "Quittieren"],

@@ -35,7 +35,7 @@ settings! {
         object_lock: bool = false,
         /// How often each file is downloaded to compare its checksum; 0s: never. Names and sizes are always compared.
         verify_every: Duration as "humantime_serde" = days(30),
-        /// Also keep the automatic backups there. It needs `backup.passphrase_file`.
+        /// Also keep the automatic backups there.
         backups: bool = false,
     }
     unlisted {

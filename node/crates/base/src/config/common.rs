@@ -75,7 +75,8 @@ impl CommonSettings {
         if let Some(content) = self.files.get(CLOUD_CACERT) {
             written.push(write_cacert(folder, content, &cloud_name(&settings))?);
         }
-        let head = "# Written by `hearth join`, with the settings of the cluster. `hearth config init -` explains every setting.\n";
+        let head =
+            "# Written by hearth, with the settings of the cluster. `hearth config init -` explains every setting.\n";
         let node = Table::from_iter([("node".to_owned(), Value::Table(node.clone()))]);
         write_private(path, format!("{head}{node}\n{settings}").as_bytes())?;
         written.push(path.to_owned());

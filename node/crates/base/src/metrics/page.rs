@@ -230,6 +230,12 @@ impl Metrics {
         hearth.gauge("cluster_term", "Number of the present leadership: each election raises it", facts.term);
         let backup = "Unix time of this node's newest automatic backup; 0 if it has none";
         hearth.gauge("backup_timestamp_seconds", backup, n.backup_at.get() / 1_000);
+        let backups = self.backup_report();
+        let max_age =
+            "Age from which the cluster's newest backup is overdue; 0 if the plant is backed up by other means";
+        hearth.gauge("backup_max_age_seconds", max_age, backups.max_age_ms / 1_000);
+        let unreadable = "Automatic backups of this node that are damaged";
+        hearth.gauge("backups_unreadable", unreadable, u64::from(backups.unreadable));
         let proposal = "Time until a change of the cluster's state was agreed on and applied by this node";
         hearth.durations("proposal_duration_seconds", proposal, &n.proposal_durations);
         let offset = "How far the machine's clock is ahead of the cluster's time; negative: behind it";

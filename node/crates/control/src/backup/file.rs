@@ -1,41 +1,40 @@
-//! The backup file. Numbers are little-endian. An encrypted backup is the same bytes in the age format, with a passphrase.
+//! The backup file. Numbers are little-endian. On the disk these bytes are encrypted.
 //!
 //! ```text
 //!   "HRTHBACK" | version u32 | created at u64 | term u64 | index u64 | the state in its envelope | SHA-256 of all before
 //! ```
 //!
-//! Version 2 is that of a node with a built-in database:
+//! Version 2 adds the database, and version 3, from feature level 9 on, a [`Head`]:
 //!
 //! ```text
 //!   "HRTHBACK" | 2 u32 | length u64 | a whole backup of version 1 | a dump | SHA-256 of all before
+//!   "HRTHBACK" | 3 u32 | length u64 | the head as JSON | length u64 | a whole backup of version 1 | a dump, or none | SHA-256 of all before
 //! ```
 
-use std::fs::File;
-use std::io::{self, BufRead, Read, Write};
-use std::path::Path;
+use std::io::{self, Read, Write};
 
-use age::secrecy::SecretString;
-use age::stream::StreamWriter;
-use base::config::Mysql;
+use base::config::{Config, Mysql};
 use bytes::Buf as _;
 use raft_store::Applied;
 use raft_store::codec::{self, CodecError, STATE_LIMIT};
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::{LogPosition, State, UnixMillis};
 use reading_store::dump::{self, Contents, Dump, DumpError};
+use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
+
+use super::settings::SavedSettings;
+use super::summary::{Summarizer, Summary};
 
 const MAGIC: &[u8] = b"HRTHBACK";
 const STATE_ONLY: u32 = 1;
 const WITH_DATABASE: u32 = 2;
+const WITH_HEAD: u32 = 3;
 const WRONG_CHECKSUM: &str = "its checksum does not match";
-const AGE_MAGIC: &[u8] = b"age-encryption.org/";
 /// The largest state, with room for the header.
 const STATE_PART_LIMIT: u64 = STATE_LIMIT as u64 + (1 << 20);
-/// The cost of scrypt as a power of two: 128 MiB. It is fixed, so that a small machine can read what a fast one wrote.
-const WORK_FACTOR: u8 = 17;
-/// The most that a file may ask for: 1 GiB.
-const WORK_FACTOR_MAX: u8 = 20;
+/// In bytes; it has the profiles, and the files that the settings name.
+const HEAD_LIMIT: u64 = 256 << 20;
 
 /// Each text follows the name of the file.
 #[derive(Debug, thiserror::Error)]
@@ -47,10 +46,10 @@ pub enum BackupError {
     #[error("the backup is damaged or incomplete ({0}): use another one")]
     Damaged(String),
     #[error(
-        "the backup has version {0}, and this release reads up to {WITH_DATABASE}: use the release that wrote it, or a later one"
+        "the backup has version {0}, and this release reads up to {WITH_HEAD}: use the release that wrote it, or a later one"
     )]
     Version(u32),
-    #[error("the passphrase does not open this backup: give the one that it was encrypted with")]
+    #[error("the key does not open this backup: give the recovery key or the passphrase that it was encrypted with")]
     Passphrase,
     #[error(transparent)]
     State(#[from] CodecError),
@@ -58,8 +57,36 @@ pub enum BackupError {
     Dump(#[from] DumpError),
 }
 
-fn damaged(cause: impl std::fmt::Display) -> BackupError {
+pub(super) fn damaged(cause: impl std::fmt::Display) -> BackupError {
     BackupError::Damaged(cause.to_string())
+}
+
+/// What a backup has beside the state. Durable as JSON (docs/develop/formats.md): fields are only added.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Head {
+    pub has_database: bool,
+    /// `None` before version 3.
+    pub summary: Option<Summary>,
+    /// `None` before version 3, or if their files could not be read.
+    pub settings: Option<SavedSettings>,
+}
+
+impl Head {
+    /// Reads the node's files, and goes through all meters.
+    pub fn of(config: &Config, state: &State) -> Self {
+        let settings = SavedSettings::read(config);
+        Self {
+            has_database: includes_database(config, state),
+            summary: Some(Summarizer::default().summary(state)),
+            settings: settings.inspect_err(|error| tracing::warn!(%error, "the backup lacks the settings")).ok(),
+        }
+    }
+}
+
+/// Whether the backups of a node have the database. A dump needs the checkpoints of feature level 3.
+pub(super) fn includes_database(config: &Config, state: &State) -> bool {
+    !config.backup.external && !config.mysql.endpoints.is_empty() && state.level >= FeatureLevel::RECOVERY
 }
 
 /// The replicated state at one position of the log.
@@ -74,20 +101,6 @@ impl Backup {
     pub fn of(applied: &Applied, created_at: UnixMillis) -> Self {
         let position = LogPosition { term: applied.term, index: applied.index };
         Self { created_at, position, state: State::clone(&applied.state) }
-    }
-
-    /// Keys, passwords and the outlets' secrets go only into a backup that `is_encrypted`. Another one says who had keys.
-    #[must_use]
-    pub fn for_file(mut self, is_encrypted: bool) -> Self {
-        if !is_encrypted {
-            let radio = &mut self.state.radio;
-            if self.state.level >= FeatureLevel::RESTORES {
-                radio.lost_keys.extend(radio.keys.keys().copied());
-            }
-            radio.remove_secrets();
-            self.state.outlets.remove_secrets();
-        }
-        self
     }
 
     fn encode(&self) -> Result<Vec<u8>, BackupError> {
@@ -105,17 +118,22 @@ impl Backup {
         hashing.finish()
     }
 
-    /// With a dump of `database` if that is the built-in one. The dump is the younger of the two, so a restore takes it for no rollback.
-    /// This blocks its thread, which has to belong to a runtime.
-    pub fn write_with(&self, database: &Mysql, out: &mut dyn Write) -> io::Result<()> {
-        if !database.uses_builtin() {
+    /// Writes the whole backup, with a dump of `database` if `head` says so. The dump is younger than the state, so a restore takes it
+    /// for no rollback. This blocks its thread, which has to belong to a runtime.
+    pub fn write_with(&self, head: &Head, database: &Mysql, out: &mut dyn Write) -> io::Result<()> {
+        let has_head = self.state.level >= FeatureLevel::SAFE_DEFAULTS;
+        if !has_head && !head.has_database {
             return self.write_to(out);
         }
-        let state = self.encode().map_err(io::Error::other)?;
         let mut hashing = Hashing::new(out);
-        hashing.write_all(&[MAGIC, &WITH_DATABASE.to_le_bytes(), &(state.len() as u64).to_le_bytes()].concat())?;
-        hashing.write_all(&state)?;
-        Dump::start(database.clone(), self.state.database.checkpoint.number).write_to(&mut hashing)?;
+        hashing.write_all(&[MAGIC, &if has_head { WITH_HEAD } else { WITH_DATABASE }.to_le_bytes()].concat())?;
+        if has_head {
+            write_part(&mut hashing, &serde_json::to_vec(head)?)?;
+        }
+        write_part(&mut hashing, &self.encode().map_err(io::Error::other)?)?;
+        if head.has_database {
+            Dump::start(database.clone(), self.state.database.checkpoint.number).write_to(&mut hashing)?;
+        }
         hashing.finish()
     }
 
@@ -138,6 +156,16 @@ impl Backup {
         state.check().map_err(BackupError::Damaged)?;
         Ok(Self { created_at, position, state })
     }
+}
+
+fn write_part(out: &mut impl Write, bytes: &[u8]) -> io::Result<()> {
+    out.write_all(&(bytes.len() as u64).to_le_bytes())?;
+    out.write_all(bytes)
+}
+
+fn read_part(input: &mut impl Read, limit: u64) -> Result<Vec<u8>, BackupError> {
+    let length = up_to(8, &mut *input)?.as_slice().try_get_u64_le().map_err(damaged)?;
+    up_to(length.min(limit), input)
 }
 
 /// Hashes what is written to `inner`, or read from it.
@@ -194,82 +222,63 @@ fn up_to(length: u64, input: impl Read) -> Result<Vec<u8>, BackupError> {
     Ok(bytes)
 }
 
-/// Reads the state of a backup that is not encrypted.
-pub fn read<R: Read>(input: R) -> Result<(Backup, Option<DumpPart<R>>), BackupError> {
-    let mut input = DumpPart(Hashing::new(input));
-    let mut head = up_to(MAGIC.len() as u64 + 4, &mut input)?;
-    if head.strip_prefix(MAGIC).ok_or(BackupError::NoBackup)? != WITH_DATABASE.to_le_bytes() {
-        head.extend(up_to(STATE_PART_LIMIT, input.0.inner)?);
-        return Ok((Backup::decode(&head)?, None));
-    }
-    let length = up_to(8, &mut input)?.as_slice().try_get_u64_le().map_err(damaged)?;
-    let backup = Backup::decode(&up_to(length.min(STATE_PART_LIMIT), &mut input)?)?;
-    Ok((backup, Some(input)))
-}
-
-/// Reads all of it. Returns what its database has, if it has one.
-pub fn verify(input: impl Read) -> Result<(Backup, Option<Contents>), BackupError> {
-    let (backup, part) = read(input)?;
-    let Some(mut part) = part else { return Ok((backup, None)) };
-    let contents = dump::verify(&mut part)?;
-    part.finish().map(|()| (backup, Some(contents)))
-}
-
-pub fn is_encrypted(bytes: &[u8]) -> bool {
-    bytes.starts_with(AGE_MAGIC)
-}
-
-/// An editor's byte order mark is no part of a passphrase: nobody could type it.
-fn secret(passphrase: &str) -> SecretString {
-    SecretString::from(passphrase.trim_start_matches('\u{feff}'))
-}
-
-fn encrypting<W: Write>(out: W, passphrase: &str) -> io::Result<StreamWriter<W>> {
-    let mut recipient = age::scrypt::Recipient::new(secret(passphrase));
-    recipient.set_work_factor(WORK_FACTOR);
-    let recipients = std::iter::once::<&dyn age::Recipient>(&recipient);
-    age::Encryptor::with_recipients(recipients).map_err(io::Error::other)?.wrap_output(out)
-}
-
-pub fn decrypting<R: BufRead>(input: R, passphrase: &str) -> Result<impl Read + use<R>, BackupError> {
-    let mut identity = age::scrypt::Identity::new(secret(passphrase));
-    identity.set_max_work_factor(WORK_FACTOR_MAX);
-    let identities = std::iter::once::<&dyn age::Identity>(&identity);
-    age::Decryptor::new_buffered(input).and_then(|file| file.decrypt(identities)).map_err(|error| match error {
-        age::DecryptError::DecryptionFailed | age::DecryptError::NoMatchingKeys => BackupError::Passphrase,
-        other => damaged(other),
-    })
-}
-
-/// How a file whose name begins with `name` is called while it is written.
-pub(super) fn draft_prefix(name: &str) -> String {
-    format!(".{name}")
-}
-
-/// Writes a new file with mode 0600. It gets its name only once it is whole and on the disk, and never replaces another file.
-pub fn write<T>(
-    path: &Path,
-    passphrase: Option<&str>,
-    fill: impl FnOnce(&mut dyn Write) -> io::Result<T>,
-) -> io::Result<T> {
-    let dir = path.parent().filter(|dir| !dir.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    // The error would name a temporary file that the operator has never heard of.
-    let draft = tempfile::NamedTempFile::with_prefix_in(
-        draft_prefix(&path.file_name().unwrap_or_default().to_string_lossy()),
-        dir,
-    );
-    let mut draft = draft.map_err(|error| io::Error::from(error.kind()))?;
-    let filled = if let Some(passphrase) = passphrase {
-        let mut out = encrypting(draft.as_file_mut(), passphrase)?;
-        let filled = fill(&mut out)?;
-        out.finish()?;
-        filled
-    } else {
-        fill(draft.as_file_mut())?
+/// Returns the version, and the head that the file has or implies.
+fn read_beginning(input: &mut impl Read) -> Result<(u32, Head), BackupError> {
+    let beginning = up_to(MAGIC.len() as u64 + 4, &mut *input)?;
+    let version = beginning.strip_prefix(MAGIC).ok_or(BackupError::NoBackup)?.try_get_u32_le().map_err(damaged)?;
+    let head = match version {
+        STATE_ONLY | WITH_DATABASE => Head { has_database: version == WITH_DATABASE, ..Head::default() },
+        WITH_HEAD => {
+            serde_json::from_slice(&read_part(input, HEAD_LIMIT)?).map_err(|_| damaged("its head cannot be read"))?
+        }
+        other => return Err(BackupError::Version(other)),
     };
-    draft.as_file().sync_all()?;
-    draft.persist_noclobber(path)?;
-    File::open(dir)?.sync_all().map(|()| filled)
+    Ok((version, head))
+}
+
+/// Reads no more than the head, which is not checked.
+pub(super) fn read_head(input: &mut impl Read) -> Result<Head, BackupError> {
+    read_beginning(input).map(|(_, head)| head)
+}
+
+/// A backup that has been read up to its dump.
+pub struct Parts<R> {
+    pub backup: Backup,
+    pub head: Head,
+    pub dump: Option<DumpPart<R>>,
+}
+
+/// Reads the decrypted bytes of a backup.
+pub fn read<R: Read>(input: R) -> Result<Parts<R>, BackupError> {
+    let mut input = DumpPart(Hashing::new(input));
+    let (version, head) = read_beginning(&mut input)?;
+    if version == STATE_ONLY {
+        let mut bytes = [MAGIC, &STATE_ONLY.to_le_bytes()].concat();
+        input.0.inner.take(STATE_PART_LIMIT).read_to_end(&mut bytes).map_err(damaged)?;
+        return Ok(Parts { backup: Backup::decode(&bytes)?, head, dump: None });
+    }
+    let backup = Backup::decode(&read_part(&mut input, STATE_PART_LIMIT)?)?;
+    let dump = if head.has_database { Some(input) } else { input.finish().map(|()| None)? };
+    Ok(Parts { backup, head, dump })
+}
+
+/// A backup that has been read and checked from end to end.
+#[derive(Debug)]
+pub struct Verified {
+    pub backup: Backup,
+    pub settings: Option<SavedSettings>,
+    /// What its dump has.
+    pub database: Option<Contents>,
+}
+
+pub fn verify(input: impl Read) -> Result<Verified, BackupError> {
+    let Parts { backup, head, dump } = read(input)?;
+    let mut verified = Verified { backup, settings: head.settings, database: None };
+    if let Some(mut part) = dump {
+        verified.database = Some(dump::verify(&mut part)?);
+        part.finish()?;
+    }
+    Ok(verified)
 }
 
 #[cfg(test)]
@@ -312,15 +321,40 @@ mod tests {
         let state = backup.encode().expect("encoded");
         let length = (state.len() as u64).to_le_bytes();
         let sound = with_checksum(&[b"HRTHBACK\x02\0\0\0".as_slice(), &length, &state, dump].concat());
-        let (read, database) = verify(sound.as_slice()).expect("sound");
+        let Verified { backup: read, database, .. } = verify(sound.as_slice()).expect("sound");
         assert_eq!((read, database.map(|database| database.rows)), (backup, Some(2)));
         assert!(verify([&sound, b"\0".as_slice()].concat().as_slice()).is_err());
         assert!((0..sound.len()).all(|length| verify(sound.split_at(length).0).is_err()));
     }
 
     #[test]
+    fn version_3_adds_a_head_from_feature_level_9_on_and_every_byte_counts() {
+        let json = br#"{"has_database":false,"summary":null,"settings":{"node":"name = 'a'","common":"","files":{"key":[1]},"profiles":{}}}"#;
+        let head: Head = serde_json::from_slice(json).expect("a head");
+        let written = |level| {
+            let backup = backup(State { level, ..cluster_of_three() });
+            let mut bytes = Vec::new();
+            backup.write_with(&head, &Mysql::default(), &mut bytes).expect("written");
+            (backup.encode().expect("encoded"), bytes)
+        };
+        let (state, older) = written(FeatureLevel::SPOOL_LOSSES);
+        assert_eq!(older, state);
+        let (state, sound) = written(FeatureLevel::SAFE_DEFAULTS);
+        let [json_length, state_length] = [json.len(), state.len()].map(|length| (length as u64).to_le_bytes());
+        assert_eq!(
+            sound,
+            with_checksum(&[b"HRTHBACK\x03\0\0\0".as_slice(), &json_length, json, &state_length, &state].concat())
+        );
+        assert_eq!(verify(sound.as_slice()).expect("sound").settings, head.settings);
+        for at in 0..sound.len() {
+            let changed: Vec<u8> = sound.iter().enumerate().map(|(n, byte)| byte ^ u8::from(n == at)).collect();
+            assert!(verify(changed.as_slice()).is_err() && verify(sound.split_at(at).0).is_err(), "byte {at}");
+        }
+    }
+
+    #[test]
     fn a_later_version_is_named() {
-        assert!(matches!(Backup::decode(&with_checksum(b"HRTHBACK\x03\0\0\0")), Err(BackupError::Version(3))));
+        assert!(matches!(verify(with_checksum(b"HRTHBACK\x04\0\0\0").as_slice()), Err(BackupError::Version(4))));
     }
 
     proptest! {

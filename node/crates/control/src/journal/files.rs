@@ -12,6 +12,8 @@ use raft_store::state::inventory::Inventory;
 use reading_store::dump;
 use tokio::task::spawn_blocking;
 
+use crate::backup::draft::Draft;
+
 const FOLDER: &str = "journal";
 /// Files that the inventory does not name are deleted this often, if they are this old.
 pub(super) const TIDY_EVERY: Duration = Duration::from_secs(3_600);
@@ -49,7 +51,7 @@ impl JournalFiles {
         let write = move || {
             DirBuilder::new().recursive(true).mode(0o700).create(&folder)?;
             folder.parent().map_or(Ok(()), |data_dir| fs::File::open(data_dir)?.sync_all())?;
-            match crate::backup::file::write(&path, None, |out| out.write_all(&change)) {
+            match Draft::plain(&path, |out| out.write_all(&change)).and_then(|(draft, ())| draft.create()) {
                 Err(error) if error.kind() == io::ErrorKind::AlreadyExists => fs::File::open(&folder)?.sync_all(),
                 written => written,
             }

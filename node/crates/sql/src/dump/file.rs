@@ -210,9 +210,10 @@ pub fn is_dump(input: &mut dyn Read) -> bool {
 
 /// Reads a whole dump, and needs no database.
 pub fn verify(input: &mut dyn Read) -> Result<Contents, DumpError> {
-    let (layout, mut rows) = (read_head(input)?.layout, 0);
+    let Head { layout, checkpoint, .. } = read_head(input)?;
+    let mut rows = 0;
     while read_batch(input, &layout, &mut rows)?.is_some() {}
-    Ok(Contents { tables: layout.tables.len() as u64, rows, ..Contents::default() })
+    Ok(Contents { tables: layout.tables.len() as u64, rows, checkpoint, ..Contents::default() })
 }
 
 /// Loads a dump into a database that is empty, or has a load that was interrupted, and reads all rows back. It blocks its thread
@@ -313,7 +314,7 @@ async fn fill(
     warnings.extend(skipped.tables.iter().map(|RefusedTable { name, error }| {
         format!("your own table {name} is not restored, or only in part; keep the dump: {}", error.fault().text)
     }));
-    Ok(Contents { tables: taken.tables.len() as u64, rows, refused_views, warnings })
+    Ok(Contents { tables: taken.tables.len() as u64, rows, checkpoint, refused_views, warnings })
 }
 
 #[cfg(test)]

@@ -76,7 +76,7 @@ impl Mirror {
             }
         }
         self.source.roll_back().await?;
-        Ok(Contents { tables: layout.tables.len() as u64, rows, refused_views, warnings })
+        Ok(Contents { tables: layout.tables.len() as u64, rows, checkpoint, refused_views, warnings })
     }
 
     /// Returns the number of its rows.

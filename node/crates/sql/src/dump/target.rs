@@ -11,10 +11,10 @@ use base::config;
 use super::layout::{Layout, MIGRATION_TABLE, Partition, Table, objects, tables};
 use super::rows::{Batch, Digest, Part};
 use super::{MARKER, quoted, requirements};
-use crate::connection::checkpoint::CHECKPOINT_TABLES;
+use crate::connection::checkpoint::{CHECKPOINT_TABLES, inspect};
 use crate::connection::{
-    DatabaseError, SAME_USER, Session, SessionPurpose, cell, connect, create_database, disconnect_others,
-    if_table_exists, only, owner,
+    DatabaseError, SAME_USER, Session, SessionPurpose, UNKNOWN_DATABASE, cell, connect, create_database,
+    disconnect_others, if_table_exists, only, owner,
 };
 use crate::schema::{MIGRATIONS, STAGING, created_table, created_view, migrate_to, statements};
 
@@ -179,6 +179,35 @@ impl Target {
             }
         }
         Ok(())
+    }
+}
+
+/// What a database holds, to a restore of a cluster.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Occupancy {
+    /// It does not exist, is empty, or has a load that was interrupted.
+    Free,
+    /// The cluster's data, up to this checkpoint.
+    Whole { checkpoint: u64 },
+    /// The cluster's data, of which some are missing.
+    Partial,
+}
+
+/// Examines the database without changing it. Refuses one with data that are not of `cluster`.
+pub async fn occupancy(settings: &config::Mysql, cluster: &str) -> Result<Occupancy, DatabaseError> {
+    let mut session = match connect(settings, SessionPurpose::Write).await {
+        Err(error) if error.fault().code == UNKNOWN_DATABASE => return Ok(Occupancy::Free),
+        session => session?,
+    };
+    refuse_other_data(&mut session, cluster, true).await?;
+    let found = inspect(&mut session).await?;
+    if found.flaw.is_none() {
+        return Ok(Occupancy::Whole { checkpoint: found.checkpoint.number });
+    }
+    match refuse_other_data(&mut session, cluster, false).await {
+        Ok(_) => Ok(Occupancy::Free),
+        Err(DatabaseError::Refused { .. }) => Ok(Occupancy::Partial),
+        Err(error) => Err(error),
     }
 }
 

@@ -1,4 +1,4 @@
-//! Problems that stop the cluster or endanger its recovery: quorum, the Raft log, backups and unfinished upgrades.
+//! Problems that stop the cluster or endanger its recovery: quorum, the Raft log and unfinished upgrades.
 
 use protocol::api::admin::database_status::State as Database;
 use protocol::api::admin::{Node, NodeReport, Problem, StatusReply};
@@ -23,7 +23,7 @@ pub(super) fn find(view: &ClusterView<'_>, reply: &StatusReply) -> Vec<Problem> 
         leader.and_then(|leader| log_stalled(NodeId(leader.id), &report(leader))),
         commands_held(view, reply),
     ];
-    let of_nodes = reply.nodes.iter().flat_map(|node| [backup_failed(node), level_held(reply, node)]);
+    let of_nodes = reply.nodes.iter().map(|node| level_held(reply, node));
     of_cluster.into_iter().chain(of_nodes).flatten().collect()
 }
 
@@ -58,15 +58,6 @@ fn commands_held(view: &ClusterView<'_>, reply: &StatusReply) -> Option<Problem>
     );
     let remedy = "bring the database back; or cancel them (`hearth command list --open`) and submit them again";
     (is_away && commands > 0).then(|| warning(coded!(problem::CommandsHeld { commands }), what, remedy))
-}
-
-fn backup_failed(node: &Node) -> Option<Problem> {
-    let error = Some(&node.report.as_ref()?.backup_error).filter(|error| !error.is_empty())?;
-    Some(warning(
-        coded!(problem::BackupFailed { node: node.id, name: node.name, error }),
-        format!("{} cannot write its backup: {error}", node_text(node)),
-        "make backup.dir writable for the node and see that it has space; the node retries every minute",
-    ))
 }
 
 /// A node that reports no level runs an earlier release, which `versions-differ` says.

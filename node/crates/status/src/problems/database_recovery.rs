@@ -79,7 +79,7 @@ fn rollback(state: &State) -> Option<Problem> {
     let what = format!("{happened}: {} replayed", counted(replayed, "record"));
     if rollback.lost == Losses::default() {
         let found = if state.inventory.missing.is_empty() { ", no loss found" } else { ", no reading lost" };
-        return Some(warning(coded, what + found, "find out why, then run `hearth database acknowledge`"));
+        return Some(warning(coded, what + found, "find out why, then run `hearth database acknowledge rollback`"));
     }
     let losses = [
         (records, format!("up to {} older than the replay window", counted(records, "record"))),
@@ -88,8 +88,7 @@ fn rollback(state: &State) -> Option<Problem> {
         (commands, counted(commands, "ended command")),
     ];
     let losses: Vec<_> = losses.into_iter().filter(|(count, _)| *count > 0).map(|(_, text)| text).collect();
-    let remedy =
-        "copy the rows from the former server or a newer dump, if there is one; then run `hearth database acknowledge`";
+    let remedy = "copy the rows from the former server or a newer dump, if there is one; then run `hearth database acknowledge rollback`";
     Some(critical(coded, format!("{what}; lost: {}", losses.join(", ")), remedy))
 }
 

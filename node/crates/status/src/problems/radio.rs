@@ -1,4 +1,4 @@
-//! Gateways that deliver nothing usable, meters that stay unread, and keys that no backup has.
+//! Gateways that deliver nothing usable, and meters that stay unread.
 
 use protocol::api::admin::Problem;
 use protocol::api::peer::{GatewayReport, UnreadMeters};
@@ -25,14 +25,6 @@ pub fn find(view: &ClusterView<'_>) -> Vec<Problem> {
         problems.extend(leader.unreadable_meters.iter().filter_map(|unread| unreadable_meters(view, unread)));
         problems.extend(leader.faulty_gateways.iter().filter_map(|gateway| unreadable_messages(view, gateway)));
         problems.extend(leader.faulty_gateways.iter().filter_map(|gateway| wrong_clock(view, gateway)));
-    }
-    let backup = &view.config.backup;
-    if state.radio.has_secrets() && backup.keep > 0 && backup.passphrase.get().is_none() && !view.has_area {
-        problems.push(warning(
-            coded!(problem::BackupLacksKeys),
-            "automatic backups are not encrypted, and so leave out the meters' keys and the brokers' passwords",
-            "set backup.passphrase_file on every node",
-        ));
     }
     problems
 }

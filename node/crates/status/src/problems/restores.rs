@@ -1,6 +1,6 @@
-//! What a person has to redo after a restore, and backups that no restore would find (docs/operate/recovery.md).
+//! What a person has to redo after a restore (docs/operate/recovery.md).
 
-use protocol::api::admin::{Problem, StatusReply};
+use protocol::api::admin::Problem;
 use protocol::api::peer::SharedId;
 use protocol::coded;
 use protocol::codes::counted;
@@ -15,11 +15,11 @@ use crate::names::utc_text;
 /// Meters with a shared id that the problem names.
 const SHARED_IDS_NAMED: usize = 10;
 
-pub(super) fn find(view: &ClusterView<'_>, reply: &StatusReply) -> impl Iterator<Item = Problem> {
+pub(super) fn find(view: &ClusterView<'_>) -> impl Iterator<Item = Problem> {
     let state = &view.applied.state;
     let of_restore = restored(&state.restores).or_else(|| links_suspended(&state.restores));
     let keys_lost = keys_lost(state).filter(|_| !view.has_area);
-    [of_restore, keys_lost, ids_shared(view), backups_on_own_disk(reply)].into_iter().flatten()
+    [of_restore, keys_lost, ids_shared(view)].into_iter().flatten()
 }
 
 fn ids_shared(view: &ClusterView<'_>) -> Option<Problem> {
@@ -76,13 +76,4 @@ fn keys_lost(state: &State) -> Option<Problem> {
         ),
         "import the keys again; `hearth radio key list` shows them with 0 keys, and `hearth radio key remove` accepts clear text",
     ))
-}
-
-/// The nodes of a larger cluster have one another's state.
-fn backups_on_own_disk(reply: &StatusReply) -> Option<Problem> {
-    let [node] = reply.nodes.as_slice() else { return None };
-    let what = "all automatic backups are on the same disk as the node's data, and would be lost with it";
-    let remedy = "set backup.dir to another disk or a network share, or copy the backups elsewhere every day";
-    let is_so = node.report.as_ref()?.has_backups_on_own_disk;
-    is_so.then(|| warning(coded!(problem::BackupsOnOwnDisk { node: node.id }), what, remedy))
 }

@@ -17,7 +17,7 @@ pub(super) fn find(view: &ClusterView<'_>, reply: &StatusReply) -> Vec<Problem> 
         return reply.nodes.iter().filter_map(since_start).collect();
     }
     let remedy =
-        format!("{CHECK}; have the senders repeat what they still have; then run `hearth database acknowledge`");
+        format!("{CHECK}; have the senders repeat what they still have; then run `hearth database acknowledge spool`");
     state.spools.losses.iter().map(|(node, loss)| problem(node.0, loss, &remedy)).collect()
 }
 
