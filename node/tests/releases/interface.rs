@@ -194,10 +194,25 @@ fn json_keys(path: &str, value: &Value, facts: &mut BTreeSet<String>) {
 
 #[test]
 fn every_setting_keeps_its_name_and_default() {
+    /// Defaults that were changed on purpose, as CHANGELOG.md says. The settings keep their names.
+    const CHANGED: [&str; 5] = [
+        "[ledger] keep =",
+        "[mysql] audit_retention =",
+        "[mysql] missed_retention =",
+        "[mysql] retention =",
+        "[mysql] tls =",
+    ];
+    let compared = |template: &str| -> BTreeSet<String> {
+        let name_if_changed = |fact: String| match CHANGED.into_iter().find(|name| fact.starts_with(name)) {
+            Some(name) => name.to_owned(),
+            None => fact,
+        };
+        settings(template).into_iter().map(name_if_changed).collect()
+    };
     for fixture in RELEASES.iter().copied().map(Fixture::of) {
         fixture.succeeds("config check settings.toml");
         let now = fixture.succeeds("config init - --name a --data-dir /data");
-        fixture.assert_kept("settings", &settings(&fixture.text("settings.toml")), &settings(&now));
+        fixture.assert_kept("settings", &compared(&fixture.text("settings.toml")), &compared(&now));
     }
 }
 
