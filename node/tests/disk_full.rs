@@ -107,7 +107,7 @@ async fn a_spool_on_a_small_disk_takes_less_and_less_and_the_node_runs_on() {
     let root = tempfile::tempdir().expect("a directory");
     let mut node = Node::new(root.path(), "n1", "[polling]\nstart_spread = \"0s\"\n[backup]\nkeep = 0");
     node.init();
-    let on_small_disk = "mv $1 $1.first && mkdir $1 && mount -t tmpfs -o size=8m disk $1 && cp -a $1.first/. $1 && \
+    let on_small_disk = "cd $1 && mount -t tmpfs -o size=8m disk $1 && cp -a . $1 && \
                          exec \"$0\" serve --config $2 $3";
     let mut serve = std::process::Command::new("unshare");
     serve.args(["--map-root-user", "--mount", "sh", "-c", on_small_disk, env!("CARGO_BIN_EXE_hearth")]);

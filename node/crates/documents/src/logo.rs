@@ -129,7 +129,7 @@ pub(crate) mod tests {
     fn a_file_that_is_cut_off_anywhere_is_refused_and_bytes_behind_its_end_do_no_harm() {
         for file in [png(), include_bytes!("../../../tests/billing/logo.jpg").to_vec()] {
             assert_eq!(check(&[&file[..], b"more"].concat()), Ok(()));
-            assert_eq!((0..file.len()).find(|length| check(&file[..*length]).is_ok()), None);
+            assert_eq!((0..file.len()).find(|length| check(file.split_at(*length).0).is_ok()), None);
         }
     }
 

@@ -237,11 +237,11 @@ mod tests {
         assert_eq!(first, expected);
         let partitioned = [today, date(2027, 1, 1)];
         let next =
-            statement_for_missing("reading", &partitioned, date(2027, 1, 1, false), 1).expect("a day is missing");
+            statement_for_missing("reading", &partitioned, date(2027, 1, 1), 1, false).expect("a day is missing");
         assert!(next.contains("p20270102") && !next.contains("p20270101 "), "{next}");
         assert_eq!(statement_for_missing("reading", &partitioned, today, 1, false), None);
         let after_a_gap =
-            statement_for_missing("reading", &[date(2025, 1, 1, false)], today, 0).expect("days are missing");
+            statement_for_missing("reading", &[date(2025, 1, 1)], today, 0, false).expect("days are missing");
         assert!(after_a_gap.contains("INTO (PARTITION p20261230 "), "one partition takes the gap: {after_a_gap}");
     }
 
