@@ -170,7 +170,8 @@ async fn a_ddf2_is_verified_by_its_position_and_a_haitong_only_acknowledges() {
 
     site.office.node.flush().await;
     let stored = "SELECT m.name, r.valve, r.quality & ~32 FROM reading r JOIN meter m USING (meter_id) WHERE kind = 2 ORDER BY slot";
-    assert_eq!(site.office.sql(stored), "A\t1\t0\nA\tNULL\t0\nhaitong\tNULL\t0");
+    // The Haitong's temperatures are 0.00, as those of broken sensors.
+    assert_eq!(site.office.sql(stored), "A\t1\t0\nA\tNULL\t0\nhaitong\tNULL\t131072");
     site.office.admin.says("reading list A", &["counter=7200"]);
 }
 
