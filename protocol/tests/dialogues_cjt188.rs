@@ -253,5 +253,8 @@ fn a_water_meter_whose_clock_was_never_set_is_read_in_the_standard_layout_and_fl
     let (answer, spoken) =
         read(1, |request| reply::answer(&parse(request), NUMBER, &rest).expect("a request").encode());
     let Answer::Reading(reading) = answer else { unreachable!("{answer:?}") };
-    assert_eq!((reading.value(Quantity::Volume), reading.quality, spoken), (Some(2_000_000), Quality::CLOCK_OFF, 1));
+    assert_eq!(
+        (reading.value(Quantity::Volume), reading.quality, spoken),
+        (Some(2_000_000), Quality::CLOCK_OFF.with(Quality::AMBIGUOUS_VOLUME), 1)
+    );
 }
