@@ -82,25 +82,12 @@ async fn daily(session: &mut Session, past: &[Date]) -> Result<Option<(u64, u64)
     Ok((days > 0).then(|| (sums[0] / days, sums[1] / days)))
 }
 
-/// The free bytes of the server's data directory. SQL has no word for them, but the server may run on this machine, or be MariaDB
-/// with the plugin DISKS.
+/// The free bytes of the server's data directory, if the server runs on this machine. SQL has no word for them.
 async fn free_on_server(session: &mut Session) -> Result<Option<u64>, DatabaseError> {
-    let sql = "SELECT @@hostname AS host, @@datadir AS folder, \
-               (SELECT COUNT(*) FROM information_schema.plugins WHERE plugin_name = 'DISKS' AND plugin_status = 'ACTIVE') AS disks";
-    let rows = session.query(sql, ()).await?;
-    let Some(row) = rows.first() else { return Ok(None) };
-    let folder: String = cell(row, "folder").unwrap_or_default();
-    let is_local = cell::<String>(row, "host").is_some_and(|host| host == base::machine::host_name());
-    if is_local && let Some(free) = base::disk::free_bytes(Path::new(&folder)) {
-        return Ok(Some(free));
-    }
-    if cell::<u64>(row, "disks").unwrap_or(0) == 0 {
-        return Ok(None);
-    }
-    // It has no rows for a user without the right FILE. Its unit is KiB.
-    let sql = "SELECT CAST(available AS UNSIGNED) * 1024 FROM information_schema.disks \
-               WHERE LOCATE(BINARY CONCAT(TRIM(TRAILING '/' FROM path), '/'), BINARY @@datadir) = 1 ORDER BY LENGTH(path) DESC LIMIT 1";
-    Ok(session.query(sql, ()).await?.first().and_then(only))
+    let rows = session.query("SELECT @@hostname AS host, @@datadir AS folder", ()).await?;
+    let local = rows.first().filter(|row| cell(row, "host") == Some(base::machine::host_name()));
+    let folder = local.and_then(|row| cell::<String>(row, "folder"));
+    Ok(folder.and_then(|folder| base::disk::free_bytes(Path::new(&folder))))
 }
 
 #[cfg(test)]

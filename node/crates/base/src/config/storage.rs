@@ -144,7 +144,7 @@ settings! {
         /// A backlog is written in portions that take about this long. New readings wait for the portion under way.
         gather_time: Duration as "humantime_serde" = Duration::from_secs(2),
         /// How much space the database may take on its server, for the warning of a full disk. 0: the free space of the disk, which
-        /// hearth knows if the server runs on the leader's machine, or is MariaDB with the plugin DISKS.
+        /// hearth knows if the server runs on the leader's machine.
         disk_size: ByteSize = ByteSize(0),
         /// How long readings are kept, in whole days; 0: for ever. With an archive, none are deleted.
         retention: Duration as "humantime_serde" = Duration::ZERO,
