@@ -121,7 +121,7 @@ mod tests {
     fn codes(backups: &BackupReport, age: Option<u64>, health: NodeHealth) -> Vec<String> {
         let mut view = leader_view();
         for heard in &mut view.nodes {
-            let backup_at = age.filter(|_| heard.node == 2).map_or(0, |age| NOW - age);
+            let backup_at = age.filter(|_| heard.node == 2).map_or(0, |age| NOW.0 - age);
             heard.report = Some(NodeReport { backup_at, backups: Some(backups.clone()), ..NodeReport::default() });
             heard.heard_ms_ago = age.unwrap_or(0);
             heard.set_health(if heard.node == 2 { health } else { NodeHealth::Alive });
