@@ -24,7 +24,7 @@ pub const FIRST_COLUMNS: &[&str] = &[
 ];
 /// Fields that a message has gained since its columns were released, each with an older field that tells that message from others.
 /// Their columns come last, in this order. Only append.
-pub const ADDED_FIELDS: [(&str, &str); 128] = [
+pub const ADDED_FIELDS: [(&str, &str); 130] = [
     ("baud", "stop_bits"),
     ("read_at", "booked_at"),
     ("begin_at", "expected_by"),
@@ -153,6 +153,8 @@ pub const ADDED_FIELDS: [(&str, &str); 128] = [
     ("line", "other_source"),
     ("spool_records", "certificate_hosts"),
     ("rows_written", "is_clear_text"),
+    ("spool_records", "backups"),
+    ("are_links_suspended", "reports_left"),
 ];
 /// Objects that are written as one cell, name=value;name=value.
 const LABELS: [&str; 6] = ["labels", "requires", "parameters", "place", "why_parameters", "result_parameters"];
