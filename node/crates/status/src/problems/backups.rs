@@ -115,7 +115,8 @@ mod tests {
     use super::*;
     use crate::testing::{NOW, cluster_of_three, leader_view, status_of};
 
-    const HOUR: u64 = 3_600_000;
+    /// Short enough for the clock of the test cluster.
+    const MAX_AGE_MS: u64 = NOW.0 / 4;
 
     /// The problems of backups while all nodes report `backups`, and the second one was last heard with a new backup `age` ago.
     fn codes(backups: &BackupReport, age: Option<u64>, health: NodeHealth) -> Vec<String> {
@@ -132,18 +133,18 @@ mod tests {
 
     #[test]
     fn one_recent_backup_on_any_living_node_is_enough() {
-        let daily = BackupReport { max_age_ms: 36 * HOUR, ..BackupReport::default() };
-        assert!(codes(&daily, Some(36 * HOUR), NodeHealth::Alive).is_empty());
-        assert_eq!(codes(&daily, Some(37 * HOUR), NodeHealth::Alive), ["backup-too-old"]);
-        assert_eq!(codes(&daily, Some(HOUR), NodeHealth::Dead), ["backup-missing"]);
-        assert!(codes(&daily, Some(HOUR / 10), NodeHealth::Dead).is_empty(), "it may only be restarting");
-        assert_eq!(codes(&daily, None, NodeHealth::Alive), ["backup-missing"]);
+        let report = BackupReport { max_age_ms: MAX_AGE_MS, ..BackupReport::default() };
+        assert!(codes(&report, Some(MAX_AGE_MS), NodeHealth::Alive).is_empty());
+        assert_eq!(codes(&report, Some(MAX_AGE_MS + 1), NodeHealth::Alive), ["backup-too-old"]);
+        assert_eq!(codes(&report, Some(MAX_AGE_MS), NodeHealth::Dead), ["backup-missing"]);
+        assert!(codes(&report, Some(1), NodeHealth::Dead).is_empty(), "it may only be restarting");
+        assert_eq!(codes(&report, None, NodeHealth::Alive), ["backup-missing"]);
     }
 
     #[test]
     fn backups_that_are_off_are_missing_unless_there_are_others() {
         let off = |max_age_ms| BackupReport { is_off: true, max_age_ms, ..BackupReport::default() };
-        assert_eq!(codes(&off(HOUR), None, NodeHealth::Alive), ["backup-missing"]);
+        assert_eq!(codes(&off(MAX_AGE_MS), None, NodeHealth::Alive), ["backup-missing"]);
         assert!(codes(&off(0), None, NodeHealth::Alive).is_empty());
     }
 }
