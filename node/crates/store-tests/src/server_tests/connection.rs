@@ -321,7 +321,7 @@ async fn by_default_every_connection_to_a_server_that_offers_tls_is_encrypted() 
             assert_eq!(session.transport(), transport);
         }
     }
-    let demanding = config::Mysql { endpoints: vec![db.url("root") + "?require_ssl=true"], ..db.config() };
+    let demanding = config::Mysql { endpoints: vec![db.url("root") + "&require_ssl=true"], ..db.config() };
     assert!(refusal(&demanding).await.contains("invalid peer certificate"), "the URL's own demand is not lowered");
 }
 
