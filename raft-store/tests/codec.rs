@@ -923,6 +923,58 @@ fn a_state_with_commands_to_replay_stays_readable_and_is_written_the_same() {
 }
 
 #[test]
+fn entries_of_level_9_and_states_of_version_13_stay_readable_and_are_written_the_same() {
+    use raft_store::state::access::{AccessChange, Role, Secret};
+    use raft_store::state::recovery_key::RecoveryKeyChange;
+
+    let mut state = State { level: FeatureLevel::SAFE_DEFAULTS, ..state_with_fleet() };
+    let user = |role: Role| {
+        let change = AccessChange::SetUser { name: role.name().to_owned(), role, area: None, password: None };
+        Entry::ChangeAccess { at: AT, change }
+    };
+    let key = |change| Entry::ChangeRecoveryKey { change };
+    let outcome = Outcome::Replaced(CommandId(43));
+    for (name, entry) in [
+        ("expire-paused", Entry::ExpirePaused { at: UnixMillis(41), asked_before: UnixMillis(1) }),
+        ("finish-command replaced", Entry::FinishCommand { at: AT, command: CommandId(42), epoch: Epoch(1), outcome }),
+        ("choose-calendar", Entry::ChooseCalendar { at: AT, calendar: state.plant.calendar.clone() }),
+        ("change-recovery-key create", key(RecoveryKeyChange::Create(Secret("HEARTH-0123".to_owned())))),
+        ("change-recovery-key confirm", key(RecoveryKeyChange::Confirm)),
+        ("change-access role metrics", user(Role::Metrics)),
+        ("change-access role readings", user(Role::Readings)),
+    ] {
+        assert_frozen(&format!("entry {name}"), &entry, codec::encode_entry, codec::decode_entry);
+        assert_eq!(entry.level(), FeatureLevel::SAFE_DEFAULTS, "{name}");
+        common::run(&mut state, &entry);
+    }
+
+    let (meter, line) = state.registry.all_meters().next().map(|meter| (meter.id, meter.line)).unwrap();
+    let node = state.assignment.owner(line).unwrap();
+    let epoch = state.assignment.lines[&line].epoch;
+    for key in ["running", "replaced", "newest"] {
+        let batch = raft_store::state::batch::NewBatch {
+            meters: vec![meter],
+            action: Action::ValveClose,
+            deadline: AT.plus(1),
+            key: key.to_owned(),
+            asked_by: "li".to_owned(),
+            selector: String::new(),
+            interval_ms: 0,
+        };
+        let reply = common::run(&mut state, &Entry::SubmitBatch { at: AT, batch });
+        if let (Reply::Queued(command), "running") = (reply, key) {
+            common::run(&mut state, &Entry::StartCommand { at: AT, command, node, epoch });
+        }
+    }
+    let replacements = &state.commands.replacements;
+    assert!(!replacements.running.is_empty() && !replacements.counts.is_empty(), "{replacements:?}");
+    assert!(state.is_zone_named && state.recovery_key.as_ref().is_some_and(|key| key.is_confirmed));
+    assert_eq!(codec::encode_state(&state).unwrap()[6], 13);
+    assert_frozen("state of version 13", &state, codec::encode_state, codec::decode_state);
+    assert_frozen("snapshot of version 13", &image(state), codec::encode_snapshot, codec::decode_snapshot);
+}
+
+#[test]
 fn a_flipped_bit_anywhere_is_refused() {
     let bytes = codec::encode_snapshot(&image(full_state())).unwrap();
     for at in 0..bytes.len() {

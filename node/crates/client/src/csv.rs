@@ -24,7 +24,7 @@ pub const FIRST_COLUMNS: &[&str] = &[
 ];
 /// Fields that a message has gained since its columns were released, each with an older field that tells that message from others.
 /// Their columns come last, in this order. Only append.
-pub const ADDED_FIELDS: [(&str, &str); 130] = [
+pub const ADDED_FIELDS: [(&str, &str); 142] = [
     ("baud", "stop_bits"),
     ("read_at", "booked_at"),
     ("begin_at", "expected_by"),
@@ -155,6 +155,18 @@ pub const ADDED_FIELDS: [(&str, &str); 130] = [
     ("rows_written", "is_clear_text"),
     ("spool_records", "backups"),
     ("are_links_suspended", "reports_left"),
+    ("spool_records", "disk_daily_bytes"),
+    ("spool_records", "lacks_archive"),
+    ("archive_error", "has_archived_days"),
+    ("archive_error", "daily_bytes"),
+    ("archive_error", "free_bytes"),
+    ("seasons", "is_zone_default"),
+    ("measured", "zone"),
+    ("deadline", "replaced"),
+    ("paused_at", "replaced"),
+    ("unsuited", "replaces"),
+    ("unsuited", "heat_loss"),
+    ("unsuited", "lacks_reason"),
 ];
 /// Objects that are written as one cell, name=value;name=value.
 const LABELS: [&str; 6] = ["labels", "requires", "parameters", "place", "why_parameters", "result_parameters"];
