@@ -103,7 +103,8 @@ mod tests {
             WebPkiServerVerifier::builder_with_provider(trusted("it", anchor).expect("an anchor"), provider());
         let host = ServerName::try_from(host).expect("a name");
         let now = UnixTime::since_unix_epoch(Duration::from_millis(NOW.0));
-        verifier.build().expect("a verifier").verify_server_cert(&chain[0], &chain[1..], &host, &[], now).is_ok()
+        let (own, signers) = chain.split_first().expect("a certificate");
+        verifier.build().expect("a verifier").verify_server_cert(own, signers, &host, &[], now).is_ok()
     }
 
     #[test]
