@@ -106,8 +106,10 @@ fn every_verb_and_flag_is_still_accepted() {
             then.extend(old_flags.iter().map(|flag| format!("{command} {flag}")));
             now.extend(new_flags.iter().map(|flag| format!("{command} {flag}")));
             let needs_token = usize::from(fixture.release == FORMAT_1 && command == "hearth join");
+            // A silence has to name its scope, as CHANGELOG.md says. The manual's examples always did.
+            let needs_scope = usize::from(command == "hearth alarm silence");
             assert!(
-                required(&new) <= required(&old) + needs_token,
+                required(&new) <= required(&old) + needs_token + needs_scope,
                 "{command} requires more than in {}",
                 fixture.release
             );

@@ -20,9 +20,11 @@ const nameOf = (quantity: string): string => (Object.hasOwn(short, quantity) ? s
 
 /** The detail of a command. That of a read is like `energy 540.6 kWh, volume 12.3 m3 (mbus-generic)`. */
 export const detailText = (detail: string): string =>
-  detail.replace(/^replaced by command (\d+)$/, (_, newer: string) => also.replacedBy(newer)).replace(/(?<=^|, )(\w+) (-?\d+(?:\.\d+)?) (kWh|m3|kW|°C)/g, (all, name: string, digits: string, unit: string) =>
-    isQuantity(name) ? `${nameOf(name)} ${decimal(digits)}\u00a0${unit.replace("3", "³")}` : all,
-  );
+  detail
+    .replace(/^replaced by command (\d+)$/, (_, newer: string) => also.replacedBy(newer))
+    .replace(/(?<=^|, )(\w+) (-?\d+(?:\.\d+)?) (kWh|m3|kW|°C)/g, (all, name: string, digits: string, unit: string) =>
+      isQuantity(name) ? `${nameOf(name)} ${decimal(digits)}\u00a0${unit.replace("3", "³")}` : all,
+    );
 
 const also = words({
   dueDate: ["Due date", "结算日", "Stichtag"],

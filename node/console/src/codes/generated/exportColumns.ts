@@ -53,4 +53,4 @@ export const COLUMNS = [
 ] as const;
 
 /** By their bits. */
-export const FLAGS = ["rounded", "invalid-value", "meter-error", "low-battery", "out-of-range", "clock-off", "incomplete", "implausible", "index-back", "jump", "unit-changed", "meter-changed", "backfilled", "unread-register", "ambiguous-energy", "ambiguous-volume", "ambiguous-value", "bit-17", "bit-18", "bit-19", "bit-20", "bit-21", "bit-22", "bit-23", "bit-24", "bit-25", "bit-26", "bit-27", "bit-28", "bit-29", "bit-30", "bit-31"];
+export const FLAGS = ["rounded", "invalid-value", "meter-error", "low-battery", "out-of-range", "clock-off", "incomplete", "implausible", "index-back", "jump", "unit-changed", "meter-changed", "backfilled", "unread-register", "ambiguous-energy", "ambiguous-volume", "ambiguous-value", "broken-sensor", "bit-18", "bit-19", "bit-20", "bit-21", "bit-22", "bit-23", "bit-24", "bit-25", "bit-26", "bit-27", "bit-28", "bit-29", "bit-30", "bit-31"];

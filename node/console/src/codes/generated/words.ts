@@ -77,6 +77,7 @@ export const DOUBTS: Words = {
   "ambiguous-value": ["Value ambiguous", "数值不唯一", "Wert mehrdeutig"],
   "ambiguous-volume": ["Volume ambiguous", "累计流量不唯一", "Volumen mehrdeutig"],
   "backfilled": ["backfilled", "补抄", "nachgeholt"],
+  "broken-sensor": ["Temperature sensor broken", "温度传感器故障", "Temperaturfühler defekt"],
   "clock-off": ["Clock is off", "时钟偏差", "Uhr geht falsch"],
   "implausible": ["Value not plausible", "数值不合理", "Wert nicht plausibel"],
   "incomplete": ["Answer incomplete", "应答不完整", "Antwort unvollständig"],

@@ -42,7 +42,7 @@ export function ChoosePassword() {
       <input type="text" name="username" autocomplete="username" value={ADMIN} hidden />
       {field(w.newPassword, "password")}
       {field(w.again, "again")}
-      <button class="btn main" disabled={isBusy}>
+      <button type="submit" class="btn main" disabled={isBusy}>
         {w.saveAndLogIn}
       </button>
       <button type="button" class="btn bare" onClick={() => (linkCode.value = undefined)}>
