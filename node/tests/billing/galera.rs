@@ -12,6 +12,7 @@ async fn runs_are_numbered_without_gaps_and_outlast_a_change_of_server_and_an_ol
     let dir = tempfile::tempdir().expect("a scratch directory");
     let node = cluster(dir.path(), 1, &format!("[mysql]\nendpoints = {:?}\n", galera.endpoints(0))).await.remove(0);
     let clerk = Clerk::admin(dir.path(), &node);
+    clerk.run("calendar set --zone UTC --yes");
     clerk.write("lines.csv", "name,endpoint\nnowhere,tcp://127.0.0.1:1\n");
     clerk.run("line import lines.csv");
     clerk.write("meters.csv", "name,community,building,household,line,dialect,address\nflat,Elm,1,1,nowhere,mbus,1\n");

@@ -47,7 +47,7 @@ async fn a_statement_has_its_letterhead_and_says_why_it_differs_from_last_years(
         clerk.run(&format!("billing import {kind} file.csv --reason 'reading cards'"));
     }
     let issuer = "issuer set Werke --address Weg --note Bitte-zahlen --credit-note Wir-erstatten --due-days 30";
-    clerk.is_refused(&format!("{issuer} --logo file.csv"), "no PNG or JPEG");
+    clerk.is_refused(&format!("{issuer} --logo file.csv"), "no whole PNG or JPEG");
     clerk.run(&format!("{issuer} --logo {}/tests/billing/logo.jpg", env!("CARGO_MANIFEST_DIR")));
     clerk.run("tariff set town --from 2024-01-01 --currency EUR --fixed 10 --heat-price 0.10 --tax 10");
     clerk.run("tariff set town --from 2025-01-01 --keep --per year --fixed 132 --heat-price 0.12");

@@ -40,12 +40,15 @@ async fn every_call_has_the_verdict_of_grpc_for_every_role() {
     calls.sort_by_key(|json_call| json_call.name.contains("Authorit"));
     let mut verdicts = std::collections::BTreeSet::new();
     for token in &tokens {
-        // Each round sends four wrong passwords. A right one resets their count, which would delay calls from the fifth on.
-        let login = LoginRequest { user: "viewer".to_owned(), password: PASSWORD.to_owned() };
-        AccessClient::new(node.console_with("")).login(login).await.expect("a login");
         let http = client(node);
         let console = node.console_with(token);
         for json_call in &calls {
+            // Each call that takes a password sends two wrong ones. A right one resets their count, which would delay calls from the
+            // fifth on.
+            if json_call.name.starts_with("Access/Login") {
+                let login = LoginRequest { user: "viewer".to_owned(), password: PASSWORD.to_owned() };
+                AccessClient::new(node.console_with("")).login(login).await.expect("a login");
+            }
             let by_grpc = call(console.clone(), &json_call.path()).await.err().map_or(Code::Ok, |status| status.code());
             let request = http.post(format!("https://{}/api/v1/{}", node.address(), json_call.name)).body("{}");
             let request = if token.is_empty() { request } else { request.bearer_auth(token) };

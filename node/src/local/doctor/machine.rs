@@ -162,13 +162,13 @@ mod tests {
     }
 
     #[test]
-    fn a_disk_with_less_room_than_the_spool_may_take_is_a_warning() {
+    fn a_disk_is_judged_by_its_free_space_whatever_the_spool_may_take() {
         let dir = tempfile::tempdir().expect("a scratch directory");
         let mut config = Config::default();
         config.node.data_dir = dir.path().join("not/there/yet");
-        config.spool.max_bytes = ByteSize::b(1);
-        assert_eq!(disk(&config).first().map(|finding| finding.level), Some(Level::Ok));
         config.spool.max_bytes = ByteSize::b(u64::MAX);
-        assert_eq!(disk(&config).first().map(|finding| finding.level), Some(Level::Warning));
+        let has_room = free_bytes(dir.path()).expect("a file system") >= base::disk::LOW.as_u64();
+        let expected = if has_room { Level::Ok } else { Level::Warning };
+        assert_eq!(disk(&config).first().map(|finding| finding.level), Some(expected));
     }
 }

@@ -263,18 +263,17 @@ async fn a_unit_is_spoken_to_only_under_lease_and_epoch_and_read_with_heartbeats
     let meter = node.cluster.add_meter(line, Address::MbusPrimary(1), 1);
     node.cluster.assign(line, ME);
     node.start();
-    let (asked, first) = unit(address, b"12345678");
+    let (asked, connection) = unit(address, b"12345678");
     until(|| node.metrics.report().units_connected > 0).await;
     let record = node.record(|r| r.meter == meter.0).await;
     assert_eq!((reason(&record), asked.load(std::sync::atomic::Ordering::SeqCst)), ("no-lease", 0));
     node.lease.renew(Moment::now(), Duration::from_secs(3_600));
-    let (asked, second) = unit(address, b"12345678");
     let record = node.record(|r| r.meter == meter.0 && is_reading(r)).await;
     assert_eq!(value(&record, ENERGY), Some(4_711 * 3_600_000));
     node.cluster.assign(line, OTHER);
     until(|| node.metrics.report().lines_open == 0).await;
     // The connection ends with the line: nothing more is asked through it.
-    until(|| first.is_finished() && second.is_finished()).await;
+    until(|| connection.is_finished()).await;
     assert!(asked.load(std::sync::atomic::Ordering::SeqCst) > 0);
 }
 
