@@ -106,7 +106,9 @@ async fn a_restore_and_a_recovery_refuse_a_clock_that_is_behind_the_saved_state(
     let Some(()) = skip::require("faketime", Path::new(&library).exists()) else { return };
     let dir = tempfile::tempdir().expect("a scratch directory");
     let mut old = cluster(dir.path(), 1, "").await.remove(0);
-    Clerk::admin(dir.path(), &old).run("backup create b");
+    let admin = Clerk::admin(dir.path(), &old);
+    admin.run("backup create b");
+    admin.run("backup key save key");
     old.kill();
     let new = Node::new(dir.path(), "new", "");
     let behind = |line: &str, node: &Node| {
@@ -115,12 +117,12 @@ async fn a_restore_and_a_recovery_refuse_a_clock_that_is_behind_the_saved_state(
         command.args(line.split(' ')).arg("--config").arg(&node.config).current_dir(dir.path());
         command.output().expect("hearth runs")
     };
-    for refused in [behind("backup restore b --yes", &new), behind("recover --yes", &old)] {
+    for refused in [behind("backup restore b --key-file key --yes", &new), behind("recover --yes", &old)] {
         assert_eq!(refused.status.code(), Some(1));
         assert!(complaint(&refused).contains("set the clock"), "{}", complaint(&refused));
     }
     assert!(!new.data_dir.exists());
-    let accepted = behind("backup restore b --yes --accept-clock", &new);
+    let accepted = behind("backup restore b --key-file key --yes --accept-clock", &new);
     assert!(accepted.status.success(), "{}", complaint(&accepted));
 }
 
