@@ -82,7 +82,7 @@ test: ## installs what is missing; the tests of every crate, and real clusters o
 .PHONY: test-slow
 test-slow: ## what CI runs after `make test`: lints, all other node tests, simulation, faults, browser, MySQL, interop, fuzzing, licences; HEARTH_TEST_SKIP=mysql goes on without it
 	@LINTS=1 bash .ci/stages test-slow 'clippy fmt test-simulation conformance | tools-slow console-modules links lint' \
-	    'beside-browser | console-check console-browser | in-idle-time' 'test-chaos interop' test-alone 'smoke | fuzz-short'
+	    'beside-browser | console-check console-browser | idle-deny idle-doc-check' 'test-chaos interop | idle-fuzz-build' test-alone 'smoke | fuzz-short'
 
 .PHONY: check
 check: tools tools-slow fmt links lint clippy deny doc console-check tests conformance
@@ -102,10 +102,9 @@ clippy: build-tests ## builds all tests, and fails on a warning of clippy
 beside-browser:
 	@nice -n 5 $(MAKE) test-node test-mysql
 
-# Only a CPU that no test wants compiles these.
-.PHONY: in-idle-time
-in-idle-time:
-	@$$(chrt --idle 0 true 2>/dev/null && echo chrt --idle 0 || echo nice -n 19) $(MAKE) deny fuzz-build doc-check
+# Makes a target with only the CPU time that no test wants. The chaos tests leave more of it than the browser tests.
+idle-%:
+	@$$(chrt --idle 0 true 2>/dev/null && echo chrt --idle 0 || echo nice -n 19) $(MAKE) $*
 
 LINT_PYTHON = "$(CURDIR)/.tools/lint/bin/python" -B
 

@@ -326,7 +326,7 @@ impl State {
             return Err(Refused::Stale(format!("the list of nodes that read feature level {level}")));
         }
         if self.level < FeatureLevel::VALVE_REPLACEMENT && level >= FeatureLevel::VALVE_REPLACEMENT {
-            self.commands.replace_by_all();
+            self.commands.replace_by_all(self.recovery.last_held_command());
         }
         self.level = self.level.max(level);
         Ok(Reply::Done)

@@ -475,7 +475,7 @@ impl State {
         self.skip_unverified_command_ids(at);
         let submitted = self.commands.submit_batch(at, batch, &lines);
         if self.level >= FeatureLevel::VALVE_REPLACEMENT {
-            self.commands.replace_by_batch(submitted);
+            self.commands.replace_by_batch(submitted, self.recovery.last_held_command());
         }
         Ok(Reply::Queued(submitted))
     }

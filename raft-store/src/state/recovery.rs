@@ -83,6 +83,13 @@ pub enum Held {
     OldCommand,
 }
 
+impl Recovery {
+    /// Returns the last command that may have run without this state knowing it, while the state is unverified.
+    pub(super) fn last_held_command(&self) -> Option<CommandId> {
+        self.unverified.map(|unverified| CommandId(unverified.last_command))
+    }
+}
+
 impl Unverified {
     fn holds(self, command: &Command) -> bool {
         command.id.0 <= self.last_command && command.is_open() && command.request.action != Action::ReadNow

@@ -4,6 +4,7 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use raft_store::codec::{decode_state, encode_state};
 use raft_store::state::batch::NewBatch;
+use raft_store::state::recovery::Unverified;
 
 use super::*;
 
@@ -67,6 +68,16 @@ fn a_running_command_may_finish_after_a_newer_one_came_but_no_next_owner_starts_
     all(&mut state, [assign(1, N2)]);
     assert!(is_refused(&run(&mut state, &start(30, N2, 2))));
     assert_eq!(outcomes(&state), [Some(Outcome::replaced_while_running(CommandId(2))), None]);
+}
+
+#[test]
+fn a_replaced_command_of_a_state_that_may_be_an_old_copy_is_not_said_to_be_unsent() {
+    let mut state = plant(FeatureLevel::NEWEST);
+    all(&mut state, [order(1, &[1], Action::ValveClose)]);
+    state.recovery.unverified = Some(Unverified { from_index: 1, last_command: 1, is_restored: false });
+    all(&mut state, [order(2, &[1], Action::ValveOpen)]);
+    let newer = CommandId(state.commands.next_command);
+    assert_eq!(outcomes(&state), [Some(Outcome::replaced_while_running(newer)), None]);
 }
 
 #[test]

@@ -2,6 +2,7 @@
 //!
 //! ```text
 //!   Queued, also paced or paused --> Ended(Replaced)
+//!   Queued in a state that may be an old copy --> Ended(Unknown), since it may have run
 //!   Running ----------------------> marked: its owner may read it back, but nobody sends or starts it again
 //! ```
 
@@ -45,25 +46,26 @@ impl Commands {
         self.replacements.counts.get(&first).copied().unwrap_or(0)
     }
 
-    /// Lets each command of the batch `first` replace the older valve commands of its meter.
-    pub(in crate::state) fn replace_by_batch(&mut self, first: CommandId) {
+    /// Lets each command of the batch `first` replace the older valve commands of its meter. Commands up to `may_have_run` may
+    /// have run although this state has them as queued.
+    pub(in crate::state) fn replace_by_batch(&mut self, first: CommandId, may_have_run: Option<CommandId>) {
         let ids = Vec::from_iter(self.of_batch(first).map(|command| command.id));
-        let count: u32 = ids.into_iter().map(|id| self.replace_older(id)).sum();
+        let count: u32 = ids.into_iter().map(|id| self.replace_older(id, may_have_run)).sum();
         if count > 0 {
             self.replacements.counts.insert(first, count);
         }
     }
 
     /// Does the same for the commands that were submitted below the feature level of replacements.
-    pub(in crate::state) fn replace_by_all(&mut self) {
+    pub(in crate::state) fn replace_by_all(&mut self, may_have_run: Option<CommandId>) {
         let is_order = |command: &&Command| !matches!(command.phase, Phase::Ended { outcome: Outcome::Cancelled, .. });
         for id in Vec::from_iter(self.commands.values().filter(is_order).map(|command| command.id)) {
-            self.replace_older(id);
+            self.replace_older(id, may_have_run);
         }
     }
 
     /// Replaces the valve commands that its meter had before `newer`. Returns the number of those that were queued.
-    fn replace_older(&mut self, newer: CommandId) -> u32 {
+    fn replace_older(&mut self, newer: CommandId, may_have_run: Option<CommandId>) -> u32 {
         let command = self.commands.get(&newer).filter(|command| command.request.action.moves_valve());
         let Some(command) = command.filter(|_| !Bug::OlderValveCommandKept.is_planted()) else { return 0 };
         let at = command.requested_at;
@@ -72,7 +74,10 @@ impl Commands {
         let mut ended = 0;
         for (id, is_queued) in older {
             if is_queued {
-                self.end(at, id, Outcome::Replaced(newer));
+                let is_in_doubt = may_have_run.is_some_and(|last| id <= last);
+                let outcome =
+                    if is_in_doubt { Outcome::replaced_while_running(newer) } else { Outcome::Replaced(newer) };
+                self.end(at, id, outcome);
                 ended += 1;
             } else {
                 self.replacements.running.entry(id).or_insert(newer);
