@@ -23,7 +23,7 @@ pub struct Space {
     pub free: u64,
 }
 
-/// Of the file system that has `path`.
+/// Returns the size and the free space of the file system that has `path`.
 pub fn space(path: &Path) -> Option<Space> {
     let stat = rustix::fs::statvfs(path).ok()?;
     let [total, free] = [stat.f_blocks, stat.f_bavail].map(|blocks| blocks.saturating_mul(stat.f_frsize));

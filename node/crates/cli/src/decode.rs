@@ -260,7 +260,7 @@ fn tell_pushed(outcome: pushed::Outcome, catalogue: &Catalogue, format: Format) 
     tell(told, None, format).map(|()| is_sound)
 }
 
-/// Those of the arguments, and those of the file. An error does not repeat a line of it.
+/// Returns the keys of the arguments and of the key file. An error does not repeat a line of that file.
 fn keys(args: &Args) -> Result<Vec<Key>, Failure> {
     let mut keys = args.keys.clone();
     let Some(file) = &args.key_file else { return Ok(keys) };

@@ -78,7 +78,7 @@ struct Task {
 struct Memory {
     summarizer: Summarizer,
     changes: ChangeWatch,
-    /// With the moment of its end.
+    /// The last attempt at a backup, and when it ended.
     attempt: Option<(Attempt, Instant)>,
     failing_since: Option<Instant>,
     write_error: Option<String>,
@@ -86,7 +86,7 @@ struct Memory {
     unsure_since: Option<Instant>,
     /// The newest backup that the archive has.
     archived: Option<Name>,
-    /// With its moment.
+    /// Why the last copy to the archive failed, and when.
     archive_error: Option<(String, Instant)>,
 }
 

@@ -12,7 +12,7 @@ use super::recovery_key;
 const AGE_MAGIC: &[u8] = b"age-encryption.org/";
 /// The cost of scrypt as a power of two: 128 MiB. It is fixed, so that a small machine can read what a fast one wrote.
 const WORK_FACTOR: u8 = 17;
-/// The same for a recovery key, whose 160 random bits cannot be guessed at any cost.
+/// The work factor of scrypt for a recovery key. It is low, since 160 random bits cannot be guessed at any cost.
 const WORK_FACTOR_OF_KEY: u8 = 10;
 /// The most that a file may ask for: 1 GiB.
 const WORK_FACTOR_MAX: u8 = 20;

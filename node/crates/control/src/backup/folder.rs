@@ -38,7 +38,7 @@ pub(super) struct Folder {
     node: u64,
     /// This node's backups at the last look.
     known: BTreeMap<Name, Known>,
-    /// With which they were looked at.
+    /// The key with which the files were checked.
     key: Option<Key>,
 }
 

@@ -17,7 +17,7 @@ const UNSETTLED_MAX_MS: u64 = 300_000;
 const YOUNG_PAUSE_MS: u64 = 60_000;
 /// A backup that was due is followed by a pause of this many times its duration, so backups take a fifth of the time at most.
 const PAUSE_FACTOR: u32 = 4;
-/// The same before a backup that a change brings forward.
+/// A backup that a change brings forward waits for this many times the duration of the last one.
 const EARLY_PAUSE_FACTOR: u32 = 20;
 /// The pause after a failure doubles from the first to the longest, or to `backup.every`.
 const RETRY_FIRST: Duration = Duration::from_secs(1);
