@@ -13,11 +13,13 @@ const CHOICE: &str = "HEARTH_TEST_SERVER";
 /// Where `.ci/need mysql` puts the programs.
 const MYSQL_PROGRAMS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../.tools/mysql/bin");
 /// Smaller files and fewer flushes. Commits still survive a killed server, and SQL behaves as by default.
-const MYSQL_OPTIONS: [&str; 9] = [
+///
+/// The doublewrite buffer stays on: SIGKILL can end a write in the middle of a page, and without the buffer the
+/// server then refuses to start.
+const MYSQL_OPTIONS: [&str; 8] = [
     // The X Plugin would listen on port 33060 of every interface.
     "--loose-mysqlx=OFF",
     "--innodb-redo-log-capacity=32M",
-    "--innodb-doublewrite=OFF",
     "--innodb-flush-method=nosync",
     "--innodb-flush-log-at-trx-commit=2",
     "--sync-binlog=0",
