@@ -1,6 +1,6 @@
 //! The rules for closing valves, and the order of valve commands, bind every node, whichever one was told.
 
-use protocol::api::admin::{ControlBatchRequest, GetBatchRequest, GetCommandRequest, SubmitCommandRequest};
+use protocol::api::admin::{Batch, ControlBatchRequest, GetBatchRequest, GetCommandRequest, SubmitCommandRequest};
 use serde_json::Value;
 
 use crate::harness::{Node, cluster_of, complaint, eventually, import_lines, run};
@@ -35,6 +35,8 @@ async fn what_one_node_or_an_administrator_demands_holds_on_the_other_nodes() {
     nodes[1].kill();
     let (id, waits) = close(&nodes[0]).await.expect("queued");
     assert!(waits, "the only node with the setting is dead");
+    let command = nodes[0].commands().get(GetCommandRequest { id }).await.expect("it is new").into_inner();
+    assert_eq!((command.state.as_str(), command.hold.as_str()), ("queued", "approval"));
     let same = nodes[0].commands().control_batch(ControlBatchRequest { id, order: "resume".to_owned() }).await;
     assert!(same.expect_err("the same person").message().contains("second person"));
     let refused = rules(&nodes[0], &["--second-person-to-close", "off"]).expect_err("n2 demands it");
@@ -44,6 +46,11 @@ async fn what_one_node_or_an_administrator_demands_holds_on_the_other_nodes() {
     std::fs::write(&nodes[1].config, settings.replace(SETTING, "")).expect("written");
     nodes[1].start();
     until_second_person(&nodes[0], false).await;
+    let is_paused = |batch: &tonic::Response<Batch>| batch.get_ref().hold == "paused";
+    eventually("whoever asked may resume it", || async {
+        nodes[0].commands().get_batch(GetBatchRequest { id }).await.ok().filter(is_paused)
+    })
+    .await;
     assert!(!close(&nodes[0]).await.expect("queued").1);
 
     nodes[1].ready().await;

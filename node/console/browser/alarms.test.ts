@@ -3,7 +3,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
-import { answer, click, fill, fitsPhone, isUsable, press, reads, send, shows, visits } from "./visitor";
+import { answer, click, fill, fitsPhone, isLoaded, isUsable, press, reads, send, shows, textOf, visits } from "./visitor";
 
 /** Nobody waits two minutes for an alarm here. */
 const visitor = visits(undefined, '[alarms]\nopen_after = "1s"\n');
@@ -79,3 +79,29 @@ test("a rule is tried before it is saved, raises an alarm with a curve, and is c
   await answer(page);
   await reads(page, ".answer", "There is no rule yet");
 });
+
+test("a neighbour's silent meter is no alarm of a home or an area that only shares its line", async () => {
+  const meters = "name,line,dialect,address,schedule,building,household\nmute,line-001,mbus,199,every 2s,Next Door,1\n";
+  visitor.demo.hearth("meter", "import", visitor.demo.file("mute.csv", meters));
+  visitor.demo.addUser("own", "clerk", "building=Alder House");
+  visitor.demo.addUser("next", "clerk", "building=Next Door");
+  const silent = () => visitor.demo.hearth("alarm", "list", "--code", "meters-silent");
+  await expect.poll(silent, { timeout: 40_000 }).toContain("mute");
+  const home = (place: string) => `/plant?${new URLSearchParams({ place })}`;
+
+  const next = await visitor.logIn(home("building=Next Door,household=1"), "next");
+  await shows(next, "Open alarms");
+  const dispatcher = await visitor.logIn(home("building=Next Door,household=1"));
+  await shows(dispatcher, "Open alarms");
+  await dispatcher.goto(visitor.demo.address + home("building=Alder House,household=1-101"));
+  await reads(dispatcher, ".verdict", "The home is heated");
+  expect(await textOf(dispatcher)).not.toContain("mute");
+
+  const own = await visitor.logIn("/today", "own");
+  await reads(own, ".network-now", "The network nowOK");
+  expect(await textOf(own)).not.toMatch(/Critical|Single meters|mute/);
+  await own.goto(`${visitor.demo.address}/alarms`);
+  await isLoaded(own);
+  expect(await textOf(own)).not.toContain("silent");
+  await reads(own, ".note", "you see only what is in your area");
+}, 120_000);

@@ -175,6 +175,16 @@ export async function fitsPhone(page: Page): Promise<void> {
   await page.waitForFunction(() => document.documentElement.scrollWidth <= innerWidth);
 }
 
+/** Waits until all of an element can be seen, between the bars at the top and at the bottom of a phone. */
+export async function isInView(page: Page, selector: string): Promise<void> {
+  const isSeen = (part: Element) => {
+    const { left, top, bottom, width } = part.getBoundingClientRect();
+    return [top + 1, bottom - 1].every((y) => part.contains(document.elementFromPoint(left + width / 2, y)));
+  };
+  await page.waitForSelector(selector);
+  await expect.poll(() => page.$eval(selector, isSeen), { message: `${selector} is out of view` }).toBe(true);
+}
+
 export const textOf = (page: Page, selector = "main"): Promise<string> => page.$eval(selector, (part) => part.textContent);
 
 /** Everybody can use what is on the page now, in light and dark. */

@@ -7,11 +7,13 @@ import { begin, followLoginLinks } from "./api/session";
 import { followStatus } from "./api/status";
 import { followLinks } from "./browser/address";
 import { followArrows } from "./browser/arrows";
+import { followFailures } from "./browser/failuresInView";
 import { Console } from "./shell/Console";
 
 followLinks();
 followLoginLinks();
 followArrows();
+followFailures();
 followStatus();
 followPlant();
 begin();

@@ -17,7 +17,8 @@ const SENSORS: &str = "name,station,building,household,line,dialect,address,sche
                        valve,S,2,2,nowhere,cjt188,00000012345678,every 1h\n";
 const HOUSEHOLDS: &str = "station,building,household,from,account,name\n\
                           N,1,1,,K-17,Jürgen Müller\nN,1,2,,K-170,Éva Horváth\nN,1,3,,K-3,Jan Mueller-Berg\nN,1,4,,K-4,Ana Petrović\n\
-                          N,1,4,2020-05-01,K-5,Søren Weiß\nN,1,9,,K-9,王芳\nS,2,1,,K-21,Tom Muller\nS,2,2,,K-22,Lea Bergmann\n";
+                          N,1,4,2020-05-01,K-5,Søren Weiß\nN,1,9,,K-9,王芳\nS,2,1,,K-21,Tom Muller\nS,2,2,,K-22,Lea Bergmann\n\
+                          N,1,8,,K-8,Síle O’Brien–D'Arcy\n";
 
 fn room(millidegrees: i64) -> String {
     format!("NULL, NULL, NULL, NULL, NULL, NULL, NULL, '{{\"room_temp\":{millidegrees}}}'")
@@ -114,6 +115,49 @@ async fn the_verdict_names_the_cause_of_a_cold_home() {
     assert!(!verdict(caretaker, closed).await.contains("valve"), "a cancelled command has closed nothing");
 }
 
+/// Stores a command that ended so many minutes ago.
+fn store_command(town: &Town, meter: &str, action: &str, state: &str, minutes: i64) {
+    let at = format!("UTC_TIMESTAMP(3) - INTERVAL {minutes} MINUTE");
+    let sql = format!(
+        "INSERT INTO command (command_id, meter_id, line_id, action, idempotency_key, requested_at, deadline, ended_at, state, detail, \
+         starts, asked_by) SELECT 1000 * meter_id + 999 - {minutes}, meter_id, 1, '{action}', '', {at}, {at}, {at}, '{state}', '', '[]', \
+         'li' FROM meter WHERE name = '{meter}'"
+    );
+    town.server.sql(&sql).expect("the command is written");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_reading_from_before_a_valve_was_opened_says_nothing_about_now() {
+    let Some(town) = Town::open(1, "").await else { return };
+    let all = &HomesClient::new(town.nodes[0].channel());
+    let north = |number: u32| format!("building=1,household={number}");
+    let closed = || "1, 1, 0, 0, 21000, 20000, 2, NULL".to_owned();
+    let heated = || reported(3, 100, 70);
+    store(&town, &[("a1", 30, closed()), ("a2", 50, heated()), ("a3", 30, heated()), ("a4", 30, closed())]);
+    for meter in ["a1", "a2", "a4"] {
+        store_command(&town, meter, "valve-close", "verified", 40);
+    }
+    for (meter, state) in [("a1", "verified"), ("a2", "verified"), ("a3", "verified"), ("a4", "unknown")] {
+        store_command(&town, meter, "valve-open", state, 20);
+    }
+    assert_eq!(verdict(all, &north(1)).await, "unknown: not-read-since-opening");
+    assert_eq!(home(all, &north(1)).await.expect("a home").now.expect("its state").power_kw, None);
+    assert_eq!(verdict(all, &north(2)).await, "unknown: not-read-since-opening", "it was read before the closing");
+    assert_eq!(verdict(all, &north(3)).await, "heated: heated", "its valve was never closed");
+    assert_eq!(verdict(all, &north(4)).await, "cold: valve-told-to-open");
+    store(&town, &[("a1", 15, heated()), ("a2", 15, reported(0, 0, 70))]);
+    assert_eq!(verdict(all, &north(1)).await, "heated: heated");
+    assert_eq!(verdict(all, &north(2)).await, "idle: idle, place-heated");
+
+    let still = || "1, 1, 0, 100, 22000, 21000, 1, NULL".to_owned();
+    store_command(&town, "main", "valve-close", "verified", 12);
+    store(&town, &[("main", 10, closed()), ("a1", 10, still()), ("a2", 10, still()), ("a3", 10, still())]);
+    assert!(verdict(all, &north(1)).await.starts_with("cold: main-valve-closed"));
+    store_command(&town, "main", "valve-open", "verified", 5);
+    assert_eq!(verdict(all, &north(1)).await, "unknown: not-read-since-opening");
+    assert!(first_sentence(all, &north(1)).await.contains("meter a1 has not been read since"));
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn the_search_finds_what_a_caller_says() {
     let Some(town) = Town::open(1, "").await else { return };
@@ -135,6 +179,10 @@ async fn the_search_finds_what_a_caller_says() {
         ("Petrovic", "K-4"),
         ("berg", "K-3, K-22"),
         ("王芳", "K-9"),
+        ("O'Brien", "K-8"),
+        ("obrien", "K-8"),
+        ("D’Arcy", "K-8"),
+        ("O´Brien-Darcy", "K-8"),
         ("K-17", "K-17, K-170"),
         ("koenigstrasse 12", "K-170"),
         ("koenigstrasse 112", ""),
@@ -152,6 +200,9 @@ async fn the_search_finds_what_a_caller_says() {
         assert_eq!(found(south, said).await, expected, "{said}");
     }
     assert!(town.run("household list Petrovic").contains("K-4") && town.run("account list Weiss").contains("K-5"));
+    for list in ["household list O'Brien-DArcy", "account list OBrien"] {
+        assert!(town.run(list).contains("K-8"), "{list}");
+    }
     assert!(town.run("home find petrovic").contains("2020-05-01"), "she has left");
     let text = town.run("home show building=1 household=4");
     assert!(text.contains("Ana Petrović (account K-4) moved out") && text.contains("Søren Weiß"), "{text}");

@@ -45,7 +45,14 @@ function parametersOf(metadata: Headers): Record<string, string> {
   return sent ? (JSON.parse(new TextDecoder().decode(decodeBinaryHeader(sent))) as Record<string, string>) : {};
 }
 
+/** Thrown where the cluster has saved nothing, since a value may be a typing error. Its message says why. */
+export class Doubt extends Error {
+  /** The code of its failure. */
+  static readonly CODE = "doubt";
+}
+
 export function failure(error: unknown): Failure {
+  if (error instanceof Doubt) return { kind: "refused", text: error.message, code: "", coded: { code: Doubt.CODE, parameters: {} } };
   const { code, rawMessage, metadata } = ConnectError.from(error);
   // The browser itself says "Failed to fetch" and the like where nobody answers.
   const isUnanswered = code === Code.Unknown || code === Code.Aborted || code === Code.Canceled;

@@ -17,7 +17,7 @@ const w = words({
 });
 
 /** A refusal that a person may overrule. It is offered once the cluster has refused, and has a box to tick. */
-interface Anyway {
+export interface Anyway {
   /** The code of that refusal. */
   after: string;
   /** What the person agrees to, from the parameters of the refusal. */

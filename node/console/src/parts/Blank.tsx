@@ -65,8 +65,10 @@ export function Trouble({ failure, again }: { failure: Failure; again: () => voi
       {w.again}
     </button>
   );
+  // The name of the status helps only where the cluster is at fault.
+  const small = ["not-found", "refused", "right"].includes(failure.kind) ? failure.text : `${failure.code} · ${failure.text}`;
   return (
-    <Blank title={failure.kind === "refused" ? w["refused-title"] : failureTitle(failure)} next={next} small={`${failure.code} · ${failure.text}`}>
+    <Blank title={failure.kind === "refused" ? w["refused-title"] : failureTitle(failure)} next={next} small={small}>
       {w[failure.kind]}
     </Blank>
   );

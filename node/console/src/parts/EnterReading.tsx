@@ -1,7 +1,6 @@
 // The dialog for a reading that was taken by hand, such as a tenant's card. Its button is an Act of Billing.method.editReadings.
 //     {isEntering && <EnterReading meter={name} onClose={..} />}
 import { useState } from "preact/hooks";
-import { api, because } from "../api/client";
 import type { EditReadingsReply } from "../api/generated/billing_pb";
 import { COUNTERS, counterName, remarkText, unitsOf } from "../codes/bills";
 import { capital } from "../codes/problems";
@@ -13,6 +12,7 @@ import { Ask, STAY } from "./Ask";
 import { Dialog } from "./Dialog";
 import { Select, useForm } from "./Field";
 import { MeterInput } from "./MeterInput";
+import { despiteDoubts, saveValues } from "./registerValues";
 import { ValueInput } from "./ValueInput";
 
 export const readingWords = words({
@@ -67,10 +67,10 @@ interface Props {
 export function EnterReading({ meter, meterId, counter, unit, onSaved, onClose }: Props) {
   const [form, field, set] = useForm({ meter: meter ?? "", counter: counter ?? "energy", time: "", value: "", unit: unit ?? "" });
   const [saved, setSaved] = useState<EditReadingsReply>();
-  const save = async (reason: string) => {
+  const save = (onlyIfPlausible: boolean) => async (reason: string) => {
     const { time, ...entered } = form;
     const request = { ...entered, kind: "reading", meter: meterId ? `#${meterId}` : form.meter.trim(), at: typedMoment(time) };
-    const reply = await api.billing.editReadings(request, because(reason));
+    const reply = await saveValues({ ...request, onlyIfPlausible }, reason);
     if (onSaved) return onSaved(reply);
     setSaved(reply);
     return STAY;
@@ -78,7 +78,17 @@ export function EnterReading({ meter, meterId, counter, unit, onSaved, onClose }
   if (saved) return <Saved reply={saved} onClose={onClose} />;
   const units = unitsOf(form.counter);
   return (
-    <Ask title={w.title} sub={w.text} facts={meter ? [[w.meter, meter]] : undefined} leave={w.cancel} act={w.save} needsReason onAct={save} onClose={onClose}>
+    <Ask
+      title={w.title}
+      sub={w.text}
+      facts={meter ? [[w.meter, meter]] : undefined}
+      leave={w.cancel}
+      act={w.save}
+      needsReason
+      onAct={save(true)}
+      anyway={[despiteDoubts(save(false))]}
+      onClose={onClose}
+    >
       {!meter && <MeterInput label={w.meter} class="ask" {...field("meter")} />}
       <ValueInput label={w.timeIn(plantZone.value)} class="ask" kind="moment" required {...field("time")} />
       {!counter && (

@@ -7,15 +7,18 @@ import { words } from "../language/words";
 import { Mark } from "./Mark";
 
 const w = words({
-  lacks: (own: string, needed: string) => [
+  lacks: (own: string, needed: string, hasArea: boolean) => [
     <>
-      You are <b>{own}</b>: you see everything here. What changes something needs the role {needed}; whoever administers the
-      cluster can give it to you.
+      You are <b>{own}</b>: you see {hasArea ? "only what is in your area" : "everything here"}. What changes something needs the role {needed};
+      whoever administers the cluster can give it to you.
     </>,
     <>
-      您是<b>{own}</b>：可以查看全部内容。更改需要{needed}权限，请联系集群管理员。
+      您是<b>{own}</b>：{hasArea ? "只能查看您区域内的内容" : "可以查看全部内容"}。更改需要{needed}权限，请联系集群管理员。
     </>,
-    <>Sie sind <b>{own}</b>: Sie sehen hier alles. Für Änderungen ist die Rolle {needed} nötig; wer den Cluster verwaltet, kann sie Ihnen geben.</>,
+    <>
+      Sie sind <b>{own}</b>: Sie sehen {hasArea ? "nur Ihren Bereich" : "hier alles"}. Für Änderungen ist die Rolle {needed} nötig; wer den Cluster
+      verwaltet, kann sie Ihnen geben.
+    </>,
   ],
 });
 
@@ -39,7 +42,7 @@ export function Head(props: Props) {
       {lacked && (
         <div class="note">
           <Mark kind="open" />
-          <span>{w.lacks(roleName(me.value?.role ?? ""), lacked)}</span>
+          <span>{w.lacks(roleName(me.value?.role ?? ""), lacked, Boolean(me.value?.area))}</span>
         </div>
       )}
       <div class="between">

@@ -4,7 +4,7 @@ import { go } from "../browser/address";
 import { said, words } from "../language/words";
 import { PAGES } from "../pages";
 import { Dialog } from "../parts/Dialog";
-import { areKeysShown, isSearching } from "./open";
+import { areKeysShown, isSearching } from "../browser/overlays";
 
 const w = words({
   title: ["Keyboard shortcuts", "快捷键", "Tastenkürzel"],

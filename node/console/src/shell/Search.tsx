@@ -3,7 +3,7 @@ import { go } from "../browser/address";
 import { words } from "../language/words";
 import { Dialog } from "../parts/Dialog";
 import { type Found, find } from "./find";
-import { areKeysShown, isSearching } from "./open";
+import { areKeysShown, isSearching } from "../browser/overlays";
 
 const w = words({
   search: ["Search", "搜索", "Suchen"],

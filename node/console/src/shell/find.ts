@@ -6,6 +6,7 @@ import { status } from "../api/status";
 import { at } from "../browser/places";
 import { dayText } from "../format/calendar";
 import { number } from "../format/number";
+import { hasText } from "../format/spelling";
 import { said, words } from "../language/words";
 import { PAGES } from "../pages";
 import { levelName, placeName, placeText, placesAround } from "../parts/placeNames";
@@ -44,7 +45,7 @@ const w = words({
 });
 
 function near(text: string): Hit[] {
-  const has = (name: string) => name.toLowerCase().includes(text.toLowerCase());
+  const has = (name: string) => hasText(name, text);
   const pages = PAGES.filter((page) => [...page.title, ...(page.about ?? [])].some(has));
   const nodes = text ? (status.value?.nodes ?? []).filter((node) => has(node.name)) : [];
   return [

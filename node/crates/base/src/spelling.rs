@@ -1,4 +1,5 @@
-//! Finds a text however its accents are written: `Muller`, `Mueller` and `Müller` find each other.
+//! Finds a text however its accents and punctuation are written: `Muller`, `Mueller` and `Müller` find each other, as do `O'Brien`,
+//! `O’Brien` and `OBrien`.
 
 use std::sync::LazyLock;
 
@@ -9,6 +10,10 @@ use regex::Regex;
 const CHARS_MAX: usize = 100;
 /// Accents that follow their letter, as characters of their own.
 const MARKS: std::ops::RangeInclusive<char> = '\u{300}'..='\u{36f}';
+/// Apostrophes, quotation marks, what keyboards give in their place, and characters without width. A text is found with any or none.
+const SKIPPED: &str = "'’‘‚‛ʼʻʽʾʿʹ`´′＇\"“”„‟«»‹›″＂\u{ad}\u{200b}\u{200c}\u{200d}\u{2060}\u{feff}";
+/// Hyphens, dashes, spaces and the dots between the parts of a name. Each finds the others.
+const JOINERS: &str = "- ‐‑‒–—―−－\u{a0}\u{2009}\u{202f}\u{3000}·•‧・";
 /// The blocks of Unicode that have Latin letters with accents.
 const LATIN: [std::ops::RangeInclusive<char>; 2] = ['\u{df}'..='\u{24f}', '\u{1e00}'..='\u{1eff}'];
 /// Letters that Unicode does not take apart, as people type them without the key.
@@ -61,18 +66,23 @@ impl Spellings {
             Some(regex) => regex.find(word).is_some_and(|found| found.len() == word.len()),
             None => word == self.text,
         };
-        text.split([' ', ',', '-']).any(is_whole)
+        text.split(|it| it == ',' || JOINERS.contains(it)).map(|word| word.trim_matches(is_skipped)).any(is_whole)
     }
 }
 
 /// Returns a regular expression for the spellings of `text` in small letters, or `None` if it has only one. MySQL, MariaDB and the crate
 /// `regex` read it alike.
 pub fn pattern(text: &str) -> Option<String> {
-    let plain_letters = Vec::from_iter(text.to_lowercase().chars().map(plain).filter(|plain| !plain.is_empty()));
-    let text = plain_letters.concat();
-    if !text.contains(|it: char| it.is_ascii_lowercase()) || text.chars().count() > CHARS_MAX {
+    let text = text.to_lowercase();
+    let plain_letters = Vec::from_iter(text.chars().map(plain).filter(|plain| !plain.is_empty()));
+    let has_others = text.contains(|it: char| it.is_lowercase() || is_skipped(it) || JOINERS.contains(it));
+    if !has_others || plain_letters.concat().chars().count() > CHARS_MAX {
         return None;
     }
+    if plain_letters.is_empty() {
+        return Some(format!("[{SKIPPED}]"));
+    }
+    let marks = marks();
     let mut pattern = String::new();
     let mut letters =
         plain_letters.iter().filter_map(|plain| Some((plain.chars().next()?, plain.chars().nth(1)))).peekable();
@@ -84,14 +94,15 @@ pub fn pattern(text: &str) -> Option<String> {
         pattern += &match (letter, second) {
             // At the end of a text the second letter is not left out: Joe is not John.
             (_, Some(second)) if is_last || !"aou".contains(letter) => {
-                format!("(?:{}{}|[{}])", forms(letter), forms(second), accented(letter))
+                format!("(?:{}{}|[{}]{marks})", forms(letter), forms(second), accented(letter))
             }
             (_, Some(second)) => format!("{}(?:{})?", forms(letter), forms(second)),
             ('a', None) if !is_last => format!("{}[ae]?", forms(letter)),
             ('o' | 'u', None) if !is_last => format!("{}e?", forms(letter)),
             ('a'..='z', None) => forms(letter),
-            _ if r"\.+*?()|[]{}^$".contains(letter) => format!(r"\{letter}"),
-            _ => letter.to_string(),
+            _ if JOINERS.contains(letter) => format!(r"[\{JOINERS}]{marks}"),
+            _ if r"\.+*?()|[]{}^$".contains(letter) => format!(r"\{letter}{marks}"),
+            _ => format!("{letter}{marks}"),
         };
     }
     Some(pattern)
@@ -102,9 +113,13 @@ const fn is_pair(first: char, second: char) -> bool {
     matches!((first, second), ('a' | 'o' | 'u', 'e') | ('a', 'a') | ('s', 's') | ('t', 'h'))
 }
 
-/// Returns a small letter without its accent.
+fn is_skipped(character: char) -> bool {
+    SKIPPED.contains(character)
+}
+
+/// Returns a small letter without its accent, and nothing for a mark.
 fn plain(letter: char) -> String {
-    if MARKS.contains(&letter) {
+    if MARKS.contains(&letter) || is_skipped(letter) {
         return String::new();
     }
     if !LATIN.iter().any(|block| block.contains(&letter)) {
@@ -124,7 +139,12 @@ fn accented(letter: char) -> String {
 
 /// Returns the expression for a letter with any accent or none.
 fn forms(letter: char) -> String {
-    format!("[{letter}{}][{}-{}]*", accented(letter), MARKS.start(), MARKS.end())
+    format!("[{letter}{}]{}", accented(letter), marks())
+}
+
+/// Returns the expression for what may follow a character without changing the text.
+fn marks() -> String {
+    format!("[{}-{}{SKIPPED}]*", MARKS.start(), MARKS.end())
 }
 
 #[cfg(test)]
@@ -139,7 +159,7 @@ mod tests {
 
     #[test]
     fn the_spellings_of_a_name_find_each_other() {
-        let names: [&[&str]; 14] = [
+        let names: [&[&str]; 21] = [
             &["Müller", "Muller", "MUELLER", "Mu\u{308}ller"],
             &["Horváth", "Horvath"],
             &["Petrović", "Petrovic"],
@@ -154,6 +174,13 @@ mod tests {
             &["Nguyễn", "Nguyen"],
             &["Zoë", "Zoe"],
             &["Þór", "Thor"],
+            &["O’Brien", "O'Brien", "OBrien", "O`Brien", "O´Brien", "OʼBrien", "O‘Brien"],
+            &["Saʿid", "Sa'id", "Said"],
+            &["Лук’яненко", "Лук'яненко", "Лукяненко"],
+            &["Haus „Elbe“", "Haus \"Elbe\"", "Haus Elbe", "Haus\u{a0}«Elbe»"],
+            &["Meyer-Berg", "Meyer–Berg", "Meyer‑Berg", "Meyer Berg"],
+            &["12-301", "12–301"],
+            &["买买提·艾力", "买买提・艾力", "买买提•艾力"],
         ];
         for (typed, stored) in
             names.iter().flat_map(|all| all.iter().flat_map(|one| all.iter().map(move |it| (one, it))))
@@ -180,13 +207,14 @@ mod tests {
         {
             assert!(!finds(typed, stored), "{typed} finds {stored}");
         }
-        assert_eq!(["12-301", "花园"].map(pattern), [None, None]);
+        assert_eq!(["12301", "花园"].map(pattern), [None, None]);
         assert!(Spellings::of("berg").is_word_of("ada berg") && !Spellings::of("berg").is_word_of("ada bergmann"));
+        assert!(Spellings::of("obrien").is_word_of("ada o’brien") && !finds("'", "obrien"));
     }
 
     proptest! {
         #[test]
-        fn every_part_of_a_text_finds_it(before in "[a-eosuß ]{0,3}", part in r"[aeostuhüßæİ花 .\\\[(*^#&~-]{1,8}|[ -~]{1,120}", after in "[aeos]{0,3}") {
+        fn every_part_of_a_text_finds_it(before in "[a-eosuß ]{0,3}", part in r"[aeostuhüßæİ花 .\\\[(*^#&~'’–-]{1,8}|[ -~]{1,120}", after in "[aeos]{0,3}") {
             prop_assert!(pattern(&part).is_none_or(|pattern| Regex::new(&pattern).is_ok()));
             let text = format!("{before}{part}{after}");
             prop_assert!(finds(&part, &text));

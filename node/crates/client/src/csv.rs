@@ -24,7 +24,7 @@ pub const FIRST_COLUMNS: &[&str] = &[
 ];
 /// Fields that a message has gained since its columns were released, each with an older field that tells that message from others.
 /// Their columns come last, in this order. Only append.
-pub const ADDED_FIELDS: [(&str, &str); 142] = [
+pub const ADDED_FIELDS: [(&str, &str); 144] = [
     ("baud", "stop_bits"),
     ("read_at", "booked_at"),
     ("begin_at", "expected_by"),
@@ -167,6 +167,8 @@ pub const ADDED_FIELDS: [(&str, &str); 142] = [
     ("unsuited", "replaces"),
     ("unsuited", "heat_loss"),
     ("unsuited", "lacks_reason"),
+    ("deadline", "hold"),
+    ("paused_at", "hold"),
 ];
 /// Objects that are written as one cell, name=value;name=value.
 const LABELS: [&str; 6] = ["labels", "requires", "parameters", "place", "why_parameters", "result_parameters"];

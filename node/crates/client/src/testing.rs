@@ -283,6 +283,7 @@ impl FullAnswers {
                     parameters: [(text("address"), text("5"))].into(),
                 }),
                 replaced: 9,
+                hold: text("paused"),
             },
             batch: api::Batch {
                 id: 1,
@@ -295,6 +296,7 @@ impl FullAnswers {
                 paused_at: 5,
                 states: [(text("verified"), 3)].into(),
                 replaced: 6,
+                hold: text("approval"),
             },
             alarm: api::Alarm {
                 number: 1,

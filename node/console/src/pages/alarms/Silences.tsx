@@ -1,6 +1,5 @@
 import { api, because } from "../../api/client";
 import { type Alarm, type AlarmSilence, Alarms } from "../../api/generated/admin_pb";
-import { noted } from "../../api/session";
 import { alarmText } from "../../codes/alarms";
 import { now } from "../../format/clock";
 import { when } from "../../format/time";
@@ -41,7 +40,7 @@ export function SilenceDialog({ alarms, selector = "", code = "", onClose }: Dia
 
 export function Silences({ silences, onChanged }: { silences: readonly AlarmSilence[]; onChanged: () => void }) {
   if (silences.length === 0) return null;
-  const end = (number: number) => void api.alarms.removeSilence({ number }).then(onChanged, noted);
+  const end = (number: number) => api.alarms.removeSilence({ number }).then(onChanged);
   return (
     <section style={{ marginTop: "32px" }}>
       <h2 class="h2">{w.silences}</h2>

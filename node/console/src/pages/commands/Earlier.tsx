@@ -1,5 +1,5 @@
 // What was asked for before, and what became of it.
-import { actionName, stateName } from "../../codes/actions";
+import { actionName, heldStateName } from "../../codes/actions";
 import { number } from "../../format/number";
 import { when } from "../../format/time";
 import { Say } from "../../parts/Mark";
@@ -66,12 +66,12 @@ function meters({ meters, selector, meter }: Asked): string {
   return meter || (selector ? w.ofMany(meters, selector) : w.count(meters));
 }
 
-export function Result({ asked: { states, meters, detail } }: { asked: Asked }) {
+export function Result({ asked: { states, meters, detail, hold } }: { asked: Asked }) {
   const parts = inOrder(states);
-  const each = parts.map(([state, count]) => (meters > 1 ? `${number(count)} ${stateName(state)}` : stateName(state)));
+  const each = parts.map(([state, count]) => (meters > 1 ? `${number(count)} ${heldStateName(state, hold)}` : heldStateName(state, hold)));
   return (
     <span class="wrapped">
-      <Say kind={outcome(worst(states)).mark}>{each.join(w.comma)}</Say> {detail && <span class="dim">{detailText(detail)}</span>}
+      <Say kind={outcome(worst(states)).mark}>{each.join(w.comma)}</Say> {detail && !hold && <span class="dim">{detailText(detail)}</span>}
     </span>
   );
 }

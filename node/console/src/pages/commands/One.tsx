@@ -1,16 +1,16 @@
 // One request: of a single meter with all that became of it, or of many with the outcome of each.
 import { useAnswer } from "../../api/answer";
 import { api } from "../../api/client";
-import { type Command, Commands, Workbooks } from "../../api/generated/admin_pb";
-import { noted } from "../../api/session";
+import { type Command, Workbooks } from "../../api/generated/admin_pb";
 import { nodeName, status } from "../../api/status";
 import { at } from "../../browser/places";
-import { actionName, stateName } from "../../codes/actions";
+import { actionName, heldStateName, stateName } from "../../codes/actions";
 import { atSecond, when } from "../../format/time";
 import { language } from "../../language/words";
 import { Act } from "../../parts/Act";
 import { Answered } from "../../parts/Answered";
 import { Head } from "../../parts/Head";
+import { CancelCommand, Release } from "../../parts/HeldCommands";
 import { Say } from "../../parts/Mark";
 import { askedPage, Pager } from "../../parts/Pager";
 import { SortHeading } from "../../parts/SortHeading";
@@ -50,7 +50,8 @@ function Shown({ whole: { asked, commands }, onChanged }: { whole: Whole; onChan
     return (
       <>
         <Head title={title} answer={answer}>
-          {only.state === "queued" && <Cancel command={only} onChanged={onChanged} />}
+          {only.hold && <Release id={only.id} hold={only.hold} askedBy={only.askedBy} onChanged={onChanged} />}
+          {only.state === "queued" && <CancelCommand id={only.id} onChanged={onChanged} />}
           <a class="btn" href={at.meter(asked.meter)}>
             {w.meter}
           </a>
@@ -69,20 +70,11 @@ function Shown({ whole: { asked, commands }, onChanged }: { whole: Whole; onChan
       </Head>
       {line}
       <section class="live running">
-        <Progress states={asked.states} />
+        <Progress states={asked.states} hold={asked.hold} />
       </section>
       <Each commands={commands} />
       <Pager total={asked.meters} />
     </>
-  );
-}
-
-function Cancel({ command, onChanged }: { command: Command; onChanged: () => void }) {
-  const cancel = () => void api.commands.cancel({ id: command.id }).then(onChanged, noted);
-  return (
-    <Act call={Commands.method.cancel} onClick={cancel}>
-      {w.cancel}
-    </Act>
   );
 }
 
@@ -96,14 +88,14 @@ function Single({ command }: { command: Command }) {
             <tr key={index}>
               <td class="num nowrap time">{atSecond(at)}</td>
               <td>
-                <Say kind={outcome(state).mark}>{node ? w.byNode(stateName(state), nodeName(node)) : stateName(state)}</Say>
+                <Say kind={outcome(state).mark}>{node ? w.byNode(stateName(state), nodeName(node)) : heldStateName(state, command.hold)}</Say>
                 {detail && <span class="dim"> {detailText(detail)}</span>}
               </td>
             </tr>
           ))}
         </tbody>
       </table>
-      {!command.history.some(({ state }) => outcome(state).rank !== 2 && outcome(state).rank !== 3) && (
+      {!command.hold && !command.history.some(({ state }) => outcome(state).rank !== 2 && outcome(state).rank !== 3) && (
         <p class="small dim">
           {w.last} {when(command.deadline)}
         </p>
@@ -124,7 +116,7 @@ function Each({ commands }: { commands: readonly Command[] }) {
           </tr>
         </thead>
         <tbody>
-          {commands.map(({ id, meter, state, detail, history }) => (
+          {commands.map(({ id, meter, state, hold, detail, history }) => (
             <tr key={id} data-href={at.meter(meter)}>
               <td class="nowrap">
                 <a class="med" href={at.meter(meter)}>
@@ -132,7 +124,7 @@ function Each({ commands }: { commands: readonly Command[] }) {
                 </a>
               </td>
               <td>
-                <Say kind={outcome(state).mark}>{stateName(state)}</Say> {state !== "queued" && <span class="dim">{detailText(detail)}</span>}
+                <Say kind={outcome(state).mark}>{heldStateName(state, hold)}</Say> {state !== "queued" && <span class="dim">{detailText(detail)}</span>}
               </td>
               <td class="num nowrap">{outcome(state).mark === "open" && state !== "cancelled" ? "–" : atSecond(history.at(-1)?.at ?? 0)}</td>
             </tr>

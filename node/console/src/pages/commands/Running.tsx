@@ -2,12 +2,12 @@
 import { useState } from "preact/hooks";
 import { api, because } from "../../api/client";
 import { Commands } from "../../api/generated/admin_pb";
-import { noted } from "../../api/session";
-import { actionName, stateName } from "../../codes/actions";
+import { actionName, heldStateName } from "../../codes/actions";
 import { number } from "../../format/number";
 import { when } from "../../format/time";
 import { Act } from "../../parts/Act";
 import { Ask } from "../../parts/Ask";
+import { Release } from "../../parts/HeldCommands";
 import { type Asked, toAsked } from "./asked";
 import { type States, inOrder, outcome } from "./outcomes";
 import { w } from "./words";
@@ -18,7 +18,7 @@ interface Props {
 }
 
 export function Running({ asked, onChanged }: Props) {
-  const { id, action, selector, meter, states } = asked;
+  const { id, action, selector, meter, states, hold } = asked;
   return (
     <section class="live running">
       <div class="between">
@@ -32,31 +32,34 @@ export function Running({ asked, onChanged }: Props) {
         </div>
         <Control asked={asked} onChanged={onChanged} />
       </div>
-      <Progress states={states} />
+      <Progress states={states} hold={hold} />
     </section>
   );
 }
 
 /** When, by whom, how fast. */
-export function history({ askedAt, askedBy, intervalMs, pausedAt, replaced }: Asked): string {
+export function history({ askedAt, askedBy, intervalMs, pausedAt, hold, replaced }: Asked): string {
   const perMinute = intervalMs ? w.pace(Math.round(60_000 / intervalMs)) : "";
-  // Where closing a valve needs two persons, it is paused from the first moment on.
-  const paused = pausedAt && (pausedAt === askedAt ? w.second : w.paused(when(pausedAt)));
+  const paused = hold && (hold === "approval" ? w.second : w.paused(when(pausedAt)));
   return [w.asked(when(askedAt), askedBy), perMinute, paused, replaced && w.replaced(replaced)].filter(Boolean).join(" · ");
 }
 
 export function Control({ asked, onChanged }: Props) {
   const [isAsking, ask] = useState(false);
-  const { id, pausedAt, states } = asked;
+  const { id, pausedAt, states, hold, askedBy } = asked;
   const [waiting, started] = [states.queued ?? 0, states.running ?? 0];
   if (waiting + started === 0) return null;
   const order = (order: string, reason = "") => api.commands.controlBatch({ id, order }, because(reason)).then(onChanged);
   const isPaused = pausedAt > 0;
   return (
-    <div class="row">
-      <Act call={Commands.method.controlBatch} onClick={() => void order(isPaused ? "resume" : "pause").catch(noted)}>
-        {isPaused ? w.resume : w.pause}
-      </Act>
+    <div class="row wrap">
+      {hold === "approval" ? (
+        <Release id={id} hold={hold} askedBy={askedBy} onChanged={onChanged} />
+      ) : (
+        <Act call={Commands.method.controlBatch} onClick={() => order(isPaused ? "resume" : "pause")}>
+          {isPaused ? w.resume : w.pause}
+        </Act>
+      )}
       {waiting > 0 && (
         <Act call={Commands.method.controlBatch} look="bare" onClick={() => ask(true)}>
           {w.cancelWaiting(waiting)}
@@ -76,9 +79,9 @@ export function Control({ asked, onChanged }: Props) {
   );
 }
 
-export function Progress({ states }: { states: States }) {
+export function Progress({ states, hold }: { states: States; hold: string }) {
   const parts = inOrder(states);
-  const label = parts.map(([state, count]) => `${number(count)} ${stateName(state)}`).join(w.comma);
+  const label = parts.map(([state, count]) => `${number(count)} ${heldStateName(state, hold)}`).join(w.comma);
   return (
     <>
       <div class="prog" role="img" aria-label={label}>
@@ -92,7 +95,7 @@ export function Progress({ states }: { states: States }) {
             <svg class="g" width="10" height="10" aria-hidden="true">
               <rect width="10" height="10" style={{ fill: outcome(state).colour }} />
             </svg>
-            <b>{number(count)}</b> {stateName(state)}
+            <b>{number(count)}</b> {heldStateName(state, hold)}
           </span>
         ))}
       </div>

@@ -20,6 +20,7 @@ const flat = ({ batch = message(BatchSchema, {}), meter, detail }: Submission): 
 export const since = (days: number): number => (days ? now() - days * DAY_MS : 0);
 
 export interface Recent {
+  /** What awaits approval, and then the other open batches. */
   running: Asked[];
   /** A page of the others. */
   asked: Asked[];
@@ -28,8 +29,12 @@ export interface Recent {
 }
 
 export async function recent(days: number, state: string, options: Options): Promise<Recent> {
-  const { running, submissions, total, historyError } = await api.commands.listSubmissions({ from: since(days), state, ...askedPage() }, options);
-  return { running: running.map(flat), asked: submissions.map(flat), total, historyError };
+  const [{ running, submissions, total, historyError }, awaiting] = await Promise.all([
+    api.commands.listSubmissions({ from: since(days), state, ...askedPage() }, options),
+    api.commands.listSubmissions({ awaitingApproval: true }, options),
+  ]);
+  const others = running.filter(({ batch }) => awaiting.submissions.every((held) => held.batch?.id !== batch?.id));
+  return { running: [...awaiting.submissions, ...others].map(flat), asked: submissions.map(flat), total, historyError };
 }
 
 export interface Whole {

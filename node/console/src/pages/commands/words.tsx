@@ -40,7 +40,7 @@ export const w = words({
     `已取代 ${number(n)} 条较早的指令`,
     `hat ${counted(n, "älteren Befehl", "ältere Befehle")} ersetzt`,
   ],
-  second: ["awaiting approval by a second person", "等待另一人确认后继续", "wartet auf Freigabe durch eine zweite Person"],
+  second: ["awaiting approval by a second person", "等待另一人批准", "wartet auf Freigabe durch eine zweite Person"],
   pause: ["Pause", "暂停", "Anhalten"],
   resume: ["Resume", "继续", "Fortsetzen"],
   cancelWaiting: (n: number) => [
@@ -51,7 +51,6 @@ export const w = words({
   cancelTitle: (n: number) => [`Cancel ${counted(n, "command")}?`, `取消 ${number(n)} 条指令？`, `${counted(n, "Befehl", "Befehle")} abbrechen?`],
   cancelText: ["Commands that have started will finish.", "已开始执行的不受影响。", "Begonnene Befehle laufen zu Ende."],
   keep: ["Keep commands", "保持不变", "Befehle behalten"],
-  cancel: ["Cancel command", "取消指令", "Befehl abbrechen"],
   all: ["All commands", "全部指令", "Alle Befehle"],
   progress: ["Progress", "进度", "Fortschritt"],
 

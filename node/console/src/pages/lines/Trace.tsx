@@ -64,7 +64,7 @@ function Listening({ name, onStop }: { name: string; onStop: () => void }) {
         </span>
       </div>
       <Pieces pieces={pieces} isHeld={isHeld} />
-      {failure && <p class="small bad">{failure.text}</p>}
+      {failure && <p class="small bad" role="alert">{failure.text}</p>}
       {!failure && !pieces.length && <p class="small dim">{w.quiet}</p>}
     </>
   );

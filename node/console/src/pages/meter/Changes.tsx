@@ -1,9 +1,10 @@
 // What can be changed about a meter: its entry, its device, its address on the bus, whether it is polled, whether it exists.
 import type { DescMethod } from "@bufbuild/protobuf";
-import { useContext, useState } from "preact/hooks";
+import { useContext, useEffect, useRef, useState } from "preact/hooks";
 import { api, because } from "../../api/client";
 import { Commands, type MeterSpec, Meters } from "../../api/generated/admin_pb";
 import { asked, changed, go } from "../../browser/address";
+import { bringIntoView } from "../../browser/failuresInView";
 import { at } from "../../browser/places";
 import { Act } from "../../parts/Act";
 import { Ask } from "../../parts/Ask";
@@ -36,6 +37,9 @@ export function Changes(props: Props) {
   const isExample = useContext(IsExample);
   const [open, setOpen] = useState<Change | undefined>(!isExample && asked<string>("do", "") === "exchange" ? "exchange" : undefined);
   const [warnings, setWarnings] = useState<string[]>();
+  const outcome = useRef<HTMLParagraphElement>(null);
+  // A round opens the form at the top of the page, far from here.
+  useEffect(() => void (outcome.current && !open && bringIntoView(outcome.current)), [warnings, open === "exchange"]);
   const onClose = () => {
     setOpen(undefined);
     if (asked("do", "")) go(changed({ do: undefined }), true);
@@ -65,7 +69,7 @@ export function Changes(props: Props) {
         </div>
       </Tools>
       {warnings && (
-        <p class={`note ask said ${warnings.length > 0 ? "late" : "fill"}`} role="status">
+        <p class={`note ask said ${warnings.length > 0 ? "late" : "fill"}`} role="status" ref={outcome}>
           {[isByHand ? w.exchangedByHand : isRadio ? w.exchangedByRadio : w.exchanged, ...warnings].join(" ")}
         </p>
       )}

@@ -1,7 +1,7 @@
 // What was asked of this meter lately.
 import type { Command } from "../../api/generated/admin_pb";
 import { at } from "../../browser/places";
-import { actionName, stateName } from "../../codes/actions";
+import { actionName, heldStateName } from "../../codes/actions";
 import { when } from "../../format/time";
 import { type Kind, Say } from "../../parts/Mark";
 import { w } from "./words";
@@ -31,7 +31,7 @@ export function CommandPanel({ meter, commands }: { meter: string; commands: rea
                 {KINDS[command.state] === undefined && <div class="tiny faint">{command.detail}</div>}
               </td>
               <td>
-                <Say kind={KINDS[command.state] ?? "miss"}>{stateName(command.state)}</Say>
+                <Say kind={command.hold ? "late" : (KINDS[command.state] ?? "miss")}>{heldStateName(command.state, command.hold)}</Say>
               </td>
               <td class="num faint moment">{when(command.requestedAt)}</td>
             </tr>

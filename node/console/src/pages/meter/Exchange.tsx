@@ -13,6 +13,7 @@ import type { Fact } from "../../parts/Facts";
 import { Input, Select, useForm } from "../../parts/Field";
 import { useImportOne } from "../../parts/importOne";
 import { ProfileField } from "../../parts/ProfileField";
+import { despiteDoubts, saveValues } from "../../parts/registerValues";
 import { ValueInput } from "../../parts/ValueInput";
 import { w } from "./words";
 
@@ -50,14 +51,14 @@ export function Exchange({ spec: { name, dialect, ...spec }, isRadio, isByHand, 
   const hasValues = isByHand || Boolean(form.value || form.firstValue);
   const address = form.address.trim();
   const serial = isRadio ? address.slice(0, dialect === "mbus" ? SERIAL_DIGITS : undefined) : form.serial.trim();
-  const record = async (reason: string) => {
+  const record = async (onlyIfPlausible: boolean, reason: string) => {
     const at = momentOf(form.time, plantZone.value);
     if (at === undefined) throw new Error(w.noSuchTime(momentText(form.time)));
     const edit = { meter: name, kind: "exchange", at, value: form.value.trim(), firstValue: form.firstValue.trim(), unit: form.unit, serial };
-    return (await api.billing.editReadings(edit, because(reason))).warnings.map((warning) => capital(remarkText(warning)));
+    return (await saveValues({ ...edit, onlyIfPlausible }, reason)).warnings.map((warning) => capital(remarkText(warning)));
   };
   const addKey = (reason: string) => api.radio.addKeys({ keys: [{ scope: { serialNumber: serial }, key: form.key.trim() }] }, because(reason));
-  const save = async (reason: string) => {
+  const save = (onlyIfPlausible: boolean) => async (reason: string) => {
     const labels: Record<string, string> = form.calibration ? { calibration_due: form.calibration } : {};
     // A meter that accepts any serial number goes on doing so.
     const meters = [{ name, address, profile: form.profile, identity: spec.identity && serial, labels }];
@@ -65,12 +66,22 @@ export function Exchange({ spec: { name, dialect, ...spec }, isRadio, isByHand, 
     const apply = await check({ name, isNew: false, send });
     // Before the meter is changed: a mistyped key then leaves all as it was.
     if (form.key.trim()) await addKey(reason);
-    if (hasValues) recorded.current ??= await record(reason);
+    if (hasValues) recorded.current ??= await record(onlyIfPlausible, reason);
     await apply();
     onDone(recorded.current ?? []);
   };
   return (
-    <Ask title={w.exchangeTitle(name)} sub={w.exchangeText} facts={facts} leave={w.cancel} act={w.exchangeAct} needsReason onAct={save} onClose={onClose}>
+    <Ask
+      title={w.exchangeTitle(name)}
+      sub={w.exchangeText}
+      facts={facts}
+      leave={w.cancel}
+      act={w.exchangeAct}
+      needsReason
+      onAct={save(true)}
+      anyway={[despiteDoubts(save(false))]}
+      onClose={onClose}
+    >
       <div class="fields ask">
         <Input label={isRadio ? w.newRadioAddress : w.newAddress} required {...field("address")} />
         {!isRadio && <Input label={w.newSerial} required={Boolean(spec.identity)} {...field("serial")} />}

@@ -2,7 +2,6 @@
 import "./meter.css";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { useAnswer } from "../../api/answer";
-import { api } from "../../api/client";
 import type { Reading } from "../../api/generated/admin_pb";
 import { isReadByHand } from "../../api/sources";
 import { asked } from "../../browser/address";
@@ -11,7 +10,7 @@ import { BuildingFindings, HeatSummary, isHeatAsked, TopFindings } from "../../p
 import { HomeAccounts } from "../../parts/HomeAccounts";
 import { useTenancy } from "../../parts/household";
 import { About } from "./About";
-import { dueSince, type Found, meterOf, newestReading } from "./calls";
+import { commandsOf, dueSince, type Found, meterOf, newestReading } from "./calls";
 import { CommandPanel } from "./CommandPanel";
 import { Curves } from "./Curves";
 import { READINGS, example } from "./example";
@@ -23,7 +22,7 @@ import { Removed } from "./Removed";
 import { DAYS, type Span, usualSpan } from "./spans";
 import { Slots, weekBegins } from "./Slots";
 import { Top } from "./Top";
-import { isOpen } from "./valve";
+import { isUnderWay } from "./valve";
 import { ValvePanel } from "./ValvePanel";
 import { Values } from "../../parts/Values";
 
@@ -32,7 +31,6 @@ const SLOTS_EVERY_MS = 60_000;
 const COMMANDS_EVERY_MS = 10_000;
 /** While one runs, each of its steps is to be seen. */
 const RUNNING_EVERY_MS = 1_000;
-const COMMANDS = 8;
 /** Always the same, so that nothing is worked out again. */
 const NONE: never[] = [];
 
@@ -48,9 +46,9 @@ export function Meter({ name = "" }: { name?: string }) {
 
 function useCommands(meter: string) {
   const [everyMs, setEvery] = useState(COMMANDS_EVERY_MS);
-  const answer = useAnswer((options) => api.commands.list({ meter, limit: COMMANDS }, options), [meter], everyMs);
-  const commands = answer.value?.commands ?? [];
-  const runs = commands.some(isOpen);
+  const answer = useAnswer((options) => commandsOf(meter, options), [meter], everyMs);
+  const commands = answer.value ?? [];
+  const runs = commands.some(isUnderWay);
   useEffect(() => setEvery(runs ? RUNNING_EVERY_MS : COMMANDS_EVERY_MS), [runs]);
   return { commands, again: answer.again };
 }

@@ -2,12 +2,12 @@
 import { bookedAt } from "./bookedAt";
 import { useState } from "preact/hooks";
 import { api, because } from "../../api/client";
-import type { Failure } from "../../api/failure";
 import { type Command, Commands, type Meter, type Reading } from "../../api/generated/admin_pb";
 import { Billing, type Tenancy } from "../../api/generated/billing_pb";
-import { noted } from "../../api/session";
 import { isReadByHand } from "../../api/sources";
+import { heldStateName } from "../../codes/actions";
 import { missedName } from "../../codes/missed";
+import { capital } from "../../codes/problems";
 import { exactly, when } from "../../format/time";
 import { Act } from "../../parts/Act";
 import { Ask } from "../../parts/Ask";
@@ -15,11 +15,13 @@ import { CompareLink } from "../../parts/CompareLink";
 import { EnterReading, readingWords } from "../../parts/EnterReading";
 import type { Fact } from "../../parts/Facts";
 import { Head } from "../../parts/Head";
+import { HeldCommands } from "../../parts/HeldCommands";
 import { measured, newest } from "../../parts/measured";
 import { Placed } from "../../parts/Placed";
 import { placesAround } from "../../parts/placeNames";
 import { homeFacts, tenancyText } from "../../parts/household";
-import { isOpen, isUntold, valve, valveCommands } from "./valve";
+import { FailedCommand } from "./FailedCommand";
+import { isUnderWay, isUntold, valve, valveCommands } from "./valve";
 import { w } from "./words";
 
 type ValveAction = "valve-open" | "valve-close";
@@ -39,7 +41,6 @@ interface Props {
 export function Top({ meter, isRadio, tenancy, readings, commands, onSubmit }: Props) {
   const [asked, ask] = useState<ValveAction>();
   const [isEntering, enter] = useState(false);
-  const [failure, setFailure] = useState<Failure>();
   const name = meter.spec?.name ?? "";
   const dialect = meter.spec?.dialect;
   const stands = valve(readings ?? [], commands, dialect);
@@ -49,15 +50,23 @@ export function Top({ meter, isRadio, tenancy, readings, commands, onSubmit }: P
   // A room sensor has no register. Of a meter that was never read, nobody knows.
   const counter = REGISTERS.find((register) => !last || measured(last, register) !== undefined);
   const reverse = stands?.state === "closed" ? "valve-open" : "valve-close";
-  const isReading = commands.some((command) => command.action === "read-now" && isOpen(command));
-  const isMoving = valveCommands(commands).some(isOpen);
+  const isReading = commands.some((command) => command.action === "read-now" && isUnderWay(command));
+  const isMoving = valveCommands(commands).some(isUnderWay);
   const moves: ValveAction[] = isUnknown && !isMoving ? ["valve-open", "valve-close"] : [reverse];
   const submit = async (action: string, key: string, reason = "") => {
     await api.commands.submit({ meter: name, action, key }, because(reason));
-    setFailure(undefined);
     onSubmit();
   };
-  const readNow = () => void submit("read-now", crypto.randomUUID()).catch((error: unknown) => setFailure(noted(error)));
+  const readNow = () => submit("read-now", crypto.randomUUID());
+  const moveButton = (action: ValveAction, place: number) => {
+    const held = commands.find((command) => command.action === action && command.hold);
+    const hindrance = held && capital(heldStateName(held.state, held.hold));
+    return (
+      <Act key={place} call={Commands.method.submit} hindrance={hindrance} onClick={() => isMoving || ask(action)}>
+        {hindrance ?? (isMoving ? w.moving : action === "valve-open" ? w.openValve : w.closeValve)}
+      </Act>
+    );
+  };
   return (
     <>
       <Placed around={placesAround(meter.labels)}>
@@ -68,12 +77,7 @@ export function Top({ meter, isRadio, tenancy, readings, commands, onSubmit }: P
                 {isReading ? w.reading : w.readNow}
               </Act>
             )}
-            {canMove &&
-              moves.map((action, place) => (
-                <Act key={place} call={Commands.method.submit} onClick={() => isMoving || ask(action)}>
-                  {isMoving ? w.moving : action === "valve-open" ? w.openValve : w.closeValve}
-                </Act>
-              ))}
+            {canMove && moves.map(moveButton)}
             {counter && (
               <Act call={Billing.method.editReadings} onClick={() => enter(true)}>
                 {readingWords.enter}
@@ -83,11 +87,8 @@ export function Top({ meter, isRadio, tenancy, readings, commands, onSubmit }: P
           </div>
         </Head>
       </Placed>
-      {failure && (
-        <p class="note miss ask" role="alert">
-          {failure.text}
-        </p>
-      )}
+      <HeldCommands commands={commands} onChanged={onSubmit} />
+      <FailedCommand command={commands[0]} readings={readings ?? []} />
       {isEntering && <EnterReading meter={name} counter={counter === "allocator_units" ? counter : undefined} onClose={() => enter(false)} />}
       {asked && <Move name={name} isRadio={isRadio} facts={homeFacts(meter.labels, tenancy)} isClosed={asked === "valve-open"} isUnknown={isUnknown} readings={readings ?? []} onAct={submit} onClose={() => ask(undefined)} />}
     </>

@@ -1,18 +1,14 @@
 // Where the valve stands, and what is being done with it. Nothing here hopes: "open, closing" lasts until it was read back.
 import { api } from "../../api/client";
 import { type Command, Commands, type Reading } from "../../api/generated/admin_pb";
-import { noted } from "../../api/session";
 import { status } from "../../api/status";
 import { stateName } from "../../codes/actions";
 import { now } from "../../format/clock";
 import { at, atSecond, when } from "../../format/time";
 import { Act } from "../../parts/Act";
 import { Mark } from "../../parts/Mark";
-import { endOf, isOpen, valve, valveCommands } from "./valve";
+import { endOf, isOpen, TOLD_MS, valve, valveCommands } from "./valve";
 import { w } from "./words";
-
-/** How a command ended is told for so long. */
-const TOLD_MS = 15 * 60_000;
 
 interface Props {
   readings: readonly Reading[];
@@ -23,7 +19,8 @@ interface Props {
 
 export function ValvePanel({ readings, commands, dialect, onCancel }: Props) {
   const stands = valve(readings, commands, dialect);
-  const [command] = valveCommands(commands);
+  // A held one moves nothing, and stands at the top of the page.
+  const command = valveCommands(commands).find(({ hold }) => !hold);
   if (!stands && !command) return null;
   const state = stands ? stateText(stands.state) : "–";
   const runs = command && isOpen(command);
@@ -42,7 +39,7 @@ export function ValvePanel({ readings, commands, dialect, onCancel }: Props) {
         </p>
       )}
       {command?.state === "queued" && (
-        <Act call={Commands.method.cancel} look="bare" onClick={() => void api.commands.cancel({ id: command.id }).then(onCancel, noted)}>
+        <Act call={Commands.method.cancel} look="bare" onClick={() => api.commands.cancel({ id: command.id }).then(onCancel)}>
           {w.cancel}
         </Act>
       )}

@@ -1,7 +1,7 @@
 // What this page asks the cluster for, beside the readings.
 import { api } from "../../api/client";
 import { failure } from "../../api/failure";
-import type { Meter, Reading, UpcomingReply } from "../../api/generated/admin_pb";
+import type { Command, Meter, Reading, UpcomingReply } from "../../api/generated/admin_pb";
 
 type Options = { signal: AbortSignal };
 
@@ -16,6 +16,16 @@ const LOOKED_BACK = 2_000;
 export async function newestReading(meter: string, options: Options): Promise<Reading | undefined> {
   const { readings } = await api.readings.list({ meter, limit: LOOKED_BACK }, options);
   return readings.find((reading) => !reading.missed);
+}
+
+const COMMANDS = 8;
+
+/** Returns the last commands, the newest first, and then the older ones that are still open: approval may take days. */
+export async function commandsOf(meter: string, options: Options): Promise<Command[]> {
+  const { commands } = await api.commands.list({ meter, limit: COMMANDS }, options);
+  const oldest = commands[COMMANDS - 1];
+  if (!oldest) return commands;
+  return [...commands, ...(await api.commands.list({ meter, openOnly: true, before: oldest.id }, options)).commands];
 }
 
 export interface Found {

@@ -8,6 +8,12 @@ export const valveCommands = (commands: readonly Command[]): Command[] =>
 
 export const isOpen = (command: Command): boolean => command.state === "queued" || command.state === "running";
 
+/** Whether it is open, and neither awaits approval nor is paused. */
+export const isUnderWay = (command: Command): boolean => isOpen(command) && !command.hold;
+
+/** How a command ended is told for so long. */
+export const TOLD_MS = 15 * 60_000;
+
 export const endOf = (command: Command): number => command.history.at(-1)?.at ?? command.requestedAt;
 
 export interface Valve {

@@ -174,6 +174,7 @@ export const w = words({
     `${state}${detail && `：${detail}`}`,
     `${state}${detail && `: ${detail}`}`,
   ],
+  failedCommand: (action: string, at: string, end: string) => [`${action}, ${at} · ${end}`, `${action}（${at}）· ${end}`, `${action}, ${at} · ${end}`],
   mayLeave: (at: string) => [
     `You may leave this page. The command expires at ${at}.`,
     `可以离开此页面。${at} 之后不再执行该指令。`,

@@ -1,7 +1,6 @@
 // What can be done to a node, each with its effect before it is done.
 import { api, because } from "../../api/client";
 import { Cluster, Fleet, type Machine, type Node, NodeHealth, NodeRole, type StatusReply } from "../../api/generated/admin_pb";
-import { noted } from "../../api/session";
 import { Act } from "../../parts/Act";
 import { Ask } from "../../parts/Ask";
 import type { Fact } from "../../parts/Facts";
@@ -24,7 +23,7 @@ export function NodeActs({ node, machine, onAsk }: Props) {
   const isRetiring = Boolean(machine?.retiringSince);
   // The leader drains and removes it by itself. Only a person may give up one that cannot go on.
   if (isRetiring && !machine?.fault) return null;
-  const resume = () => void api.cluster.resume({ node: node.id }).catch(noted);
+  const resume = () => api.cluster.resume({ node: node.id });
   return (
     <span class="row end node-acts">
       {node.draining && !isRetiring && (

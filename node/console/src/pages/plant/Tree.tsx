@@ -3,6 +3,7 @@ import { useAnswer } from "../../api/answer";
 import type { ListPlacesReply, Place } from "../../api/generated/admin_pb";
 import { asked, changed } from "../../browser/address";
 import { number } from "../../format/number";
+import { hasText } from "../../format/spelling";
 import { placeName } from "../../parts/placeNames";
 import { placesIn } from "./calls";
 import { othersAt } from "./others";
@@ -31,10 +32,10 @@ function isWithin(selector: string, place: string): boolean {
 }
 
 function Level({ within, level, selected, depth }: { within: string; level: ListPlacesReply; selected: string; depth: number }) {
-  const text = asked("find", "").toLowerCase();
+  const text = asked("find", "");
   if (within && INSIDE.includes(level.label)) return null;
   const others = othersAt(within, level);
-  const isWanted = (place: Place) => placeName(level.label, place.name).toLowerCase().includes(text);
+  const isWanted = (place: Place) => hasText(placeName(level.label, place.name), text);
   return (
     <>
       {level.places.map((place) => {

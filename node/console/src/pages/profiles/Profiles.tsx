@@ -72,7 +72,11 @@ export function Profiles() {
           </div>
         </div>
         <div class="profiles-result" aria-live="polite">
-          {failure && <p class="bad">{failure}</p>}
+          {failure && (
+            <p class="bad" role="alert">
+              {failure}
+            </p>
+          )}
           {reply && isEdited && <p class="small warn">{w.edited}</p>}
           {reply && <Checked reply={reply} onLine={(line) => editor.current && selectLine(editor.current, line)} />}
         </div>

@@ -95,7 +95,11 @@ function FirstValue({ name }: { name: string }) {
         </a>
         <span class="small dim">{[reading && when(reading.readAt), ...(reading?.doubts.map(doubtName) ?? [])].filter(Boolean).join(" · ")}</span>
       </div>
-      {trouble && <p class="note miss said">{trouble}</p>}
+      {trouble && (
+        <p class="note miss said" role="alert">
+          {trouble}
+        </p>
+      )}
       {reading ? (
         <Values readings={[reading]} />
       ) : !value || isUnderWay(command) ? (

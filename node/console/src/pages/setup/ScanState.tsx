@@ -33,7 +33,11 @@ export function ScanState({ scan: { report, failure }, isWanted, found, onStop }
             {adviceText(advice)}
           </p>
         ))}
-        {failure && !isExplained && <p class="note miss said ask">{failure.text}</p>}
+        {failure && !isExplained && (
+          <p class="note miss said ask" role="alert">
+            {failure.text}
+          </p>
+        )}
       </div>
     </>
   );

@@ -6,7 +6,7 @@ import { api } from "../../api/client";
 import type { StatusReply } from "../../api/generated/admin_pb";
 import { keep, kept } from "../../browser/kept";
 import { at } from "../../browser/places";
-import { actionName, stateName } from "../../codes/actions";
+import { actionName, heldStateName } from "../../codes/actions";
 import { doubtName } from "../../codes/doubts";
 import { eventText } from "../../codes/events";
 import { now, plantZone } from "../../format/clock";
@@ -62,14 +62,15 @@ function Commands() {
   const { running = [], submissions = [] } = found.value ?? {};
   const rows = [...running, ...submissions].slice(0, SHOWN).flatMap(({ batch, meter }): [ComponentChildren, string][] => {
     if (!batch) return [];
-    const { id, action, selector, meters, states, askedAt } = batch;
+    const { id, action, selector, meters, states, askedAt, hold } = batch;
     const open = (states.queued ?? 0) + (states.running ?? 0);
     const what = (
       <a class="link" href={`${at.commands()}/${id}`}>
         {[actionName(action), meter || selector].filter(Boolean).join(", ")}
       </a>
     );
-    if (meters === 1) return [[what, `${stateName(Object.keys(states).join())} ${when(askedAt)}`]];
+    if (meters === 1) return [[what, `${heldStateName(Object.keys(states).join(), hold)} ${when(askedAt)}`]];
+    if (hold) return [[what, heldStateName("queued", hold)]];
     return [[what, open ? w.ended(meters - open, meters) : when(askedAt)]];
   });
   return <Section title={w.commands} rows={rows} none={found.value ? w.noCommands : "–"} />;

@@ -8,7 +8,7 @@ import { me } from "../../api/session";
 import { longDay } from "../../format/time";
 import { Mark } from "../../parts/Mark";
 import { ClusterLine, problemsOf } from "./ClusterLine";
-import { alarms, billing, findings, type Need, outdatedRuns, unplaced, unread } from "./needs";
+import { alarms, approvals, billing, findings, type Need, outdatedRuns, unplaced, unread } from "./needs";
 import { w } from "./needWords";
 
 const EVERY_MS = 60_000;
@@ -23,6 +23,7 @@ export function Needs({ status, hasNextStep }: { status: StatusReply; hasNextSte
   // Each by itself: alarms are known without the database.
   const answers = [
     useAnswer(async (options) => (isClerk ? [] : alarms(options)), [role], ALARMS_EVERY_MS),
+    useAnswer(async (options) => (isClerk ? [] : approvals(options)), [role], ALARMS_EVERY_MS),
     useAnswer(async (options) => (isClerk ? [] : findings(options)), [role], EVERY_MS),
     useAnswer(unplaced, [status.meters], EVERY_MS),
     useAnswer(async (options) => (bills ? billing(isClerk, options) : []), [role], EVERY_MS),

@@ -26,7 +26,11 @@ export function RecoveryKey({ onClose }: { onClose: () => void }) {
   const confirm = (reason: string) => api.backups.confirmRecoveryKey({ recoveryKey: copy }, because(reason));
   return (
     <Ask title={w.title} sub={w.text} leave={w.leave} act={w.act} onAct={confirm} onClose={onClose}>
-      {failure && <p class="note miss">{failure.text}</p>}
+      {failure && (
+        <p class="note miss" role="alert">
+          {failure.text}
+        </p>
+      )}
       {value && (
         <div class="recovery-key ask">
           <Copied text={value.recoveryKey} />

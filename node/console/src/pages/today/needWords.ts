@@ -28,6 +28,13 @@ export const w = words({
     `${number(n)} 个报警无人确认`,
     `${counted(n, "offener Alarm ist", "offene Alarme sind")} nicht quittiert`,
   ],
+  approval: (action: string, meters: string, by: string) => [
+    `A command of ${by} awaits approval: ${action}, ${meters}`,
+    `${by} 下达的指令等待批准：${action}（${meters}）`,
+    `Ein Befehl von ${by} wartet auf Freigabe: ${action}, ${meters}`,
+  ],
+  approvals: (n: number) => [`${number(n)} valve commands await approval`, `${number(n)} 条阀门指令等待批准`, `${number(n)} Ventilbefehle warten auf Freigabe`],
+  meters: (n: number) => [counted(n, "meter"), `${number(n)} 块热表`, counted(n, "Zähler", "Zähler")],
   acknowledge: ["Acknowledge", "去确认", "Quittieren"],
   findings: (n: number) => [
     `${counted(n, "finding")} that nobody has taken`,

@@ -6,6 +6,7 @@ import { Billing, type Run } from "../../api/generated/billing_pb";
 import { Delivery, type MailingSummary } from "../../api/generated/delivery_pb";
 import { Heat } from "../../api/generated/heat_pb";
 import { at } from "../../browser/places";
+import { actionName } from "../../codes/actions";
 import { isOfFindings } from "../../codes/alarms";
 import { monthText } from "../../format/calendar";
 import { now, plantZone } from "../../format/clock";
@@ -48,6 +49,16 @@ export async function alarms(options: Options): Promise<Need[]> {
   const mark = open.some(({ severity }) => severity === "critical") ? "miss" : "late";
   const text = () => atLeast(w.alarms(open.length), nextBefore > 0);
   return open.length > 0 ? [{ mark, text, href: at.alarms(), act: () => w.acknowledge, call: Alarms.method.acknowledge }] : [];
+}
+
+export async function approvals(options: Options): Promise<Need[]> {
+  const { submissions, total } = await api.commands.listSubmissions({ awaitingApproval: true, limit: 1 }, options);
+  const { batch, meter } = submissions[0] ?? {};
+  if (!batch) return [];
+  const need = { mark: "late", act: () => w.review, call: Commands.method.controlBatch } as const;
+  if (total > 1) return [{ ...need, text: () => w.approvals(total), href: at.commands() }];
+  const text = () => w.approval(actionName(batch.action), meter || w.meters(batch.states.queued ?? 0), batch.askedBy);
+  return [{ ...need, text, href: `${at.commands()}/${batch.id}` }];
 }
 
 export async function findings(options: Options): Promise<Need[]> {

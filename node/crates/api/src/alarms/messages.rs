@@ -10,6 +10,8 @@ use raft_store::state::alarms::{Alarm, AlarmChange, Silence, Trouble};
 use raft_store::state::plant::Selector;
 use status::names::plant_time;
 
+use super::affected::Affected;
+
 /// Alarms about lines, meters or units whose names they do not tell: only somebody without an area sees them.
 const OF_ANYBODY: [&str; 11] = [
     "findings-without-alarm",
@@ -26,7 +28,7 @@ const OF_ANYBODY: [&str; 11] = [
 ];
 
 /// The alarm as somebody sees it who may see only `area`; `visible` has only the lines of the area.
-pub(super) fn visible(visible: &State, area: Option<&Selector>, alarm: &Alarm) -> Option<Alarm> {
+pub(super) fn visible(visible: &State, area: Option<&Selector>, affected: &Affected, alarm: &Alarm) -> Option<Alarm> {
     let Some(area) = area else { return Some(alarm.clone()) };
     let trouble = &alarm.trouble;
     if let Some(meter) = trouble.meter() {
@@ -37,12 +39,17 @@ pub(super) fn visible(visible: &State, area: Option<&Selector>, alarm: &Alarm) -
         let has_visible_meter = || visible.registry.all_meters().any(|meter| is_in_place_of(visible, trouble, meter));
         return (trouble.is_within(area) || trouble.is_broken_rule() && has_visible_meter()).then(|| alarm.clone());
     }
-    if trouble.is_within(area) || trouble.lines.is_empty() && !OF_ANYBODY.contains(&trouble.code.as_str()) {
+    if trouble.is_within(area) {
         return Some(alarm.clone());
     }
     let is_seen = |line| visible.registry.lines.contains_key(line);
-    if OF_ANYBODY.contains(&trouble.code.as_str()) || !trouble.lines.iter().any(is_seen) {
-        return None;
+    match affected.has_one(&visible.registry, alarm, |_| true) {
+        Some(false) => return None,
+        Some(true) => {}
+        None if OF_ANYBODY.contains(&trouble.code.as_str()) => return None,
+        None if trouble.lines.is_empty() => return Some(alarm.clone()),
+        None if !trouble.lines.iter().any(is_seen) => return None,
+        None => {}
     }
     // Its numbers and names are also about others.
     let known = problem::ALL.iter().chain(cause::ALL).find(|known| known.code == trouble.code);

@@ -1,12 +1,14 @@
 //! Alarms for people and programs: what is wrong, who looks after it, and what nobody is told of for a while.
 //!
-//! A user with an area sees what concerns the whole cluster, and alarms about lines of the area. Of one that also concerns others he
-//! sees only which thing it is.
+//! A user with an area sees what concerns the whole cluster, and alarms about lines and meters of the area. Of one that also concerns
+//! others he sees only which thing it is.
 
+mod affected;
 mod messages;
 mod rules;
 mod subjects;
 
+use affected::Affected;
 use alarms::notify::{Channel, Notice, Receipt};
 use base::clock::cluster_now;
 use futures::future::join_all;
@@ -103,7 +105,7 @@ impl Admin {
         let limit = rows(request.limit, &self.config.admin)? as usize;
         let state = self.read().await?.state;
         let filter = Filter::new(&state, &request)?;
-        let seen: Vec<_> = self.seen(&state).collect();
+        let seen = self.seen(&state).await?;
         let open = seen.iter().filter(|(_, alarm)| alarm.end.is_none());
         let critical = open.clone().filter(|(_, alarm)| alarm.trouble.severity == Severity::Critical).count();
         let taken = seen.iter().filter(|(number, alarm)| filter.takes(*number, alarm));
@@ -117,7 +119,7 @@ impl Admin {
     }
 
     async fn get_alarm(&self, request: api::GetAlarmRequest) -> Result<api::Alarm, Status> {
-        self.alarm(&self.read().await?.state, request.number)
+        self.alarm(&self.read().await?.state, &self.affected_in_area().await?, request.number)
     }
 
     async fn acknowledge_alarms(
@@ -131,11 +133,12 @@ impl Admin {
         let note = short_text("note", &note)?;
         let by = self.caller.name();
         let state = self.read().await?.state;
-        numbers.iter().try_for_each(|number| self.alarm(&state, *number).map(|_| ()))?;
+        let affected = self.affected_in_area().await?;
+        numbers.iter().try_for_each(|number| self.alarm(&state, &affected, *number).map(|_| ()))?;
         let change = |number: &u64| AlarmChange::Acknowledge { number: *number, by: by.clone(), note: note.clone() };
         self.change_alarms(numbers.iter().map(change).collect()).await?;
         let state = self.read().await?.state;
-        let alarms = numbers.iter().map(|number| self.alarm(&state, *number)).collect::<Result<_, _>>()?;
+        let alarms = numbers.iter().map(|number| self.alarm(&state, &affected, *number)).collect::<Result<_, _>>()?;
         Ok(api::AcknowledgeAlarmsReply { alarms })
     }
 
@@ -217,15 +220,23 @@ impl Admin {
         self.propose(Entry::ChangeAlarms { at: cluster_now(), term: None, changes }).await.map(|_| ())
     }
 
-    fn alarm(&self, state: &State, number: u64) -> Result<api::Alarm, Status> {
-        let alarm = state.alarms.alarms.get(&number).and_then(|alarm| visible(state, self.area(), alarm));
+    fn alarm(&self, state: &State, affected: &Affected, number: u64) -> Result<api::Alarm, Status> {
+        let alarm = state.alarms.alarms.get(&number).and_then(|alarm| visible(state, self.area(), affected, alarm));
         alarm.map(|alarm| message(state, number, &alarm)).ok_or_else(|| not_found("alarm", &number.to_string()))
     }
 
     /// Those that the caller may see, the newest first.
-    pub(crate) fn seen<'s>(&'s self, state: &'s State) -> impl Iterator<Item = (u64, Alarm)> + 's {
+    pub(crate) async fn seen(&self, state: &State) -> Result<Vec<(u64, Alarm)>, Status> {
+        let affected = self.affected_in_area().await?;
         let alarms = state.alarms.alarms.iter().rev();
-        alarms.filter_map(|(number, alarm)| Some((*number, visible(state, self.area(), alarm)?)))
+        Ok(alarms
+            .filter_map(|(number, alarm)| Some((*number, visible(state, self.area(), &affected, alarm)?)))
+            .collect())
+    }
+
+    /// Returns what tells the alarms of the caller's area from others. A caller without an area needs nothing for that.
+    async fn affected_in_area(&self) -> Result<Affected, Status> {
+        if self.area().is_some() { self.affected().await } else { Ok(Affected::default()) }
     }
 
     fn test_notice(&self) -> Notice {

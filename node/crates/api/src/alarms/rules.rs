@@ -19,6 +19,7 @@ use raft_store::state::plant::Selector;
 use raft_store::state::{Entry, State};
 use tonic::Status;
 
+use super::affected::Affected;
 use super::messages::{message, visible};
 use super::{one_of, subjects};
 use crate::area::is_narrower;
@@ -99,7 +100,12 @@ impl Admin {
     pub(super) async fn get_alarm_curve(&self, request: api::GetAlarmRequest) -> Result<api::AlarmCurve, Status> {
         let number = request.number;
         let state = self.read().await?.state;
-        let alarm = state.alarms.alarms.get(&number).and_then(|alarm| visible(&state, self.area(), alarm));
+        // Only the alarms of rules have curves, and they name their meters.
+        let alarm = state
+            .alarms
+            .alarms
+            .get(&number)
+            .and_then(|alarm| visible(&state, self.area(), &Affected::default(), alarm));
         let alarm = alarm.ok_or_else(|| not_found("alarm", &number.to_string()))?;
         let without_curve = || coded!(error::AlarmWithoutCurve { number }).failed_precondition();
         let limit = limit_of_alarm(&alarm.trouble).ok_or_else(without_curve)?;

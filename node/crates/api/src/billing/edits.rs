@@ -22,6 +22,8 @@ use crate::sorting::order;
 const EARLIEST_MS: u64 = 31_536_000_000;
 /// A time that names no reading exactly means the first one within so many ms: people do not type seconds.
 const MINUTE_MS: u64 = 60_000;
+/// The last value of a meter is looked for so far back: some are read once a month.
+const LAST_VALUE_WITHIN_MS: u64 = 35 * 86_400_000;
 
 #[derive(Debug, Clone, Copy)]
 enum Kind {
@@ -52,22 +54,46 @@ impl Admin {
         store.begin().await.map_err(failed)?;
         let edit = store.add_edit(id, Some(counter), &change, &act, &author).await.map_err(failed)?;
         store.request_analysis_of_edit(edit.id, id, &change, &self.zone()).await.map_err(failed)?;
+        let mut unrecorded = Vec::new();
         let mut warnings = match change {
             Change::Reading { at, .. } | Change::Correction { at, .. } => {
                 self.warnings(&mut store, id, counter, at, |registers| registers.history.fits(at)).await?
             }
             Change::Exchange { at, .. } => {
                 let unfit = self.warnings(&mut store, id, counter, at, |registers| registers.exchange_fits(at)).await?;
-                let unrecorded = self.unrecorded_registers(&mut store, id, counter, at).await?;
+                unrecorded = self.unrecorded_registers(&mut store, id, counter, at).await?;
                 let readings = store.readings(counter, &[id], exchange_serial::span(at)).await.map_err(failed)?;
                 let of_serial = exchange_serial::doubt(&request.serial, at, &readings).map(billing::remark);
-                [unfit, unrecorded, Vec::from_iter(of_serial)].concat()
+                [unfit, Vec::from_iter(of_serial)].concat()
             }
             _ => Vec::new(),
         };
         warnings.extend(replaced.map(billing::remark));
+        if request.only_if_plausible && !warnings.is_empty() {
+            store.session.roll_back().await.map_err(failed)?;
+            warnings.extend(self.last_value(&mut store, id, counter, &request).await?);
+            return Ok(api::EditReadingsReply { edit: None, warnings });
+        }
+        warnings.extend(unrecorded);
         self.record_and_commit(&mut store, act).await?;
         Ok(api::EditReadingsReply { edit: Some(edit), warnings })
+    }
+
+    /// Returns a remark with the last value that the meter sent before the time of `request`, to compare the entered one with.
+    async fn last_value(
+        &self,
+        store: &mut BillingStore,
+        meter: u64,
+        counter: Counter,
+        request: &api::EditReadingsRequest,
+    ) -> Result<Option<api::BillRemark>, Status> {
+        let unit = Unit::named(&request.unit, counter).map_err(Message::invalid_argument)?;
+        let span = (request.at.saturating_sub(LAST_VALUE_WITHIN_MS), request.at);
+        let last = store.readings(counter, &[meter], span).await.map_err(failed)?.pop();
+        let remark = last.map(|last| {
+            coded!(remark::LastRegisterValue { value: shown(last.value, unit), time: self.local_time(last.at) })
+        });
+        Ok(remark.map(billing::remark))
     }
 
     /// Returns a remark for each further register of energy whose values an exchange of `recorded` at this time still lacks.

@@ -12,13 +12,30 @@ use raft_store::state::command::{Command, Outcome, Phase};
 use reading_store::{CommandRow, StoredCommand};
 use status::names::meter_name;
 
+use super::closes_valve;
+
+/// The hold of a batch that only another user than the one who asked can resume.
+pub const APPROVAL: &str = "approval";
+const PAUSED: &str = "paused";
+
+/// Returns why the queued commands of `batch` do not start. Empty: they wait only for their turn.
+fn hold(state: &State, batch: &Batch) -> &'static str {
+    match batch.paused_at {
+        None => "",
+        Some(_) if closes_valve(&batch.action) && state.valve_rules.in_force().second_person => APPROVAL,
+        Some(_) => PAUSED,
+    }
+}
+
 pub(super) fn command_message(state: &State, command: &Command) -> api::Command {
     let request = &command.request;
     let batch = state.commands.batch_of(command.id);
-    let paused = batch.filter(|(_, batch)| batch.paused_at.is_some()).map(|(first, _)| first);
-    let detail = match (&command.phase, paused) {
+    let queued = batch.filter(|_| command.phase == Phase::Queued);
+    let (first, hold) = queued.map_or((command.id, ""), |(first, batch)| (first, hold(state, batch)));
+    let detail = match (&command.phase, hold) {
         (Phase::Ended { outcome, .. }, _) => outcome.detail(),
-        (Phase::Queued, Some(first)) => format!("paused: `hearth command resume {first}` lets it start"),
+        (_, APPROVAL) => format!("awaits approval: another user lets it start with `hearth command resume {first}`"),
+        (_, PAUSED) => format!("paused: `hearth command resume {first}` lets it start"),
         _ => String::new(),
     };
     api::Command {
@@ -36,6 +53,7 @@ pub(super) fn command_message(state: &State, command: &Command) -> api::Command 
         batch: batch.filter(|(_, batch)| batch.count > 1).map_or(0, |(first, _)| first.0),
         advice: read_advice(state, command).map(Into::into),
         replaced: batch.filter(|(_, it)| it.count == 1).map_or(0, |(first, _)| state.commands.replaced_by_batch(first)),
+        hold: hold.to_owned(),
     }
 }
 
@@ -111,6 +129,7 @@ pub(super) fn stored_message(stored: StoredCommand) -> api::Command {
         batch: command.batch,
         advice: None,
         replaced: 0,
+        hold: String::new(),
     }
 }
 
@@ -128,6 +147,7 @@ pub(super) fn batch_message(state: &State, first: CommandId, batch: &Batch) -> a
         meters: batch.count,
         interval_ms: batch.interval_ms,
         paused_at: batch.paused_at.map_or(0, |at| at.0),
+        hold: if states.contains_key("queued") { hold(state, batch) } else { "" }.to_owned(),
         states,
         replaced: state.commands.replaced_by_batch(first),
     }

@@ -14,6 +14,7 @@ mod heat_loss;
 mod history;
 mod messages;
 mod orders;
+mod reasons;
 mod rules;
 mod submissions;
 
@@ -25,6 +26,7 @@ use base::config;
 use cluster::Applied;
 use imbl::ordmap::DiffItem;
 use imports::fields::idempotency_key;
+pub use messages::APPROVAL;
 use messages::{batch_message, command_message};
 use protocol::api::admin as api;
 use protocol::api::admin::commands_server::Commands;

@@ -9,7 +9,8 @@ use reading_store::{Columns, CommandCount, CommandQuery, DatabaseError};
 use tonic::Status;
 
 use super::history::{check_state, urgency};
-use super::messages::{batch_message, command_message, stored_message};
+use super::messages::{APPROVAL, batch_message, command_message, stored_message};
+use super::reasons::Reasons;
 use crate::Admin;
 use crate::page::rows;
 use crate::sorting::{self, Compare};
@@ -57,22 +58,30 @@ impl Admin {
             of_counts(counts.inspect_err(|error| reply.history_error = error.to_string()).unwrap_or_default());
         for (first, batch) in state.commands.batches.iter().filter(|(first, _)| [0, first.0].contains(&request.id)) {
             let batch = batch_message(&state, *first, batch);
-            if batch.asked_at >= request.from || is_open(&batch) {
+            let is_wanted = !request.awaiting_approval || batch.hold == APPROVAL;
+            if is_wanted && (batch.asked_at >= request.from || is_open(&batch)) {
                 all.insert(first.0, (batch, first.0));
             }
         }
         let newest = all.values().rev().map(|(batch, _)| batch);
+        let lists_running = request.id == 0 && !request.awaiting_approval;
         let (running, mut others): (Vec<_>, Vec<_>) =
-            newest.partition(|batch| request.id == 0 && batch.meters > 1 && is_open(batch));
+            newest.partition(|batch| lists_running && batch.meters > 1 && is_open(batch));
         others.retain(|batch| request.state.is_empty() || batch.states.contains_key(&request.state));
         reply.total = others.len() as u32;
         let (page, _) = sorting::page(&(), others, order, (request.offset, limit));
         let only_command = |batch: &api::Batch| Some(all.get(&batch.id).filter(|_| batch.meters == 1)?.1);
         let singles = self.commands_with(&state, page.iter().copied().filter_map(only_command).collect()).await;
         let singles = singles.inspect_err(|error| reply.history_error = error.to_string()).unwrap_or_default();
+        let awaiting = page.iter().chain(&running).filter(|batch| batch.hold == APPROVAL);
+        let asked_at = Vec::from_iter(awaiting.map(|batch| batch.asked_at));
+        let reasons = self.reasons(&state, &asked_at).await;
+        let reasons = reasons.inspect_err(|error| reply.history_error = error.to_string());
+        let reasons = reasons.unwrap_or_else(|_| Reasons::of(&state, Vec::new()));
         let shown = |batch: &api::Batch| {
             let command = only_command(batch).and_then(|id| singles.get(&id)).cloned().unwrap_or_default();
-            api::Submission { batch: Some(batch.clone()), meter: command.meter, detail: command.detail }
+            let reason = if batch.hold == APPROVAL { reasons.of_batch(batch.id) } else { String::new() };
+            api::Submission { batch: Some(batch.clone()), meter: command.meter, detail: command.detail, reason }
         };
         (reply.submissions, reply.running) =
             (page.into_iter().map(shown).collect(), running.into_iter().map(shown).collect());
@@ -84,7 +93,10 @@ impl Admin {
         state: &State,
         request: &api::ListSubmissionsRequest,
     ) -> Result<Vec<CommandCount>, DatabaseError> {
-        if !self.has_database() || state.commands.batches.contains_key(&CommandId(request.id)) {
+        if !self.has_database()
+            || request.awaiting_approval
+            || state.commands.batches.contains_key(&CommandId(request.id))
+        {
             return Ok(Vec::new());
         }
         let meters = self.area().map(|_| state.registry.meters.keys().map(|meter| meter.0).collect());

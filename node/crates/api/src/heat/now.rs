@@ -29,7 +29,8 @@ impl Admin {
         let state = self.read().await?.state;
         let asked = selection::selector(&state, &request.selector)?;
         let survey = self.survey(&state, asked.as_ref()).await?;
-        let open = Vec::from_iter(self.seen(&state).filter(|(_, alarm)| alarm.end.is_none()));
+        let mut open = self.seen(&state).await?;
+        open.retain(|(_, alarm)| alarm.end.is_none());
         let mut reply = survey.reply(&request, &open, |number, alarm| alarm_message(&state, number, alarm));
         for controller in &survey.controllers {
             reply.controllers.push(self.controller_now(&state, controller).await?);

@@ -14,6 +14,7 @@ use reading_store::{MeterCondition, PlantZone};
 use tonic::Status;
 
 use crate::billing::failed;
+use crate::commands::APPROVAL;
 
 const EVENTS_MAX: usize = 200;
 
@@ -115,17 +116,27 @@ fn moves(tenancies: &[api::Tenancy], zone: &PlantZone) -> Vec<api::HomeEvent> {
 
 fn exchange_event(StoredEdit { change, message: edit }: &StoredEdit) -> Option<api::HomeEvent> {
     let Change::Exchange { at, .. } = change else { return None };
+    let entered = &edit.what.as_ref()?.parameters;
+    let [last, first] = ["last", "first"].map(|name| entered.get(name).map_or("?", String::as_str));
+    let serial = entered.get("serial").filter(|serial| *serial != "-");
+    let device = serial.map(|serial| format!(" for device {serial}")).unwrap_or_default();
+    let what = format!("meter {} was exchanged{device}: final value {last}, first value {first}", edit.meter);
     Some(api::HomeEvent {
         meter: edit.meter.clone(),
         by: edit.author.clone(),
         reason: edit.reason.clone(),
         edit: Some(edit.clone()),
-        ..event(*at, "exchange", edit.what.as_ref()?.text.clone())
+        ..event(*at, "exchange", what)
     })
 }
 
 fn command_event(Order { command, reason, .. }: &Order) -> api::HomeEvent {
-    let what = format!("{} on meter {}: {}", command.action, command.meter, command.state);
+    let state = match command.hold.as_str() {
+        "" => &command.state,
+        APPROVAL => "awaits approval",
+        hold => hold,
+    };
+    let what = format!("{} on meter {}: {state}", command.action, command.meter);
     api::HomeEvent {
         meter: command.meter.clone(),
         by: command.asked_by.clone(),

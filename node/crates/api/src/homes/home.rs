@@ -14,6 +14,7 @@ use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::escaped;
 use raft_store::state::State;
+use raft_store::state::alarms::Alarm;
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::Meter;
 use tonic::Status;
@@ -59,8 +60,15 @@ impl Admin {
         let history = past.events(entered.as_ref(), &orders, &findings, &self.zone());
         findings.retain(|finding| finding.closed_at == 0);
         findings.extend(self.findings_in(&outermost, "open").await?.into_iter().filter(is_of_building));
-        let open = self.seen(&state).filter(|(_, alarm)| alarm.end.is_none());
-        let mut alarms = Vec::from_iter(open.filter(|(_, alarm)| concerns(&alarm.trouble, &place, &own)));
+        let mut alarms = self.seen(&state).await?;
+        let affected = self.affected().await?;
+        let is_of_home = |meter: &Meter| own.iter().any(|own| own.id == meter.id);
+        // As it is stored: a caller with an area is not told all its parameters.
+        let is_concerned = |alarm: &Alarm| {
+            let has_own_meter = affected.has_one(&state.registry, alarm, is_of_home);
+            alarm.end.is_none() && has_own_meter.unwrap_or_else(|| concerns(&alarm.trouble, &building, &own))
+        };
+        alarms.retain(|(number, _)| state.alarms.alarms.get(number).is_some_and(is_concerned));
         alarms.sort_by_key(|(_, alarm)| Reverse(alarm.trouble.severity));
         let troubles = Vec::from_iter(alarms.iter().map(|(_, alarm)| &alarm.trouble));
         let calendar = &state.plant.calendar;

@@ -122,7 +122,9 @@ fn batch_text(batch: &api::Batch) -> String {
         format!("asked     {} UTC{by}", utc_time(*asked_at)),
         format!("state     {}", states_text(batch)),
     ];
-    if batch.paused_at > 0 {
+    if batch.hold == "approval" {
+        rows.push(format!("awaits    approval by another user: hearth command resume {id}"));
+    } else if batch.paused_at > 0 && ended(batch) < *meters {
         rows.push(format!("paused    since {} UTC: hearth command resume {id}", utc_time(batch.paused_at)));
     }
     if ended(batch) < *meters {
@@ -134,7 +136,11 @@ fn batch_text(batch: &api::Batch) -> String {
 
 fn batches_table(batches: &[api::Batch]) -> String {
     let row = |batch: &api::Batch| {
-        let paused = if batch.paused_at > 0 { "paused; " } else { "" };
+        let paused = match batch.hold.as_str() {
+            "approval" => "awaits approval; ",
+            _ if batch.paused_at > 0 && ended(batch) < batch.meters => "paused; ",
+            _ => "",
+        };
         [
             batch.id.to_string(),
             super::short(&batch.action),
@@ -172,6 +178,8 @@ mod tests {
         assert_eq!((states_text(&half).as_str(), ended(&half)), ("28 verified, 2 failed, 20 queued", 30));
         assert!(batch_text(&half).contains("hearth command watch 7 --batch"));
         let paused = api::Batch { paused_at: 1_767_225_600_000, ..half };
+        let held = api::Batch { hold: "approval".to_owned(), ..paused.clone() };
+        assert!(batch_text(&held).contains("another user") && batches_table(&[held]).contains("awaits approval; 28"));
         assert!(batch_text(&paused).contains("resume 7") && batches_table(&[paused]).contains("paused; 28 verified"));
     }
 }

@@ -4,15 +4,15 @@ import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { api, because } from "../../../api/client";
 import type { BillRow } from "../../../api/generated/admin_pb";
-import type { AssignMeterRequest, Edit, EditReadingsReply, EditReadingsRequest, MeterExplanation, Run } from "../../../api/generated/billing_pb";
+import type { AssignMeterRequest, Edit, EditReadingsReply, MeterExplanation, Run } from "../../../api/generated/billing_pb";
 import { noted } from "../../../api/session";
+import { bringIntoView } from "../../../browser/failuresInView";
 import { remarkText } from "../../../codes/bills";
 import { ACTS } from "../../../codes/generated/catalogue";
 import { capital } from "../../../codes/problems";
 import { say } from "../../../codes/say";
+import { type Entered, saveValues } from "../../../parts/registerValues";
 import { w } from "./words";
-
-export type Entered = Partial<Omit<EditReadingsRequest, "$typeName" | "meter" | "counter">>;
 
 export type Settlement = "accept" | "amount" | "failed";
 
@@ -65,7 +65,7 @@ export function useChanges(run?: Run, onChange?: () => void): Changes {
       tell(w.settled(meter));
     },
     async edit(meter, entered, reason) {
-      await edited(meter, await api.billing.editReadings({ meter: `#${meter.meterId}`, counter: meter.counter, ...entered }, because(reason)));
+      await edited(meter, await saveValues({ meter: `#${meter.meterId}`, counter: meter.counter, ...entered }, reason));
     },
     edited,
     async assign(request, reason) {
@@ -85,7 +85,7 @@ export function useChanges(run?: Run, onChange?: () => void): Changes {
 function Note({ done, warnings }: Outcome) {
   const box = useRef<HTMLDivElement>(null);
   // The button that led to it may be far below.
-  useLayoutEffect(() => void box.current?.scrollIntoView({ block: "nearest" }), []);
+  useLayoutEffect(() => bringIntoView(box.current!), []);
   return (
     <div class={`note billing-note ${warnings.length > 0 ? "late" : "fill"}`} role="status" ref={box}>
       <p>{done}</p>

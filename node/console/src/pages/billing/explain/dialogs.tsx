@@ -10,6 +10,7 @@ import { when } from "../../../format/time";
 import { Ask } from "../../../parts/Ask";
 import { EnterReading, readingWords, typedMoment } from "../../../parts/EnterReading";
 import { Input, Select, useForm } from "../../../parts/Field";
+import { despiteDoubts } from "../../../parts/registerValues";
 import { ValueInput } from "../../../parts/ValueInput";
 import { w as billing } from "../words";
 import type { Changes, Settlement } from "./changes";
@@ -75,10 +76,10 @@ export function EditReadings({ meter, editing: { kind, reading }, changes, onClo
     const { meterId, counter, unit } = meter;
     return <EnterReading meter={meter.meter} {...{ meterId, counter, unit, onClose }} onSaved={(reply) => changes.edited(meter, reply)} />;
   }
-  const save = async (reason: string) => {
+  const save = (onlyIfPlausible: boolean) => async (reason: string) => {
     const at = reading?.at ?? typedMoment(form.time);
     const { value, firstValue, unit, serial, until } = form;
-    await changes.edit(meter, { kind, at, until: Number(until), value: value.trim(), firstValue: firstValue.trim(), unit, serial }, reason);
+    await changes.edit(meter, { kind, at, until: Number(until), value: value.trim(), firstValue: firstValue.trim(), unit, serial, onlyIfPlausible }, reason);
   };
   const text = ({ at, valueInUnit }: BillReading) => `${when(at)} · ${decimal(valueInUnit)} ${unitName(meter.unit)}`;
   const later = meter.curve.filter(({ at }) => reading && at > reading.at).map((next): [string, string] => [String(next.at), text(next)]);
@@ -90,7 +91,8 @@ export function EditReadings({ meter, editing: { kind, reading }, changes, onClo
       leave={billing.cancel}
       act={kind === "void" ? w.voidAct : w.save}
       needsReason
-      onAct={save}
+      onAct={save(true)}
+      anyway={[despiteDoubts(save(false))]}
       onClose={onClose}
     >
       {!reading && <ValueInput label={readingWords.timeIn(plantZone.value)} class="ask" kind="moment" required {...field("time")} />}

@@ -1,17 +1,21 @@
 // The moves, exchanges, commands and findings of a home in one list.
 import type { HomeEvent } from "../../../api/generated/homes_pb";
 import { at } from "../../../browser/places";
-import { actionName, stateName } from "../../../codes/actions";
+import { actionName, heldStateName } from "../../../codes/actions";
 import { kindName } from "../../../codes/findings";
-import { ACTS } from "../../../codes/generated/catalogue";
 import { capital } from "../../../codes/problems";
-import { say } from "../../../codes/say";
 import { dayText } from "../../../format/calendar";
+import { decimal } from "../../../format/number";
 import { when } from "../../../format/time";
 import { useFirstRows } from "./useFirstRows";
 import { w } from "./words";
 
 const SHOWN = 8;
+
+function exchangeText(meter: string, { serial = "-", last = "", first = "" }: Readonly<Record<string, string>>): string {
+  const withUnit = (value: string) => value.replace(/^\S+/, (amount) => decimal(amount));
+  return w.exchanged(meter, serial === "-" ? "" : serial, withUnit(last), withUnit(first));
+}
 
 function textOf({ kind, what, meter, tenancy, edit, command, finding, result }: HomeEvent): string {
   const who = tenancy?.name || tenancy?.account || "";
@@ -19,10 +23,10 @@ function textOf({ kind, what, meter, tenancy, edit, command, finding, result }: 
   const texts: Readonly<Record<string, string | undefined>> = {
     "moved-in": w.movedIn(who),
     "moved-out": w.movedOut(who),
-    exchange: edit?.what && say(ACTS, edit.what),
+    exchange: edit?.what && exchangeText(meter, edit.what.parameters),
     "device-changed": w.deviceChanged(meter),
     "meter-removed": w.meterRemoved(meter),
-    command: command && w.command(actionName(command.action), meter, stateName(command.state)),
+    command: command && w.command(actionName(command.action), meter, heldStateName(command.state, command.hold)),
     "finding-opened": w.findingOpened(found),
     "finding-closed": w.findingClosed(found),
     visit: { confirmed: w.confirmed(found), dismissed: w.dismissed(found) }[result] ?? w.visited(found),

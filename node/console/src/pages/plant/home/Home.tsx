@@ -12,6 +12,7 @@ import { AddMeter } from "../../../parts/AddMeter";
 import { Answered } from "../../../parts/Answered";
 import { CompareLink } from "../../../parts/CompareLink";
 import { Head } from "../../../parts/Head";
+import { HeldCommands } from "../../../parts/HeldCommands";
 import { FindingTable } from "../../../parts/heat/FindingTable";
 import { isHeatAsked } from "../../../parts/heat/Summaries";
 import { HeatReport } from "../../../parts/heatReport/HeatReport";
@@ -26,6 +27,7 @@ import { Relabel } from "../Relabel";
 import { w as plant } from "../words";
 import { EXAMPLE } from "./example";
 import { History } from "./History";
+import { NoHome, namesNoHome } from "./NoHome";
 import { LastValues, Resident, Room } from "./Panels";
 import { Statements } from "./Statements";
 import { Verdict } from "./Verdict";
@@ -39,6 +41,7 @@ export const isHome = (selector: string): boolean =>
 
 export function Home({ selector }: { selector: string }) {
   const home = useAnswer((options) => api.homes.getHome({ selector }, options), [selector], EVERY_MS);
+  if (home.failure && namesNoHome(home.failure)) return <NoHome failure={home.failure} />;
   const around = home.value ? placesAround(home.value.place) : placesOf(selector);
   const here = around.at(-1);
   const labels = Object.fromEntries(around.map(({ label, value }) => [label, value]));
@@ -60,7 +63,7 @@ export function Home({ selector }: { selector: string }) {
         </p>
       )}
       <Answered of={home} example={EXAMPLE}>
-        {(known) => <About home={known} />}
+        {(known) => <About home={known} onChanged={home.again} />}
       </Answered>
       {home.value && (
         <div class="network-now">
@@ -93,10 +96,11 @@ function PastHeat({ place }: { place: string }) {
   );
 }
 
-function About({ home }: { home: Known }) {
+function About({ home, onChanged }: { home: Known; onChanged: () => void }) {
   return (
     <>
       <Verdict home={home} />
+      <HeldCommands commands={home.history.flatMap(({ command }) => command ?? [])} onChanged={onChanged} />
       <div class="home-panels live">
         <Resident home={home} />
         {home.room && <Room room={home.room} />}

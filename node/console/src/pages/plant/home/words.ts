@@ -3,6 +3,19 @@ import { words } from "../../../language/words";
 
 export const w = words({
   notRenewed: (why: string) => [`This page is not being renewed: ${why}`, `此页面未能更新：${why}`, `Diese Seite wird nicht aktualisiert: ${why}`],
+  missing: ["This home was not found", "未找到该住户", "Diese Wohnung wurde nicht gefunden"],
+  missingText: [
+    "It may have been renamed or removed, or lie outside your area. Search for the resident, the address or the meter.",
+    "它可能已被改名或删除，或不在您的区域内。请按住户姓名、地址或热表搜索。",
+    "Vielleicht wurde sie umbenannt oder entfernt, oder sie liegt außerhalb Ihres Bereichs. Suchen Sie nach dem Nutzer, der Anschrift oder dem Zähler.",
+  ],
+  ambiguous: ["Several homes fit this address", "有多个住户符合此地址", "Mehrere Wohnungen passen zu dieser Adresse"],
+  ambiguousText: [
+    "Search for the resident, the address or the meter.",
+    "请按住户姓名、地址或热表搜索。",
+    "Suchen Sie nach dem Nutzer, der Anschrift oder dem Zähler.",
+  ],
+  search: ["Search", "搜索", "Suchen"],
   toMeter: (meter: string) => [`Go to meter ${meter}`, `查看热表 ${meter}`, `Zähler ${meter} ansehen`],
   resident: ["Resident", "住户", "Nutzer"],
   account: ["Account", "户号", "Konto"],
@@ -37,6 +50,11 @@ export const w = words({
     `Another device answers as meter ${meter}`,
     `热表 ${meter} 改由另一台设备应答`,
     `Als Zähler ${meter} antwortet ein anderes Gerät`,
+  ],
+  exchanged: (meter: string, serial: string, last: string, first: string) => [
+    `Meter ${meter} exchanged${serial && ` for device ${serial}`}: final value ${last}, first value ${first}`,
+    `热表 ${meter} 已换表${serial && `，新表号 ${serial}`}：旧表止数 ${last}，新表起数 ${first}`,
+    `Zähler ${meter} getauscht${serial && ` gegen Gerät ${serial}`}: Endstand ${last}, Anfangsstand ${first}`,
   ],
   meterRemoved: (meter: string) => [`Meter ${meter} removed`, `热表 ${meter} 已删除`, `Zähler ${meter} entfernt`],
   command: (action: string, meter: string, state: string) => [

@@ -88,6 +88,12 @@ impl Building {
         self.devices.iter().map(|device| device.id)
     }
 
+    /// Whether the last reading of `meter` has the quality flag of this name.
+    pub(super) fn has_flag(&self, meter: MeterId, flag: &str) -> bool {
+        let last = self.devices.iter().find(|device| device.id == meter.0).and_then(|device| device.last);
+        last.is_some_and(|last| last.quality.words().iter().any(|word| word == flag))
+    }
+
     /// Returns the median room temperature of the neighbours, °C.
     pub(super) fn median_room(&self) -> Option<f64> {
         let count = self.neighbours.len();

@@ -23,6 +23,8 @@ pub(super) enum Position<'o> {
     Closed(Option<&'o Order>),
     /// Nothing has confirmed that.
     ToldToClose(&'o Order),
+    /// It was last read as closed, and nothing has confirmed that it opened.
+    ToldToOpen(&'o Order),
     Throttled(u8, &'o Order),
     Fault,
 }
@@ -39,16 +41,38 @@ impl Order {
         CARRIED_OUT.contains(&self.command.state.as_str()).then_some(opening)
     }
 
+    pub(super) fn is_verified(&self) -> bool {
+        self.command.state == "verified"
+    }
+
     pub(super) fn ended_at(&self) -> u64 {
         self.command.history.last().map_or(self.command.requested_at, |end| end.at)
     }
 }
 
+/// Returns the commands that may have moved the valve of `device`, each after the opening that it ordered.
+fn moves<'o>(device: &Device, orders: &'o [Order]) -> impl Iterator<Item = (u8, &'o Order)> {
+    orders.iter().filter(|it| it.meter == device.id).filter_map(|it| Some((it.opening()?, it)))
+}
+
+/// Returns the last command to the valve of `device`, if it opened the valve and so outdates a reading of the moment `read_at`.
+/// A reading that `shows_heat` still holds unless the valve was closed in between.
+pub(super) fn opening_after<'o>(
+    device: &Device,
+    orders: &'o [Order],
+    read_at: u64,
+    shows_heat: bool,
+) -> Option<&'o Order> {
+    let later = Vec::from_iter(moves(device, orders).filter(|(_, order)| order.ended_at() > read_at));
+    let (opening, last) = later.iter().max_by_key(|(_, order)| order.ended_at())?;
+    let was_closed = later.iter().any(|(opening, _)| *opening == 0);
+    (*opening > 0 && (was_closed || !shows_heat)).then_some(last)
+}
+
 /// Returns the position of the valve of `device`. `None`: it has none, or that is open.
 pub(super) fn position<'o>(device: &Device, orders: &'o [Order]) -> Option<Position<'o>> {
-    let moves = orders.iter().filter(|it| it.meter == device.id).filter_map(|it| Some((it.opening()?, it)));
-    let last_move = moves.max_by_key(|(_, order)| order.ended_at());
-    let is_verified = last_move.is_some_and(|(_, order)| order.command.state == "verified");
+    let last_move = moves(device, orders).max_by_key(|(_, order)| order.ended_at());
+    let is_verified = last_move.is_some_and(|(_, order)| order.is_verified());
     let is_newer = |read_at: u64| last_move.is_none_or(|(_, order)| read_at >= order.ended_at());
     let reported = device.last.filter(|last| is_newer(last.read_at)).and_then(|last| last.valve);
     match (reported, last_move) {
@@ -58,8 +82,9 @@ pub(super) fn position<'o>(device: &Device, orders: &'o [Order]) -> Option<Posit
         (None, Some((0, order))) if is_verified => Some(Position::Closed(Some(order))),
         (None, Some((0, order))) => Some(Position::ToldToClose(order)),
         (_, Some((percent @ 1..100, order))) => Some(Position::Throttled(percent, order)),
-        // Nothing has confirmed that it opened.
-        (None, _) if !is_verified && device.last.is_some_and(|last| last.is_closed()) => Some(Position::Closed(None)),
+        (None, Some((_, order))) if !is_verified && device.last.is_some_and(|last| last.is_closed()) => {
+            Some(Position::ToldToOpen(order))
+        }
         _ => None,
     }
 }
@@ -83,6 +108,7 @@ mod tests {
             Some(Position::Closed(Some(order))) => format!("closed at {}", order.reason),
             Some(Position::Closed(None)) => "closed on site".to_owned(),
             Some(Position::ToldToClose(_)) => "told to close".to_owned(),
+            Some(Position::ToldToOpen(_)) => "told to open".to_owned(),
             Some(Position::Throttled(percent, _)) => format!("{percent} %"),
             Some(Position::Fault) => "fault".to_owned(),
             None => "open".to_owned(),
@@ -99,7 +125,7 @@ mod tests {
             (closed, &["valve-close verified 4", "valve-open verified 5"], "closed on site"),
             (closed, &["valve-close cancelled 5"], "closed on site"),
             (closed, &["valve-open verified 15"], "open"),
-            (closed, &["valve-open unknown 15"], "closed on site"),
+            (closed, &["valve-open unknown 15"], "told to open"),
             (open, &["valve-close verified 5"], "open"),
             (open, &["valve-close verified 15"], "closed at 15"),
             (open, &["valve-close unknown 15"], "told to close"),

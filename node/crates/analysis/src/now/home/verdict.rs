@@ -14,7 +14,7 @@ use raft_store::state::plant::calendar::Calendar;
 use super::building::{Building, Device};
 use super::place_name::level_and_name;
 use super::supply::{Supply, coldness_by_rule};
-use super::valves::{Order, Position, position};
+use super::valves::{Order, Position, opening_after, position};
 use crate::now::alarms::OpenAlarms;
 use crate::now::reply;
 use crate::now::units::{cubic_metres, kilowatts};
@@ -88,10 +88,13 @@ pub fn judge(building: &Building, known: Circumstances<'_>) -> api::Home {
     let mut sentences = Vec::from_iter(building.devices.iter().filter_map(|device| judge.valve(device)));
     sentences.extend(judge.suspension());
     sentences.extend(judge.supply());
+    if sentences.iter().all(|sentence| sentence.rank > Rank::Shut) {
+        sentences.extend(judge.unread_since_opening());
+    }
     sentences.extend(judge.cold_room());
     sentences.extend(judge.own_devices().filter_map(|device| judge.missing_reading(device)));
-    // A reading from before a valve closed or a supply failed says nothing about now.
-    if sentences.iter().all(|sentence| sentence.rank > Rank::NoSupply) {
+    // A reading from before a valve moved or a supply failed says nothing about now.
+    if judge.opening().is_none() && sentences.iter().all(|sentence| sentence.rank > Rank::NoSupply) {
         sentences.extend(judge.heat());
     }
     sentences.sort_by_key(|sentence| sentence.rank);
@@ -129,7 +132,7 @@ impl Judge<'_> {
         self.building.devices.iter().filter(|device| device.place == self.building.home)
     }
 
-    /// Returns the state of the home, without the values that were read before its valve was closed.
+    /// Returns the state of the home, without the values that were read before its valve was closed or opened.
     fn present_tally(&self) -> Tally {
         let mut tally = self.building.tally;
         let is_outdated = |device: &Device| match position(device, self.known.orders) {
@@ -138,10 +141,46 @@ impl Judge<'_> {
             }
             _ => false,
         };
-        if self.building.devices.iter().any(is_outdated) {
+        if self.building.devices.iter().any(is_outdated) || self.opening().is_some() {
             tally.values = Values::default();
         }
         tally
+    }
+
+    /// Returns the valve that was opened after the home's power was read, with the command. Of several, the last one.
+    fn opening(&self) -> Option<(&Device, &Order)> {
+        let power = self.building.tally.values.power;
+        power.total()?;
+        let shows_heat = self.has_drawn_since(0);
+        let devices = self.building.devices.iter();
+        let opened = devices
+            .filter_map(|device| Some((device, opening_after(device, self.known.orders, power.oldest, shows_heat)?)));
+        opened.max_by_key(|(_, order)| order.ended_at())
+    }
+
+    /// Says that a valve was opened after the home's last reading. That comes before a cold room, which it may explain.
+    fn unread_since_opening(&self) -> Option<Sentence> {
+        let (valve, order) = self.opening()?;
+        let read_at = self.building.tally.values.power.oldest;
+        let unread = self.own_devices().find(|device| device.last.is_some_and(|last| last.at() == read_at));
+        let message = if order.is_verified() {
+            let meter = &unread.unwrap_or(valve).name;
+            coded!(verdict::NotReadSinceOpening { meter, time: self.time(order.ended_at()) })
+        } else {
+            coded!(verdict::ValveToldToOpen { meter: valve.name })
+        };
+        let rank = if self.cold_room().is_some() { Rank::ColdRoom } else { Rank::Unknown };
+        Some(Sentence { order: Some(self.order(order)), ..rank.says(message) })
+    }
+
+    /// Whether `supply` was read only behind a valve that has been opened since, where the water stood still.
+    fn is_outdated(&self, supply: &Supply) -> bool {
+        let Some((valve, order)) = self.opening() else { return false };
+        let at_valve = self.known.supplies.iter().find(|it| it.place == valve.place);
+        let behind = at_valve.map_or(&self.building.tally, |it| &it.tally).values;
+        let values = supply.tally.values;
+        let is_behind = supply.place.is_within(&valve.place) || values.supply == behind.supply;
+        is_behind && values.supply.newest.max(values.flow.newest) < order.ended_at()
     }
 
     /// Whether a meter of the home sends its power, or both temperatures. Otherwise a power of zero may be a register's coarse step.
@@ -188,6 +227,10 @@ impl Judge<'_> {
                 let rank = if self.has_drawn_since(order.ended_at()) { Rank::Remark } else { Rank::Shut };
                 ordered(rank, coded!(verdict::ValveToldToClose { meter }), Some(order))
             }
+            Position::ToldToOpen(order) => {
+                let rank = if self.has_drawn_since(order.ended_at()) { Rank::Remark } else { Rank::Shut };
+                ordered(rank, coded!(verdict::ValveToldToOpen { meter }), Some(order))
+            }
             Position::Throttled(percent, order) => {
                 ordered(Rank::Remark, coded!(verdict::ValveThrottled { meter, percent }), Some(order))
             }
@@ -217,8 +260,9 @@ impl Judge<'_> {
         }
         let is_trusted = |supply: &&Supply| !self.has_drawn_since(supply.tally.values.flow.newest);
         let standstill = |supply: &Supply| Some(supply).filter(is_trusted)?.standstill(tally);
-        let measured = self.known.supplies.iter().find_map(|supply| supply.coldness().or_else(|| standstill(supply)));
-        let own = || Supply { place: home.clone(), tally: *tally, earlier: Vec::new() }.coldness();
+        let mut present = self.known.supplies.iter().filter(|supply| !self.is_outdated(supply));
+        let measured = present.find_map(|supply| supply.coldness().or_else(|| standstill(supply)));
+        let own = || Supply { place: home.clone(), tally: self.present_tally(), earlier: Vec::new() }.coldness();
         let cause = coldness_by_rule(home, self.known.alarms).or(measured).or_else(own);
         cause.map(|cause| Rank::NoSupply.says(cause))
     }
