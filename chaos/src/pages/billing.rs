@@ -29,7 +29,11 @@ impl Pages {
         };
         let accounts = |search: &str, sort: &str| {
             let [search, sort] = [search, sort].map(str::to_owned);
-            call!(delivery(), list_accounts, api::ListAccountsRequest { search, sort, offset: 0, limit: ROWS })
+            call!(
+                delivery(),
+                list_accounts,
+                api::ListAccountsRequest { several_holders: false, search, sort, offset: 0, limit: ROWS }
+            )
         };
         let statements = |search: &str, sort: &str| {
             let [search, sort] = [search, sort].map(str::to_owned);

@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { answer, downloaded, fitsPhone, isUsable, press, reads, send, textOf, visits } from "./visitor";
+import { answer, click, downloaded, fill, fitsPhone, isUsable, press, reads, send, shows, textOf, visits } from "./visitor";
 
 const folder = mkdtempSync(join(tmpdir(), "hearth-mail-"));
 const server = spawn("/usr/bin/python3", ["-B", new URL("../../tests/billing/mail_server.py", import.meta.url).pathname, "0", folder]);
@@ -122,3 +122,76 @@ test("a resident's link opens that account on a phone, and nothing else", async 
   await reads(office, "dialog", "Its links are revoked.");
   expect(await status(linkOf("b"))).toBe(404);
 });
+
+test("an account gets no other holder in the form, the table or a file, until a clerk confirms the person", async () => {
+  visitor.allow("400");
+  visitor.demo.addUser("clerk", "clerk");
+  const refusal = "has or had another holder: <i>Tenant 102";
+  const page = await visitor.logIn("/accounts/A202", "clerk");
+  await page.setViewport({ width: 1280, height: 900 });
+  await press(page, "Move in…");
+  await send(page, { day: "2025-02-01", account: "A102", name: "Dana" });
+  await reads(page, "dialog", refusal);
+  await isUsable(page);
+  await send(page, { account: "A202" });
+  await reads(page, "dialog", "another holder: <i>Tenant 202");
+  await click(page, "dialog [name=consent]");
+  await answer(page);
+  await reads(page, "main", "Dana");
+
+  const colleague = await visitor.logIn("/billing?tab=import&kind=households");
+  const file = visitor.demo.file("moves.csv", `${Object.keys(HOUSE)},unit,household,name\n${Object.values(HOUSE)},1,1-102,Bea\n`);
+  await (await colleague.waitForSelector("input[type=file]"))?.uploadFile(file);
+  await reads(colleague, "main", refusal);
+  await click(colleague, "[name=samePerson]");
+  await press(colleague, "Import…");
+  await answer(colleague);
+  expect(visitor.demo.hearth("account", "list", "A102")).toMatch(/Bea.*b@example\.com/);
+
+  const house = Object.entries(HOUSE).map((label) => label.join("="));
+  await page.goto(`${visitor.demo.address}/billing?tab=households&edit=flats&place=${encodeURIComponent(house.join())}`);
+  const name = await page.waitForSelector("tbody:nth-of-type(2) [name=name]");
+  expect(await name?.evaluate((field) => (field as HTMLInputElement).value)).toBe("Bea");
+  await fill(page, "tbody:nth-of-type(2)", { name: "Bea Miller" });
+  await click(page, ".flats-foot .main");
+  await reads(page, "main", "has or had another holder");
+  await click(page, "[name=samePerson]");
+  await click(page, ".flats-foot .main");
+  await shows(page, "is saved");
+}, 120_000);
+
+test("a correction leaves a resident's page as it was, and lists whoever was not reached", async () => {
+  const hearth = visitor.demo.hearth.bind(visitor.demo);
+  const resident = await visitor.newPage();
+  await resident.goto(visitor.demo.address + /\/resident\/\w+/.exec(hearth("account", "link", "A102"))?.[0]);
+  const before = await textOf(resident);
+  expect(before).toMatch(/1-000002.*To be paid/s);
+  hearth("account", "advance", "A201", "--day", NOVEMBER.from, "--amount", "100", "--currency", "EUR");
+  hearth("billing", "correct", "1");
+
+  const page = await visitor.logIn("/billing/2", "clerk");
+  await page.setViewport({ width: 1280, height: 900 });
+  await press(page, "Issue…");
+  await reads(page, "dialog", "Amount before any added tax");
+  await reads(page, "dialog", "Difference with tax and advances-100.00 EUR");
+  await answer(page);
+  await press(page, "Send or print");
+  await reads(page, ".billing-states", "1 not sent");
+  await press(page, "Preview…", "tbody tr:first-child");
+  await reads(page, "dialog", "Difference, in your favour: 100.00 EUR");
+  await page.goto(`${visitor.demo.address}/billing?tab=mail&mailing=1`);
+  await reads(page, "main", "Run 2 has corrected this run");
+  await reads(page, ".billing-states", "2 printed");
+  expect(await textOf(page)).not.toMatch(/Send…|Print /);
+  await isUsable(page);
+  await resident.reload();
+  expect(await textOf(resident)).toBe(before);
+
+  // Run 2 is never sent, so the letter of run 3 goes on from the one that was printed.
+  hearth("account", "advance", "A201", "--day", NOVEMBER.from, "--amount", "130", "--currency", "EUR");
+  hearth("billing", "correct", "2");
+  await page.goto(`${visitor.demo.address}/billing/3`);
+  await press(page, "Differences (1)");
+  await click(page, "tbody .billing-path");
+  await reads(page, ".billing-statement", "the last statement that has reached the account-130.00");
+}, 120_000);

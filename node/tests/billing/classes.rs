@@ -100,6 +100,6 @@ async fn costs_are_shared_per_home_or_per_device() {
     assert_eq!(pick(&clerk.json(&format!("billing show {run}")), "totals/amounts/EUR"), "2233.60");
     clerk.run(&format!("billing export {run} b.html --account B1"));
     let page = clerk.read("b.html");
-    let shown = ["146.00 EUR × 1 device(s) × 120/365 ÷ 4 device(s)", "Costs to be shared", "2,000.00 EUR"];
+    let shown = ["146.00 EUR × 1 device × 120/365 ÷ 4 devices", "Costs to be shared", "2,000.00 EUR"];
     assert!(shown.iter().all(|part| page.contains(part)), "{page}");
 }

@@ -25,7 +25,7 @@ F;f@example.com;Far Lane;9;;;
 G;g@example.com;;;;;zh
 ";
 
-struct MailServer {
+pub struct MailServer {
     process: Child,
     folder: PathBuf,
     /// Its own, and that of its token endpoint if it has one.
@@ -33,7 +33,7 @@ struct MailServer {
 }
 
 impl MailServer {
-    fn start(port: u16, folder: PathBuf) -> Self {
+    pub fn start(port: u16, folder: PathBuf) -> Self {
         let script = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/billing/mail_server.py");
         let mut command = Command::new(PYTHON);
         command.args(["-B", script, &port.to_string()]).arg(&folder).stdin(Stdio::piped()).stdout(Stdio::piped());
@@ -43,15 +43,19 @@ impl MailServer {
         Self { process, folder, ports: ports.split_whitespace().map(str::to_owned).collect() }
     }
 
-    /// Those whose Message-ID is of `mailing`.
-    fn messages(&self, mailing: &str) -> Vec<Value> {
+    pub fn all_messages(&self) -> Vec<Value> {
         let text = std::fs::read_to_string(self.folder.join("messages")).unwrap_or_default();
-        let messages = text.lines().filter_map(|line| serde_json::from_str(line).ok());
+        text.lines().filter_map(|line| serde_json::from_str(line).ok()).collect()
+    }
+
+    /// Those whose Message-ID is of `mailing`.
+    pub fn messages(&self, mailing: &str) -> Vec<Value> {
+        let messages = self.all_messages().into_iter();
         messages.filter(|message| pick(message, "message-id").starts_with(&format!("<{mailing}."))).collect()
     }
 
     /// The field of each message to `user`.
-    fn got(&self, mailing: &str, user: &str, field: &str) -> Vec<String> {
+    pub fn got(&self, mailing: &str, user: &str, field: &str) -> Vec<String> {
         let is_his = |message: &&Value| pick(message, "recipients") == format!("{user}@example.com");
         self.messages(mailing).iter().filter(is_his).map(|message| pick(message, field).replace('\r', "")).collect()
     }
@@ -72,12 +76,12 @@ pub fn pdf_text(clerk: &Clerk, name: &str) -> String {
 }
 
 #[track_caller]
-fn has(text: &str, parts: &[&str], lacks: &[&str]) {
+pub fn has(text: &str, parts: &[&str], lacks: &[&str]) {
     assert_eq!(parts.iter().find(|part| !text.contains(**part)), None, "{text}");
     assert_eq!(lacks.iter().find(|part| text.contains(**part)), None, "{text}");
 }
 
-async fn until_states(clerk: &Clerk, mailing: &str, expected: &str) {
+pub async fn until_states(clerk: &Clerk, mailing: &str, expected: &str) {
     let states = || {
         let output = clerk.command(&format!("mail list {mailing} -o json")).output().expect("it runs");
         let listed: Value = serde_json::from_slice(&output.stdout).ok()?;
@@ -113,14 +117,14 @@ async fn enter(office: &Office, month: Date) {
     office.node.flush().await;
 }
 
-fn require_programs() -> Option<()> {
+pub fn require_programs() -> Option<()> {
     let is_there =
         |program: &str, args: &[&str]| Command::new(program).args(args).output().is_ok_and(|it| it.status.success());
     let is_there = is_there(PYTHON, &["-c", "import aiosmtpd"]) && is_there("pdftotext", &["-v"]);
     test_support::skip::require("letters", is_there)
 }
 
-fn last_month() -> Date {
+pub fn last_month() -> Date {
     let zone = jiff::tz::TimeZoneDatabase::bundled().get("Europe/Berlin").expect("a zone");
     zone.to_datetime(jiff::Timestamp::now()).date().first_of_month() - 1.month()
 }
@@ -223,7 +227,7 @@ async fn letters_reach_their_residents_once_and_show_nobody_elses_figures() {
     let owed = clerk.list("billing statements 1 1-000001", "statements", "account amount total advances balance");
     assert_eq!(owed, ["A|30.00|35.70|40.00|-4.30"]);
     clerk.is_refused("mail send 1 --yes", "has no issuer");
-    clerk.run("issuer set 'Elm Heat' --address 'Mill Lane 1' --note 'Pay within 30 days.'");
+    clerk.run("issuer set 'Elm Heat' --address 'Mill Lane 1' --note 'Pay within 30 days.' --credit-note 'We pay it back.' --credit-note-in 'de=Wir zahlen es zurück.'");
     clerk.says("mail preview 1 A", &["a@example.com", "Guthaben: 4,30 EUR", "1-000001_A.pdf"]);
     clerk.says("mail send 1 --yes", &["7 messages", "mail is off"]);
     office.on_its_machine("database dump good.dump").expect("it is dumped");
@@ -253,8 +257,8 @@ async fn letters_reach_their_residents_once_and_show_nobody_elses_figures() {
     let letter = pdf_text(clerk, "1-000001_A.pdf");
     has(
         &letter,
-        &[NAME, "01234 Ulm", "1-000001", "30,00 EUR × 19 % 5,70", "Guthaben 4,30 EUR", "Pay within 30 days."],
-        &["m2"],
+        &[NAME, "01234 Ulm", "1-000001", "30,00 EUR × 19 % 5,70", "Guthaben 4,30 EUR", "Wir zahlen es zurück."],
+        &["m2", "Pay within", "We pay"],
     );
     has(&pdf_text(clerk, "1-000008_G.pdf"), &["热费账单"], &["Fiona"]);
     clerk.run("mail print 1 rest.pdf");
@@ -319,11 +323,11 @@ async fn a_restore_repeats_nothing_and_undoes_no_erasure(office: &Office, server
     let (billed, sent) = (clerk.json("billing statements 1"), [server.messages("1"), server.messages(month)]);
     assert_eq!(office.sql(traces), "0");
     office.on_its_machine("database restore good.dump --yes").expect("it is restored");
-    until_states(clerk, "1", "unknown unknown no-address unknown unknown unknown sent unknown").await;
+    until_states(clerk, "1", "unknown printed printed unknown unknown printed sent unknown").await;
     until_states(clerk, month, "unknown unknown no-address unknown unknown unknown sent unknown").await;
     assert_eq!((office.sql(traces).as_str(), clerk.json("billing statements 1")), ("0", billed));
     clerk.run("mail send 1 --account A --yes");
-    until_states(clerk, "1", "sent unknown no-address unknown unknown unknown sent unknown").await;
+    until_states(clerk, "1", "sent printed printed unknown unknown printed sent unknown").await;
     let ids = server.got("1", "a", "message-id");
     assert!(ids.len() == 2 && ids[0] == ids[1], "{ids:?}");
     assert_eq!([server.messages("1").len() - 1, server.messages(month).len()], sent.map(|sent| sent.len()));
@@ -332,9 +336,14 @@ async fn a_restore_repeats_nothing_and_undoes_no_erasure(office: &Office, server
     clerk.run("account set C --email c@example.com --address 'ถนน 3'");
     clerk.run("billing correct 1");
     clerk.run("billing issue 2 --yes");
-    assert_eq!(clerk.list("mail list 2", "messages", "account"), ["C"], "a correction goes to those whom it concerns");
+    let listed = clerk.list("mail list 2", "messages", "account state");
+    assert_eq!(
+        listed,
+        ["C|unsent", "D|unknown", "E|unknown", "G|unknown"],
+        "those whom it concerns, or who may lack theirs"
+    );
     clerk.is_refused("mail send 1 --account A --yes", "corrected");
     clerk.run("mail send 2 --yes");
-    until_states(clerk, "2", "refused").await;
+    until_states(clerk, "2", "refused unknown unknown unknown").await;
     clerk.says("mail list 2", &["lack the character ถ"]);
 }

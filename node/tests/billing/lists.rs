@@ -78,8 +78,12 @@ async fn searches_are_sorted_and_counted(office: &Office) {
     for (search, sort, accounts) in
         [("QUINCE", "", "A-3"), ("z", "place", "A-3"), ("o", "-name", "A-3 A-2"), ("a-", "-email", "A-3 A-1")]
     {
-        let request =
-            api::ListAccountsRequest { search: search.to_owned(), sort: sort.to_owned(), offset: 0, limit: 2 };
+        let request = api::ListAccountsRequest {
+            search: search.to_owned(),
+            sort: sort.to_owned(),
+            limit: 2,
+            ..Default::default()
+        };
         let reply = DeliveryClient::new(office.node.channel()).list_accounts(request).await.expect("a page");
         assert_eq!(
             Vec::from_iter(reply.get_ref().accounts.iter().map(|it| it.account.as_str())).join(" "),

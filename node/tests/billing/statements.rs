@@ -69,6 +69,7 @@ async fn a_statement_has_its_letterhead_and_says_why_it_differs_from_last_years(
     let html = clerk.read("all.html");
     assert_eq!([html.matches("data:image/jpeg").count(), html.matches("class=\"logo\"").count()], [1, 3]);
 
+    clerk.run("billing export 2 print-shop.pdf");
     clerk.run("tariff set town --from 2025-01-01 --keep --heat-price 0.11");
     clerk.run("billing correct 2");
     assert_has(&printed(clerk, 3, "A"), &["ersetzt die Abrechnung 2-000001 vom"]);

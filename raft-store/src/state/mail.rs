@@ -9,7 +9,7 @@ use super::UnixMillis;
 pub struct Mail {
     /// An administrator has turned it on.
     pub is_on: bool,
-    /// The first month whose information is sent by itself, as YYYY-MM. Empty: none is.
+    /// The first month whose information is sent by itself while mail is on, as YYYY-MM. Empty: none is.
     pub information_from: String,
     /// By mailing: how many of its messages a mail server has taken. A database with a lower count has gone back.
     pub sent: OrdMap<String, u64>,
@@ -25,7 +25,7 @@ impl Mail {
 
     pub(super) fn switch(&mut self, is_on: bool, information_from: &str) {
         self.is_on = is_on;
-        self.information_from = if is_on { information_from.to_owned() } else { String::new() };
+        information_from.clone_into(&mut self.information_from);
     }
 
     pub(super) fn count(&mut self, mailing: &str, sent: u64) {
@@ -34,7 +34,7 @@ impl Mail {
 
     /// The backup does not know what was sent after it, so an administrator has to look.
     pub(super) fn restore(&mut self, at: UnixMillis) {
-        self.switch(false, "");
+        self.is_on = false;
         self.restored_at = at;
     }
 }
@@ -50,13 +50,14 @@ mod tests {
     use crate::state::record::Act;
 
     #[test]
-    fn a_count_never_falls_and_a_restored_cluster_sends_nothing() {
+    fn a_count_never_falls_and_a_restored_cluster_sends_nothing_but_keeps_its_month() {
         let mut state = State { level: FeatureLevel::INVENTORY, ..State::default() };
         state.inventory.mail.switch(true, "2026-11");
         [3, 2].into_iter().for_each(|sent| state.inventory.mail.count("7", sent));
         let node = NewNode { name: "a".to_owned(), address: "a:1".to_owned(), labels: Default::default() };
         state.restore(UnixMillis(5), 1, Some(NodeId(1)), node, Act::default());
         let sent = OrdMap::unit("7".to_owned(), 3);
-        assert_eq!(state.inventory.mail, Mail { sent, restored_at: UnixMillis(5), ..Mail::default() });
+        let information_from = "2026-11".to_owned();
+        assert_eq!(state.inventory.mail, Mail { is_on: false, information_from, sent, restored_at: UnixMillis(5) });
     }
 }

@@ -38,7 +38,19 @@ export function rowStatusName({ status, remarks }: Pick<BillRow, "status" | "rem
   return said(remarks.some(({ code }) => code === "settled") ? ["checked", "已核定", "geprüft"] : ["manual", "人工", "manuell"]);
 }
 
-export const unitName = named({ ...UNIT_NAMES, homes: ["home(s)", "户", "Nutzeinh."], devices: ["device(s)", "台", "Ger."] });
+export const unitName = named({ ...UNIT_NAMES, homes: ["homes", "户", "Nutzeinh."], devices: ["devices", "台", "Ger."] });
+
+const SINGULARS: Readonly<Record<string, string>> = { homes: "home", devices: "device" };
+
+/** Returns the name of a unit as it follows `quantity`. */
+export function unitNameAfter(quantity: string, unit: string): string {
+  const name = unitName(unit);
+  return Number(quantity) === 1 ? (SINGULARS[name] ?? name) : name;
+}
+
+/** Returns the kWh of a statement; empty where costs are shared without a main meter, so that nothing has counted them. */
+export const knownHeat = ({ heatKwh, sharing }: { heatKwh: string; sharing?: { heatKwh: string } }): string =>
+  sharing && !sharing.heatKwh && Number(heatKwh) === 0 ? "" : heatKwh;
 
 const UNITS: Readonly<Record<string, readonly string[]>> = { volume: ["m3", "L"], allocator_units: ["units"], open_time: ["h"] };
 

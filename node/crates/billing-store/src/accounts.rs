@@ -19,7 +19,7 @@ use reading_store::{Columns, Order};
 const CONTACTS: Table = Table { name: "account_contact", on_duplicate: OnDuplicate::Replace { key_columns: 1 } };
 const LINKS: Table = Table { name: "resident_link", on_duplicate: OnDuplicate::Keep };
 /// Accounts that one query names.
-const ACCOUNTS_AT_ONCE: usize = 1_000;
+pub(super) const ACCOUNTS_AT_ONCE: usize = 1_000;
 const KEY: &str = "m.account";
 const CONTACTS_JOINED: &str = "LEFT JOIN account_contact c ON c.account = m.account";
 /// Each with the table that it needs.
@@ -60,7 +60,10 @@ impl BillingStore {
     }
 
     /// Every place for which one of `accounts` was ever entered.
-    async fn homes_of(&mut self, accounts: &[&str]) -> Result<BTreeMap<String, BTreeSet<Place>>, DatabaseError> {
+    pub(super) async fn homes_of(
+        &mut self,
+        accounts: &[&str],
+    ) -> Result<BTreeMap<String, BTreeSet<Place>>, DatabaseError> {
         let (places, values) = places_for(accounts);
         let mut homes = BTreeMap::<String, BTreeSet<Place>>::new();
         let sql = format!(

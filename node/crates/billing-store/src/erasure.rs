@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use billing::{Account, Days, Place, RunState, Statement};
+use billing::{Account, Days, Names, Place, RunState, Statement};
 use jiff::civil::Date;
 use mysql_async::{Row, Value};
 use prost::Message as _;
@@ -35,6 +35,7 @@ impl BillingStore {
         let of_outbox = format!("mailing IN (SELECT mailing FROM mailing) AND {of_keys}");
         self.erase_columns("monthly_use", "name = ''", of_keys).await?;
         self.erase_columns("outbox", "email = '', answer = ''", of_outbox).await?;
+        self.confirm_holder(&account.number, &Names::default()).await?;
         self.set_contacts(&[(&account.number, account.contact.erased())]).await
     }
 

@@ -108,12 +108,22 @@ impl BillingStore {
     }
 
     async fn households(&mut self, index: &str, column: &str, keys: &[PlaceKey]) -> Result<Households, DatabaseError> {
+        self.household_entries(index, column, keys).await.map(billing::households)
+    }
+
+    /// Returns the entries that have one of `keys` in the indexed `column`, in the order in which they were made.
+    pub(super) async fn household_entries(
+        &mut self,
+        index: &str,
+        column: &str,
+        keys: &[PlaceKey],
+    ) -> Result<Vec<HouseholdEntry>, DatabaseError> {
         // The table has no `facts` before its migration.
         let sql = format!(
             "SELECT * FROM household_entry FORCE INDEX ({index}) WHERE {column} IN ({}) ORDER BY entry_id",
             key_list(keys)
         );
-        Ok(billing::households(self.select_if_there(&sql, Vec::new(), entry).await?))
+        self.select_if_there(&sql, Vec::new(), entry).await
     }
 
     pub async fn classes(&mut self) -> Result<Classes, DatabaseError> {

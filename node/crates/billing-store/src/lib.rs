@@ -7,6 +7,7 @@
 //!   households   accounts and floor areas          tariffs   prices; weather: outdoor temperatures
 //!   costs        the cost items of buildings       advances  what accounts have paid
 //!   accounts     their contacts and links          erasure   of a former tenant's name
+//!   holders      whose an account is               versions  of a statement, and which have reached its account
 //!   issuers      of statements                     months    what each account used; rooms: how warm it is
 //!   messages     those of a mailing                outbox    what waits, and what became of the others
 //!   journal      what a change has written, to be kept outside the database
@@ -29,6 +30,7 @@ mod edits;
 mod entry_groups;
 mod erasure;
 mod findings;
+mod holders;
 mod home_search;
 mod household_lists;
 mod households;
@@ -48,6 +50,7 @@ mod statement_numbers;
 mod store;
 mod stored;
 mod tariffs;
+mod versions;
 mod water;
 mod weather;
 

@@ -2,13 +2,14 @@
 
 use std::collections::HashMap;
 
-use billing::{Mailing, MessageState};
+use billing::{Mailing, MessageState, Run};
 use mysql_async::{Row, Value};
 use protocol::api::admin as api;
 use sql::connection::{DatabaseError, as_ms, cell, only};
 
 use crate::cells::containing;
 use crate::store::BillingStore;
+use crate::versions::{HAS_EMAIL, has_reached, in_outbox};
 use reading_store::MeterCondition;
 use reading_store::Page;
 use reading_store::{Columns, Order};
@@ -26,7 +27,6 @@ pub struct Messages {
     pub needs_email: bool,
 }
 
-const HAS_EMAIL: &str = "COALESCE(c.email, '') <> ''";
 pub const MESSAGE_COLUMNS: &Columns = &[
     ("place", "m.sort_key"),
     ("account", "m.account"),
@@ -47,50 +47,66 @@ impl Messages {
             needs_email: false,
         }
     }
-
-    fn state(&self) -> String {
-        let figures = if matches!(self.mailing, Mailing::Month(_)) {
-            "WHEN m.heating_kwh IS NULL THEN 'no-figures' "
-        } else {
-            ""
-        };
-        format!(
-            "CASE WHEN o.state IS NOT NULL THEN o.state {figures}WHEN {HAS_EMAIL} THEN 'unsent' ELSE 'no-address' END"
-        )
-    }
 }
 
-/// The condition that the account has this statement already, from `run`, or else by the condition `earlier` from one before it.
-/// Whoever has no e-mail address is taken to have got it on paper.
-fn was_told(earlier: &str, run: u64) -> String {
-    let outbox = format!("SELECT 1 FROM outbox p WHERE p.mailing = '{run}'");
-    format!(
-        "(EXISTS ({outbox} AND p.statement_key = m.statement_key AND p.state <> 'waiting') OR NOT {HAS_EMAIL} AND EXISTS ({outbox}) \
-         OR {earlier} AND EXISTS (SELECT 1 FROM billing_statement e \
-         WHERE e.run_id = {run} AND e.statement_key = m.statement_key AND NOT e.changed))"
-    )
+/// The parts of a query for messages.
+struct Query {
+    /// The clause FROM with its conditions.
+    from: String,
+    values: Vec<Value>,
+    /// The expression for the state of a message.
+    state: String,
+}
+
+/// Returns the condition that the statement is unchanged since one of the `corrected` runs for which the condition `holds`.
+fn is_unchanged_since(corrected: &[&Run], holds: impl Fn(&Run) -> String) -> String {
+    let since = |earlier: String, run: &&Run| {
+        format!(
+            "({} OR {earlier} AND EXISTS (SELECT 1 FROM billing_statement e \
+             WHERE e.run_id = {} AND e.statement_key = m.statement_key AND NOT e.changed))",
+            holds(run),
+            run.id
+        )
+    };
+    format!("(NOT m.changed AND {})", corrected.iter().fold("FALSE".to_owned(), since))
+}
+
+fn may_have_reached(run: &Run) -> String {
+    in_outbox(run, "p.state = 'unknown'")
+}
+
+/// Returns the condition that a correction of the `corrected` runs owes the account a letter. It does not if the account has got the same
+/// statement, or has got none and has nothing to pay for a home that it never had.
+fn is_owed(corrected: &[&Run]) -> String {
+    let got_any =
+        Vec::from_iter(corrected.iter().flat_map(|run| [has_reached(run), may_have_reached(run)])).join(" OR ");
+    format!("NOT {} AND (m.days > 0 OR m.amount <> 0 OR {got_any})", is_unchanged_since(corrected, has_reached))
 }
 
 impl BillingStore {
-    /// The clause FROM with its conditions, and their values.
-    async fn of_messages(&mut self, messages: &Messages) -> Result<(String, Vec<Value>), DatabaseError> {
+    async fn of_messages(&mut self, messages: &Messages) -> Result<Query, DatabaseError> {
         let Messages { mailing, conditions, states, named, search, needs_email } = messages;
         let (selected, mut values) = MeterCondition::together(conditions);
+        let runs = if matches!(mailing, Mailing::Run(_)) { self.runs().await? } else { Vec::new() };
+        let run = runs.iter().find(|run| Mailing::Run(run.id) == *mailing);
+        let corrected = run.map(|run| run.corrected(&runs)).unwrap_or_default();
         let (table, own) = match *mailing {
             Mailing::Month(month) => ("monthly_use", format!("m.month = '{month}'")),
             Mailing::Run(run) => ("billing_statement", format!("m.run_id = {run} AND m.account <> ''")),
         };
+        let special = match mailing {
+            Mailing::Month(_) => "WHEN m.heating_kwh IS NULL THEN 'no-figures'".to_owned(),
+            Mailing::Run(_) => format!("WHEN {} THEN 'unknown'", is_unchanged_since(&corrected, may_have_reached)),
+        };
+        let state = format!(
+            "CASE WHEN o.state IS NOT NULL THEN o.state {special} WHEN {HAS_EMAIL} THEN 'unsent' ELSE 'no-address' END"
+        );
         let mut all = vec![own, selected];
         if !named.is_empty() {
             all.push("(m.account = ? OR m.statement_key = ?)".to_owned());
             values.extend([named, named].map(Value::from));
-        } else if let Mailing::Run(run) = *mailing {
-            let runs = self.runs().await?;
-            let corrected =
-                |run: &u64| runs.iter().find(|it| it.id == *run).map(|it| it.corrects).filter(|earlier| *earlier != 0);
-            let chain = Vec::from_iter(std::iter::successors(corrected(&run), corrected));
-            let told = chain.into_iter().rfold("FALSE".to_owned(), |earlier, run| was_told(&earlier, run));
-            all.push(format!("(m.changed OR o.state IS NOT NULL OR NOT {told})"));
+        } else if !corrected.is_empty() {
+            all.push(format!("(o.state IS NOT NULL OR {})", is_owed(&corrected)));
         }
         if !search.is_empty() {
             let (found, text) = containing("m.account, m.name, m.place", search);
@@ -98,26 +114,26 @@ impl BillingStore {
             values.push(text);
         }
         let states = Vec::from_iter(states.iter().map(|state| state.name())).join("', '");
-        all.extend((!states.is_empty()).then(|| format!("{} IN ('{states}')", messages.state())));
+        all.extend((!states.is_empty()).then(|| format!("{state} IN ('{states}')")));
         all.extend(needs_email.then(|| HAS_EMAIL.to_owned()));
         let from = format!(
             "FROM {table} m LEFT JOIN account_contact c ON c.account = m.account \
              LEFT JOIN outbox o ON o.mailing = '{mailing}' AND o.statement_key = m.statement_key WHERE {}",
             all.join(" AND ")
         );
-        Ok((from, values))
+        Ok(Query { from, values, state })
     }
 
     /// In the order of places.
     pub async fn message_keys(&mut self, messages: &Messages) -> Result<Vec<String>, DatabaseError> {
-        let (from, values) = self.of_messages(messages).await?;
+        let Query { from, values, .. } = self.of_messages(messages).await?;
         self.select(&format!("SELECT m.statement_key {from} ORDER BY m.sort_key"), values, only).await
     }
 
     /// By state.
     pub async fn count_messages(&mut self, messages: &Messages) -> Result<HashMap<String, u64>, DatabaseError> {
-        let (from, values) = self.of_messages(messages).await?;
-        let sql = format!("SELECT {} AS shown, COUNT(*) AS count {from} GROUP BY shown", messages.state());
+        let Query { from, values, state } = self.of_messages(messages).await?;
+        let sql = format!("SELECT {state} AS shown, COUNT(*) AS count {from} GROUP BY shown");
         Ok(self.select(&sql, values, |row| cell(row, "shown").zip(cell(row, "count"))).await?.into_iter().collect())
     }
 
@@ -128,11 +144,10 @@ impl BillingStore {
         order: Order,
         page: Page,
     ) -> Result<(Vec<api::MailMessage>, u64), DatabaseError> {
-        let (from, values) = self.of_messages(messages).await?;
+        let Query { from, values, state } = self.of_messages(messages).await?;
         let columns = format!(
-            "m.statement_key, m.place, m.account, m.name, {} AS shown, COALESCE(o.answer, {}) AS answer, {}, \
+            "m.statement_key, m.place, m.account, m.name, {state} AS shown, COALESCE(o.answer, {}) AS answer, {}, \
              COALESCE(IF(o.state = 'waiting', NULL, NULLIF(o.email, '')), c.email, '') AS email",
-            messages.state(),
             if matches!(messages.mailing, Mailing::Month(_)) { "m.problem" } else { "''" },
             as_ms("o.state_at")
         );

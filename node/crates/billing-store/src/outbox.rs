@@ -16,7 +16,7 @@ const MAILINGS: Table = Table { name: "mailing", on_duplicate: OnDuplicate::Keep
 const OUTBOX: Table = Table {
     name: "outbox",
     on_duplicate: OnDuplicate::Assign(
-        "resent = outbox.resent + (outbox.state = 'sent'), state = {new:state}, deferrals = 0, answer = '', \
+        "resent = outbox.resent + (outbox.state IN ('sent', 'printed')), state = {new:state}, deferrals = 0, answer = '', \
          state_at = {new:state_at}, due_at = {new:due_at}",
     ),
 };
@@ -97,6 +97,11 @@ impl BillingStore {
     ) -> Result<(), DatabaseError> {
         let mailing = &mailing.to_string();
         let now = &self.session.moment(cluster_now().0)?;
+        // The counts of a mailing tell after a restore what was sent, but not what was printed.
+        if state == MessageState::Printed {
+            let rows = format!("mailing = '{mailing}' AND state = 'printed' AND state_at = {}", now.as_sql(false));
+            self.keep(OUTBOX.name, rows);
+        }
         for keys in keys.chunks(QUEUE_ROWS) {
             let row = |statement_key: &String| {
                 row! {
@@ -126,13 +131,15 @@ impl BillingStore {
         self.select(&sql, vec![now], read).await
     }
 
-    /// One that still waits goes to the end of the queue. One without an address leaves the outbox.
+    /// One that still waits goes to the end of the queue. One without an address is withdrawn.
     pub async fn record_attempt(&mut self, message: &Queued, attempt: &Attempt) -> Result<(), DatabaseError> {
         let Attempt { state, email, answer, deferral } = attempt;
         let now = cluster_now().0;
         let key = vec![message.mailing.to_string().into(), message.key.as_str().into()];
         if *state == MessageState::NoAddress {
-            return self.session.execute_with("DELETE FROM outbox WHERE mailing = ? AND statement_key = ?", key).await;
+            return self
+                .withdraw_waiting(&format!("mailing = '{}' AND statement_key = '{}'", message.mailing, message.key))
+                .await;
         }
         let sql = "UPDATE outbox SET state = ?, email = ?, answer = ?, deferrals = ?, state_at = ?, due_at = ? \
                    WHERE mailing = ? AND statement_key = ?";
@@ -149,9 +156,15 @@ impl BillingStore {
 
     /// Takes all that waits of `mailing` out of the outbox.
     pub async fn withdraw_messages(&mut self, mailing: Mailing) -> Result<(), DatabaseError> {
-        self.session
-            .execute_slow(&format!("DELETE FROM outbox WHERE mailing = '{mailing}' AND state = 'waiting'"))
-            .await
+        self.withdraw_waiting(&format!("mailing = '{mailing}'")).await
+    }
+
+    /// Takes the messages that wait and meet `condition` out of the outbox. A repeat keeps its row: its letter has reached the account.
+    async fn withdraw_waiting(&mut self, condition: &str) -> Result<(), DatabaseError> {
+        let waiting = format!("{condition} AND state = 'waiting'");
+        let repeats = format!("UPDATE outbox SET state = 'sent', answer = '' WHERE {waiting} AND resent > 0");
+        self.session.execute_slow(&repeats).await?;
+        self.session.execute_slow(&format!("DELETE FROM outbox WHERE {waiting}")).await
     }
 
     /// Of all that has waited since before this moment, Unix ms, it is unknown whether it was sent.

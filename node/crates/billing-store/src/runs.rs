@@ -141,7 +141,11 @@ impl BillingStore {
         }
         totals.balances = balances.iter().map(Balance::message).collect();
         [totals.heat_kwh, totals.cooling_kwh] = [heat, cooling].map(|kwh| kwh.normalize().to_string());
-        if run.corrects != 0 && totals.statements > 0 {
+        let sql = "SELECT 1 FROM billing_row WHERE run_id = ? AND counter = ? LIMIT 1";
+        let is_blank = heat.is_zero() && totals.rows > 0;
+        if is_blank && self.number(sql, vec![run.id.into(), Counter::Energy.name().into()]).await? == 0 {
+            totals.heat_kwh.clear();
+        } else if run.corrects != 0 && totals.statements > 0 {
             totals.heat_difference_kwh = more_heat.normalize().to_string();
         }
         Ok(totals)

@@ -68,12 +68,21 @@ impl Contact {
         })
     }
 
+    pub const fn has_address(&self) -> bool {
+        !self.address.is_empty() || !self.email.is_empty()
+    }
+
+    /// Returns the contact of a new holder, who inherits no address and no link.
+    pub fn cleared(&self) -> Self {
+        Self { link_generation: self.link_generation + 1, ..Self::default() }
+    }
+
     pub fn with_links_revoked(&self) -> Self {
         Self { link_generation: self.link_generation + 1, ..self.clone() }
     }
 
     pub fn erased(&self) -> Self {
-        Self { is_erased: true, link_generation: self.link_generation + 1, ..Self::default() }
+        Self { is_erased: true, ..self.cleared() }
     }
 }
 
@@ -143,7 +152,17 @@ impl Account {
         let Contact { address, email, language, is_erased, .. } = self.contact.clone();
         let (account, name, homes) = (self.number.clone(), self.name().to_owned(), self.homes().map(Place::path));
         let has_left = self.home_from(today).is_none();
-        api::Account { account, name, homes: homes.collect(), has_left, address, email, language, is_erased }
+        api::Account {
+            account,
+            name,
+            homes: homes.collect(),
+            has_left,
+            address,
+            email,
+            language,
+            is_erased,
+            holders: Vec::new(),
+        }
     }
 }
 

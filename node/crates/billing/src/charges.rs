@@ -239,10 +239,8 @@ impl Capped {
 
 /// Adds the differences to `corrected`, and an empty statement for each account that has none any more.
 pub fn compare(statements: &mut Vec<Statement>, corrected: Vec<Statement>) {
-    // A statement without days only took back an earlier one, unless it has carried something.
-    let counts = |old: &Statement| old.days > 0 || old.carries();
-    let mut corrected: BTreeMap<_, _> =
-        corrected.into_iter().filter(counts).map(|old| (old.key.clone(), old)).collect();
+    // One that only took back an earlier statement stays too: its letter may not have reached the account yet.
+    let mut corrected: BTreeMap<_, _> = corrected.into_iter().map(|old| (old.key.clone(), old)).collect();
     for new in statements.iter_mut() {
         note_difference(new, corrected.remove(&new.key).as_ref());
     }
@@ -265,7 +263,7 @@ pub fn compare(statements: &mut Vec<Statement>, corrected: Vec<Statement>) {
     }
 }
 
-fn note_difference(new: &mut Statement, old: Option<&Statement>) {
+pub(crate) fn note_difference(new: &mut Statement, old: Option<&Statement>) {
     let (heat, cooling) = old.map(|old| (old.heat_kwh, old.cooling_kwh)).unwrap_or_default();
     let before = old.and_then(|old| old.amount.as_ref());
     if let Some(Money { currency, .. }) = before

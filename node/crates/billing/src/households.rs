@@ -159,6 +159,10 @@ impl Household {
         !self.facts.is_empty()
     }
 
+    pub(crate) fn tenancies(&self) -> &[Tenancy] {
+        &self.tenancies
+    }
+
     /// Whether it has a tenancy, and not only facts.
     pub fn has_tenancies(&self) -> bool {
         !self.tenancies.is_empty()

@@ -1,5 +1,7 @@
 //! Who issues the statements of a place.
 
+use std::collections::HashMap;
+
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
@@ -37,8 +39,10 @@ impl Issuer {
             due_days: input::decimal("due_days", &given.due_days.to_string(), DUE_DAYS_MAX, 0)
                 .map(|_| given.due_days)?,
             logo: given.logo.clone(),
+            notes: translations("notes", &given.notes)?,
+            credit_notes: translations("credit_notes", &given.credit_notes)?,
         };
-        check_logo_size(&message)?;
+        check_size(&message)?;
         if message.name.is_empty() || message.address.is_empty() {
             return Err(coded!(error::BillingFieldMissing {
                 field: if message.name.is_empty() { "name" } else { "address" }
@@ -48,9 +52,27 @@ impl Issuer {
     }
 }
 
-fn check_logo_size(issuer: &api::Issuer) -> Result<(), Message> {
+/// Checks notes by their languages, and leaves out the empty ones.
+fn translations(field: &str, given: &HashMap<String, String>) -> Result<HashMap<String, String>, Message> {
+    let mut notes = HashMap::new();
+    for (language, note) in given {
+        let language = input::language(language)?;
+        if language.is_empty() {
+            return Err(coded!(error::BillingFieldMissing { field: "language" }));
+        }
+        notes.insert(language, input::lines(field, note, NOTE_LINES, NOTE_CHARACTERS)?);
+    }
+    notes.retain(|_, note| !note.is_empty());
+    Ok(notes)
+}
+
+fn check_size(issuer: &api::Issuer) -> Result<(), Message> {
     let texts = [&issuer.name, &issuer.selector, &issuer.address, &issuer.contact, &issuer.note, &issuer.credit_note];
-    let texts_kib = texts.iter().map(|text| text.len()).sum::<usize>().div_ceil(1_024);
+    let texts = texts.into_iter().chain(issuer.notes.values()).chain(issuer.credit_notes.values());
+    let texts_kib = texts.map(String::len).sum::<usize>().div_ceil(1_024);
+    if texts_kib > STORED_KIB_MAX {
+        return Err(coded!(error::IssuerNotesTooLong { kib: texts_kib, most: STORED_KIB_MAX }));
+    }
     let most = STORED_KIB_MAX.saturating_sub(texts_kib).min(LOGO_KIB_MAX);
     let kib = issuer.logo.len().div_ceil(1_024);
     if kib <= most { Ok(()) } else { Err(coded!(error::LogoTooLarge { kib, most })) }

@@ -47,13 +47,22 @@ pub enum MessageState {
     NoFigures,
     Waiting,
     Sent,
+    Printed,
     Refused,
     Unknown,
 }
 
 impl MessageState {
-    pub const ALL: [Self; 7] =
-        [Self::Unsent, Self::NoAddress, Self::NoFigures, Self::Waiting, Self::Sent, Self::Refused, Self::Unknown];
+    pub const ALL: [Self; 8] = [
+        Self::Unsent,
+        Self::NoAddress,
+        Self::NoFigures,
+        Self::Waiting,
+        Self::Sent,
+        Self::Printed,
+        Self::Refused,
+        Self::Unknown,
+    ];
 
     pub const fn name(self) -> &'static str {
         match self {
@@ -62,6 +71,7 @@ impl MessageState {
             Self::NoFigures => "no-figures",
             Self::Waiting => "waiting",
             Self::Sent => "sent",
+            Self::Printed => "printed",
             Self::Refused => "refused",
             Self::Unknown => "unknown",
         }

@@ -61,6 +61,24 @@ impl Run {
         before().filter(|run| Some(run.period.to) == end).collect()
     }
 
+    /// Returns those of `runs` that it corrects, directly or not, the oldest first.
+    pub fn corrected<'a>(&self, runs: &'a [Self]) -> Vec<&'a Self> {
+        let corrected = |run: &Self| runs.iter().find(|other| other.id == run.corrects);
+        let mut chain = Vec::from_iter(std::iter::successors(corrected(self), |run| corrected(run)));
+        chain.reverse();
+        chain
+    }
+
+    /// Returns those of `runs` that were in force when it was issued, so that no later run changes what its letters compare with. For a
+    /// draft, they are those of now.
+    pub fn in_force_at_issue<'a>(&self, runs: &'a [Self]) -> Vec<&'a Self> {
+        let is_known = |run: &Self| {
+            run.state == RunState::Issued && (self.state != RunState::Issued || run.issued_at <= self.issued_at)
+        };
+        let is_corrected = |run: &Self| runs.iter().any(|other| other.corrects == run.id && is_known(other));
+        runs.iter().filter(|run| is_known(run) && !is_corrected(run)).collect()
+    }
+
     /// Returns its selector. With an area it may have more terms than a request may.
     pub fn selector(&self) -> Selector {
         let terms = self.selector.split(',').filter_map(|term| term.split_once('='));

@@ -85,6 +85,9 @@ impl RunningTotals {
             let amounts =
                 if statement.account.is_empty() { &mut totals.vacant_amounts } else { &mut totals.account_amounts };
             add_money(amounts, &priced.currency, priced.amount * Decimal::from(step));
+            let before = statement.correction.and_then(|correction| correction.previous_balance);
+            let difference = statement.balance().zip(before).map(|(now, before)| now - before).unwrap_or_default();
+            add_money(&mut totals.balance_differences, &priced.currency, difference * Decimal::from(step));
             add_money(
                 &mut totals.advances,
                 &priced.currency,
@@ -109,6 +112,7 @@ impl RunningTotals {
             account_amounts,
             vacant_amounts,
             advances,
+            balance_differences,
             mut doubts,
             left_out,
             ..
@@ -133,6 +137,7 @@ impl RunningTotals {
             account_amounts,
             vacant_amounts,
             advances,
+            balance_differences,
             doubts,
             left_out,
             ..of_tables

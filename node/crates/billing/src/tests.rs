@@ -214,7 +214,10 @@ fn a_correction_takes_back_what_a_former_account_was_charged() {
     );
     let mut again = read(building().moving_in("1", 1, "B").statements());
     compare(&mut again, corrected);
-    assert_eq!(stored(&again).iter().map(shown).collect::<Vec<_>>(), ["B false 0 0.00", "A2 false 0 0.00"]);
+    assert_eq!(
+        stored(&again).iter().map(shown).collect::<Vec<_>>(),
+        ["B false 0 0.00", "A2 false 0 0.00", "A1 false 0 0.00"]
+    );
 }
 
 #[test]

@@ -26,7 +26,7 @@ Example:
 #[derive(Debug, Subcommand)]
 pub enum Command {
     /// Set an account's postal address, e-mail address or language
-    #[command(after_long_help = SET_HELP, group = clap::ArgGroup::new("changes").required(true).multiple(true).args(["email", "address", "language"]))]
+    #[command(after_long_help = SET_HELP, group = clap::ArgGroup::new("changes").required(true).multiple(true).args(["email", "address", "language", "same_person"]))]
     Set {
         #[command(flatten)]
         which: Which,
@@ -39,12 +39,18 @@ pub enum Command {
         /// Language of its letters: en, zh or de; '' for the issuer's
         #[arg(long)]
         language: Option<String>,
+        /// Confirm that its several holders are one person
+        #[arg(long)]
+        same_person: bool,
     },
     /// List accounts with their addresses
     List {
         /// Only accounts with this text in their number, name, place or e-mail address
         #[arg(value_name = "TEXT", default_value = "", hide_default_value = true)]
         search: String,
+        /// Only accounts with several holders, which get no mail
+        #[arg(long, conflicts_with = "search")]
+        several_holders: bool,
     },
     /// Set what an account has paid in advance
     #[command(after_long_help = ADVANCE_HELP)]
@@ -96,16 +102,26 @@ pub struct Which {
 pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Failure> {
     let mut delivery = session.delivery();
     match command {
-        Command::Set { which: Which { account }, email, address, language } => {
-            let request =
-                api::SetAccountRequest { account, address: address.map(|lines| lines.join("\n")), email, language };
+        Command::Set { which: Which { account }, email, address, language, same_person } => {
+            let request = api::SetAccountRequest {
+                account,
+                address: address.map(|lines| lines.join("\n")),
+                email,
+                language,
+                same_person,
+            };
             let account = delivery.set_account(request).await.map_err(Failure::of_change)?.into_inner();
             out.show(|| json::message(&account), || accounts_table(std::slice::from_ref(&account)))
         }
-        Command::List { search } => {
+        Command::List { search, several_holders } => {
             let accounts = all_offsets(None, "accounts", async |offset| {
-                let request =
-                    api::ListAccountsRequest { search: search.clone(), offset, limit: PAGE_ROWS, ..Default::default() };
+                let request = api::ListAccountsRequest {
+                    search: search.clone(),
+                    several_holders,
+                    offset,
+                    limit: PAGE_ROWS,
+                    ..Default::default()
+                };
                 let page = session.delivery().list_accounts(request).await.map_err(Failure::of_read)?.into_inner();
                 Ok((page.accounts, page.total))
             });
@@ -170,7 +186,8 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
 
 fn accounts_table(accounts: &[api::Account]) -> String {
     let cells = |it: &api::Account| {
-        let api::Account { account, name, homes, has_left, address, email, language, is_erased } = it.clone();
+        let api::Account { account, name, homes, has_left, address, email, language, is_erased, holders } = it.clone();
+        let name = if holders.is_empty() { name } else { format!("several holders: {}", holders.join("; ")) };
         let (name, left) =
             (if is_erased { "(erased)".to_owned() } else { name }, if has_left { " (has left)" } else { "" });
         [account, name, homes.join(", ") + left, email, address.replace('\n', ", "), language]

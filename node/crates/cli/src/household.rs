@@ -18,6 +18,7 @@ given stays as it was. Bills split on the day of --from. For many households, us
 Examples:
   hearth household set community=Elm building=3 household=401 --account A-1001 --name Ada --area 90
   hearth household set community=Elm building=3 household=401 --from 2026-11-16 --account A-1002 --name Ben
+  hearth household set community=Elm building=3 household=401 --from 2026-12-01 --name 'Ben Miller' --same-person
   hearth household set community=Elm building=3 household=401 --from 2026-11-15 --class suspended
   hearth household set community=Elm building=3 household=401 --from 2026-11-16 --cancel";
 
@@ -88,6 +89,9 @@ pub struct Set {
     /// Also remove the advances for days on which their accounts then do not have the home
     #[arg(long)]
     remove_advances: bool,
+    /// Confirm that the account's other holder is the same person, who keeps its addresses and links
+    #[arg(long)]
+    same_person: bool,
 }
 
 pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Failure> {
@@ -105,6 +109,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             cancel,
             new_building,
             remove_advances,
+            same_person,
         }) => {
             let with_option = [("class", class), ("capacity", capacity), ("heated_by", heated_by)];
             let with_option = with_option.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?)));
@@ -118,6 +123,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
                 cancel,
                 new_building,
                 remove_advances,
+                same_person,
                 ..Default::default()
             };
             let household = session.billing().set_household(request).await.map_err(Failure::of_change)?.into_inner();

@@ -1,5 +1,6 @@
 //! `hearth issuer`: who statements are from.
 
+use std::collections::HashMap;
 use std::path::PathBuf;
 
 use clap::Subcommand;
@@ -10,7 +11,7 @@ use client::output::{List, Out, table};
 use client::session::Session;
 use protocol::api::admin as api;
 
-use super::billing::args::LANGUAGES;
+use super::billing::args::{LANGUAGES, named_value};
 
 const SET_HELP: &str = "\
 Give --address, --contact, --note and --credit-note once for each line. An issued run keeps the issuer that it was issued with.
@@ -25,34 +26,7 @@ const LOGO_BYTES_MAX: u64 = 48 << 10;
 pub enum Command {
     /// Add an issuer, or replace the one with the same name
     #[command(after_long_help = SET_HELP)]
-    Set {
-        /// Its name, as statements show it
-        name: String,
-        /// A line of its postal address
-        #[arg(long, value_name = "LINE", required = true)]
-        address: Vec<String>,
-        /// A line with its telephone, e-mail address or tax number
-        #[arg(long, value_name = "LINE")]
-        contact: Vec<String>,
-        /// A paragraph below the amount, such as how and when to pay
-        #[arg(long, value_name = "TEXT")]
-        note: Vec<String>,
-        /// A paragraph in place of --note where the account gets money back
-        #[arg(long, value_name = "TEXT")]
-        credit_note: Vec<String>,
-        /// An amount is due so many days after its run is issued; no due date if absent
-        #[arg(long, value_name = "DAYS")]
-        due_days: Option<u32>,
-        /// A PNG or JPEG file of at most 48 KiB for the head of its letters
-        #[arg(long, value_name = "FILE")]
-        logo: Option<PathBuf>,
-        /// Language of accounts that have none; en if absent
-        #[arg(long, value_parser = LANGUAGES)]
-        language: Option<String>,
-        /// Only homes whose place matches this selector, such as community=Elm
-        #[arg(long = "for", value_name = "SELECTOR")]
-        selector: Option<String>,
-    },
+    Set(Box<Set>),
     /// List issuers
     List,
     /// Remove an issuer; issued runs keep it
@@ -65,9 +39,58 @@ pub enum Command {
     },
 }
 
+#[derive(Debug, clap::Args)]
+pub struct Set {
+    /// Its name, as statements show it
+    name: String,
+    /// A line of its postal address
+    #[arg(long, value_name = "LINE", required = true)]
+    address: Vec<String>,
+    /// A line with its telephone, e-mail address or tax number
+    #[arg(long, value_name = "LINE")]
+    contact: Vec<String>,
+    /// A paragraph below an amount to pay, such as how and when to pay
+    #[arg(long, value_name = "TEXT")]
+    note: Vec<String>,
+    /// A paragraph in place of --note where the account gets money back
+    #[arg(long, value_name = "TEXT")]
+    credit_note: Vec<String>,
+    /// A paragraph in place of --note in the letters of one language, such as de='Bitte zahlen Sie'
+    #[arg(long, value_name = "LANGUAGE=TEXT", value_parser = named_value)]
+    note_in: Vec<(String, String)>,
+    /// A paragraph in place of --credit-note in the letters of one language
+    #[arg(long, value_name = "LANGUAGE=TEXT", value_parser = named_value)]
+    credit_note_in: Vec<(String, String)>,
+    /// An amount is due so many days after its run is issued; no due date if absent
+    #[arg(long, value_name = "DAYS")]
+    due_days: Option<u32>,
+    /// A PNG or JPEG file of at most 48 KiB for the head of its letters
+    #[arg(long, value_name = "FILE")]
+    logo: Option<PathBuf>,
+    /// Language of accounts that have none; en if absent
+    #[arg(long, value_parser = LANGUAGES)]
+    language: Option<String>,
+    /// Only homes whose place matches this selector, such as community=Elm
+    #[arg(long = "for", value_name = "SELECTOR")]
+    selector: Option<String>,
+}
+
 pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Failure> {
     match command {
-        Command::Set { name, address, contact, note, credit_note, due_days, logo, language, selector } => {
+        Command::Set(set) => {
+            let Set {
+                name,
+                address,
+                contact,
+                note,
+                credit_note,
+                note_in,
+                credit_note_in,
+                due_days,
+                logo,
+                language,
+                selector,
+            } = *set;
             let read = |file: PathBuf| {
                 let logo = base::bounded::read_file(&file, LOGO_BYTES_MAX);
                 logo.map_err(|error| Failure::Usage(format!("{}: {error}", file.display())))
@@ -80,6 +103,8 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
                 note: note.join("\n"),
                 language: language.unwrap_or_default(),
                 credit_note: credit_note.join("\n"),
+                notes: by_language(note_in),
+                credit_notes: by_language(credit_note_in),
                 due_days: due_days.unwrap_or_default(),
                 logo: logo.map(read).transpose()?.unwrap_or_default(),
             };
@@ -99,6 +124,15 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             out.show(|| json::message(&issuer), || format!("issuer {} is removed", issuer.name))
         }
     }
+}
+
+/// Joins the paragraphs of each language.
+fn by_language(paragraphs: Vec<(String, String)>) -> HashMap<String, String> {
+    let mut notes = HashMap::<String, String>::new();
+    for (language, paragraph) in paragraphs {
+        notes.entry(language).or_default().extend([paragraph.as_str(), "\n"]);
+    }
+    notes
 }
 
 fn issuers_table(issuers: &[api::Issuer]) -> String {

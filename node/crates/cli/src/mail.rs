@@ -25,7 +25,7 @@ A mailing is the statements of an issued run, such as 7, or the information of a
 
 See also: hearth issuer, hearth account, docs/guide/delivery.md.";
 
-const STATES: [&str; 7] = ["unsent", "no-address", "no-figures", "waiting", "sent", "refused", "unknown"];
+const STATES: [&str; 8] = ["unsent", "no-address", "no-figures", "waiting", "sent", "printed", "refused", "unknown"];
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
@@ -33,9 +33,12 @@ pub enum Command {
     Status,
     /// Let the cluster send what is in the outbox
     On {
-        /// Also send each month's information by itself, from this month on, such as 2026-11; none if absent
+        /// Also send each month's information by itself, from this month on, such as 2026-11; as before if absent
         #[arg(long, value_name = "MONTH")]
         information_from: Option<String>,
+        /// Send no month's information by itself any more
+        #[arg(long, conflicts_with = "information_from")]
+        no_information: bool,
     },
     /// Send nothing more; messages wait
     Off,
@@ -73,7 +76,7 @@ pub enum Command {
         #[arg(long, short)]
         yes: bool,
     },
-    /// Write messages as a PDF file; those that have no address, were refused or are unknown, unless others are chosen
+    /// Write messages as a PDF file, and note them as printed; those that have no address, were refused or are unknown, unless others are chosen
     Print {
         #[command(flatten)]
         chosen: Chosen,
@@ -119,8 +122,16 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
                 || format!("{}\n\n{}", switch_text(&outbox), mailings_table(&outbox.mailings)),
             )
         }
-        Command::On { information_from } => switch(true, information_from.unwrap_or_default(), session, out).await,
-        Command::Off => switch(false, String::new(), session, out).await,
+        Command::On { information_from, no_information } => {
+            let information_from = information_from.unwrap_or_default();
+            switch(
+                api::SwitchMailRequest { is_on: true, information_from, stop_information: no_information },
+                session,
+                out,
+            )
+            .await
+        }
+        Command::Off => switch(api::SwitchMailRequest::default(), session, out).await,
         Command::Calculate { month } => calculate(month, session, out).await,
         Command::List { which: Which { mailing }, search, state } => {
             let request = api::ListMessagesRequest {
@@ -161,8 +172,8 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
     }
 }
 
-async fn switch(is_on: bool, information_from: String, session: &Session, out: Out) -> Result<(), Failure> {
-    let outbox = session.delivery().switch_mail(api::SwitchMailRequest { is_on, information_from }).await;
+async fn switch(request: api::SwitchMailRequest, session: &Session, out: Out) -> Result<(), Failure> {
+    let outbox = session.delivery().switch_mail(request).await;
     let outbox = outbox.map_err(Failure::of_change)?.into_inner();
     out.show(|| json::message(&outbox), || switch_text(&outbox))
 }

@@ -24,7 +24,7 @@ pub const FIRST_COLUMNS: &[&str] = &[
 ];
 /// Fields that a message has gained since its columns were released, each with an older field that tells that message from others.
 /// Their columns come last, in this order. Only append.
-pub const ADDED_FIELDS: [(&str, &str); 144] = [
+pub const ADDED_FIELDS: [(&str, &str); 149] = [
     ("baud", "stop_bits"),
     ("read_at", "booked_at"),
     ("begin_at", "expected_by"),
@@ -169,6 +169,11 @@ pub const ADDED_FIELDS: [(&str, &str); 144] = [
     ("unsuited", "lacks_reason"),
     ("deadline", "hold"),
     ("paused_at", "hold"),
+    ("measured", "balance_differences"),
+    ("statements", "asked_amounts"),
+    ("has_left", "holders"),
+    ("contact", "notes"),
+    ("contact", "credit_notes"),
 ];
 /// Objects that are written as one cell, name=value;name=value.
 const LABELS: [&str; 6] = ["labels", "requires", "parameters", "place", "why_parameters", "result_parameters"];

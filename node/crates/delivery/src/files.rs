@@ -50,6 +50,7 @@ pub struct LetterFile {
     unprintable: Option<(u64, String, char)>,
     without_issuer: Option<(u64, String)>,
     without_address: Option<(u64, String)>,
+    of_other_holders: Option<(u64, String)>,
 }
 
 impl LetterFile {
@@ -66,7 +67,15 @@ impl LetterFile {
             Format::Pdf => Writer::Pdf(Pdf::new(title, language)),
             Format::Zip => Writer::Zip(Box::new(ZipWriter::new_stream(pipe.clone())), entry_options(now)),
         };
-        Ok(Self { writer, pipe, written, unprintable: None, without_issuer: None, without_address: None })
+        Ok(Self {
+            writer,
+            pipe,
+            written,
+            unprintable: None,
+            without_issuer: None,
+            without_address: None,
+            of_other_holders: None,
+        })
     }
 
     /// Returns the next bytes of the file.
@@ -74,6 +83,9 @@ impl LetterFile {
         for letter @ Letter { account, document, .. } in letters {
             if letter.is_contact_withheld {
                 self.without_address.get_or_insert_with(|| (0, account.clone())).0 += 1;
+            }
+            if letter.has_other_holder {
+                self.of_other_holders.get_or_insert_with(|| (0, account.clone())).0 += 1;
             }
             let lacking = match &mut self.writer {
                 Writer::Html(logos) => {
@@ -113,6 +125,7 @@ impl LetterFile {
             }),
             self.without_issuer.map(|(letters, account)| coded!(file::LettersWithoutIssuer { letters, account })),
             self.without_address.map(|(letters, account)| coded!(file::LettersWithoutAddress { letters, account })),
+            self.of_other_holders.map(|(letters, account)| coded!(file::LettersOfSeveralHolders { letters, account })),
         ];
         Ok((self.written.try_iter().flatten().collect(), warnings.into_iter().flatten().collect()))
     }

@@ -3,8 +3,8 @@
 use std::collections::{BTreeSet, HashMap};
 
 use billing::{
-    Contact, Counter, Days, Decimal, Issuers, Item, Mailing, MonthlyUse, Place, Reach, Run, RunRow, RunState,
-    Statement, Unit,
+    Contact, Counter, Days, Decimal, Holders, Issuers, Item, Mailing, MonthlyUse, Place, Reach, Run, RunRow, RunState,
+    Statement, Unit, Versions,
 };
 use billing_store::BillingStore;
 use consumption::bills::{Calculator, Comparison, EarlierUse, comparisons, year_changes};
@@ -29,6 +29,8 @@ pub struct Letter {
     pub email: String,
     /// It has no addresses, because its reader may not see the account.
     pub is_contact_withheld: bool,
+    /// It has no addresses, because they may be another holder's.
+    pub has_other_holder: bool,
     /// The number of a statement, or the month.
     pub number: String,
     pub document: Document,
@@ -54,7 +56,9 @@ enum Subject {
 
 #[derive(Debug)]
 struct OfRun {
-    run: api::Run,
+    run: Run,
+    /// All of the plant.
+    runs: Vec<Run>,
     zone: TimeZone,
     calculator: Calculator,
     /// kWh of the average home in a day.
@@ -71,9 +75,44 @@ pub(crate) fn envelope(issuers: &Issuers, place: &Place, contact: &Contact, lang
     }
 }
 
-/// As it is printed.
-pub(crate) fn numbered(run: u64, statement: &Statement) -> api::Statement {
-    api::Statement { number: statement.number_in(run), ..statement.message() }
+/// Returns `run` and its `statement` as the letter has them, which follows from the `versions` that have reached the account.
+pub(crate) fn as_sent(run: &Run, statement: &Statement, versions: &Versions) -> (api::Run, api::Statement) {
+    let known = api::Run {
+        corrects: versions.replaced_in(run.id).map_or(0, |replaced| replaced.run),
+        corrected_by: versions.changed_after(run.id).unwrap_or(0),
+        ..Run {
+            totals: Default::default(),
+            selector: String::new(),
+            drafted_by: String::new(),
+            issued_by: String::new(),
+            ..*run
+        }
+        .into()
+    };
+    let number = statement.number_in(run.id);
+    (known, api::Statement { number, ..versions.as_letter(run.id, statement.clone()).message() })
+}
+
+/// The names that the letters of an account may have.
+pub(crate) struct Addressees {
+    has_several_holders: bool,
+    names: billing::Names,
+}
+
+impl Addressees {
+    pub(crate) fn of(holders: &Holders) -> Self {
+        Self { has_several_holders: !holders.several().is_empty(), names: holders.known_names() }
+    }
+
+    /// Whether a letter with `name` may go to the account's addresses and links.
+    pub(crate) fn admit(&self, name: &str) -> bool {
+        !self.has_several_holders && (name.is_empty() || self.names.contains(name))
+    }
+}
+
+async fn addressees(store: &mut BillingStore, numbers: &[&str]) -> Result<HashMap<String, Addressees>, DatabaseError> {
+    let holders = store.holders(numbers).await?;
+    Ok(holders.iter().map(|(number, holders)| (number.clone(), Addressees::of(holders))).collect())
 }
 
 impl Letter {
@@ -89,8 +128,9 @@ impl Letters {
         let calculator = plant.calculator(store, run.period, run.selector()).await?;
         let daily = store.average_heat(run.id).await?;
         let issuers = store.issuers().await?.at((run.state == RunState::Issued).then_some(run.issued_at));
+        let runs = store.runs().await?;
         let subject =
-            Subject::Run(Box::new(OfRun { run: run.clone().into(), zone: plant.time_zone(), calculator, daily }));
+            Subject::Run(Box::new(OfRun { run: run.clone(), runs, zone: plant.time_zone(), calculator, daily }));
         Ok(Self { mailing: Mailing::Run(run.id), language: None, area: None, issuers, subject })
     }
 
@@ -122,39 +162,51 @@ impl Letters {
         of_run: &OfRun,
         keys: &[String],
     ) -> Result<Vec<Letter>, DatabaseError> {
-        let OfRun { run, zone, calculator, daily } = of_run;
+        let OfRun { run, runs, zone, calculator, daily } = of_run;
         let statements = store.statements_with_keys(run.id, keys).await?;
         let meters: BTreeSet<u64> = statements.iter().flat_map(|statement| &statement.meter_ids).copied().collect();
         let mut by_meter = HashMap::<u64, Vec<RunRow>>::new();
         for row in store.rows_of_meters(run.id, &Vec::from_iter(meters)).await? {
             by_meter.entry(row.row.meter_id).or_default().push(row);
         }
-        let compared = comparisons(store, calculator, &statements, *daily).await?;
-        let changes = year_changes(store, calculator.period, &statements).await?;
-        let corrected = corrected_by(store, run, keys).await?;
+        let compared = comparisons(store, calculator, &run.in_force_at_issue(runs), &statements, *daily).await?;
+        let changes = year_changes(store, run, &statements).await?;
+        let is_only_version = run.corrects == 0 && run.corrected_by == 0;
+        let versions = if is_only_version { HashMap::new() } else { store.versions(run, runs, keys).await? };
+        let no_versions = Versions::default();
         let numbers = Vec::from_iter(statements.iter().map(|it| it.account.as_str()));
         let withheld = self.withheld(store, &numbers).await?;
         let mut contacts = store.contacts(&numbers).await?;
         contacts.retain(|number, _| !withheld.contains(number));
-        let letter = |(statement, compared): (Statement, Comparison)| {
+        let addressees = addressees(store, &numbers).await?;
+        let letter = |(mut statement, compared): (Statement, Comparison)| {
+            let addressees = addressees.get(&statement.account);
+            // One that takes back another holder's statement is for the holder who remains.
+            if let Some(addressees) = addressees.filter(|it| statement.days == 0 && !it.admit(&statement.name)) {
+                addressees.names.iter().next().unwrap_or_default().clone_into(&mut statement.name);
+            }
+            let has_other_holder = addressees.is_some_and(|it| !it.admit(&statement.name));
+            let versions = versions.get(&statement.key).unwrap_or(&no_versions);
+            let (known_run, sent) = as_sent(run, &statement, versions);
             let rows = statement.meter_ids.iter().filter_map(|meter| by_meter.get(meter)).flatten();
             let (rows, breaks) =
                 rows.filter(|it| statement.rests_on(&it.row)).map(|it| as_displayed(it, &statement)).unzip();
-            let is_of_same_days =
-                |it: &&api::YearChange| Days::parse(&it.from, &it.to) == Ok(statement.period.a_year_earlier());
             let printed = Printed {
-                year_change: changes.get(&statement.key).filter(is_of_same_days).cloned(),
-                corrected: corrected.get(&statement.key).cloned(),
+                year_change: changes.get(&statement.key).cloned(),
+                corrected: versions
+                    .replaced_in(run.id)
+                    .map(|it| Corrected { number: it.number(), issued_at: it.issued_at }),
+                skips_statement: versions.skips_any(run.id),
                 rows,
                 breaks,
                 period_before: compared.period_before.map(earlier),
                 year_before: compared.year_before.map(earlier),
                 average_kwh: compared.average_home.filter(|_| statement.place.is_home()),
-                statement: numbered(run.id, &statement),
+                statement: sent,
             };
-            let contact = contacts.get(&statement.account).cloned().unwrap_or_default();
+            let contact = contacts.get(&statement.account).filter(|_| !has_other_holder).cloned().unwrap_or_default();
             let document = statement::document(
-                run,
+                &known_run,
                 zone,
                 &printed,
                 &envelope(&self.issuers, &statement.place, &contact, self.language),
@@ -162,6 +214,7 @@ impl Letters {
             Letter {
                 key: statement.key,
                 is_contact_withheld: withheld.contains(&statement.account),
+                has_other_holder,
                 account: statement.account,
                 email: contact.email,
                 number: printed.statement.number,
@@ -183,13 +236,19 @@ impl Letters {
         let numbers = Vec::from_iter(numbers);
         let withheld = self.withheld(store, &numbers).await?;
         let mut accounts = store.accounts(&numbers).await?;
-        accounts.values_mut().filter(|it| withheld.contains(&it.number)).for_each(|it| it.contact = Contact::default());
+        let addressees = addressees(store, &numbers).await?;
+        let has_several_holders = |number: &str| addressees.get(number).is_some_and(|it| it.has_several_holders);
+        let is_hidden = |number: &str| withheld.contains(number) || has_several_holders(number);
+        accounts.values_mut().filter(|it| is_hidden(&it.number)).for_each(|it| it.contact = Contact::default());
         // A move that was entered after the calculation makes some of these days another tenant's.
         let own =
             uses.iter().filter(|used| accounts.get(&used.account).is_some_and(|it| it.had(&used.place, used.days)));
         let own: HashMap<_, _> = own.map(|used| ((used.key(), used.days.from.first_of_month()), used)).collect();
         let of = |key: &String, month| own.get(&(key.clone(), month)).copied();
-        let informed: Vec<&MonthlyUse> = keys.iter().filter_map(|key| of(key, month)).collect();
+        let is_of_holder = |used: &&MonthlyUse| {
+            addressees.get(&used.account).is_some_and(|it| it.has_several_holders || it.admit(&used.name))
+        };
+        let informed: Vec<&MonthlyUse> = keys.iter().filter_map(|key| of(key, month)).filter(is_of_holder).collect();
         let averages = store.averages(month, &informed).await?;
         let letter = |used: &MonthlyUse| {
             let (key, contact) = (used.key(), &accounts.get(&used.account)?.contact);
@@ -205,6 +264,7 @@ impl Letters {
                 key,
                 account: used.account.clone(),
                 is_contact_withheld: withheld.contains(&used.account),
+                has_other_holder: has_several_holders(&used.account),
                 email: contact.email.clone(),
                 number: self.mailing.to_string(),
                 document,
@@ -234,17 +294,4 @@ fn as_displayed(whole @ RunRow { row, .. }: &RunRow, statement: &Statement) -> (
 
 fn earlier(EarlierUse { days, kwh, hot_water_kwh }: EarlierUse) -> Earlier {
     Earlier { from: days.from.to_string(), to: days.to.to_string(), heat_kwh: kwh, hot_water_kwh }
-}
-
-/// Returns, by their keys, the statements that `run` replaces.
-async fn corrected_by(
-    store: &mut BillingStore,
-    run: &api::Run,
-    keys: &[String],
-) -> Result<HashMap<String, Corrected>, DatabaseError> {
-    let earlier = if run.corrects == 0 { None } else { store.run(run.corrects).await? };
-    let Some(earlier) = earlier else { return Ok(HashMap::new()) };
-    let corrected =
-        |it: Statement| (it.key.clone(), Corrected { number: it.number_in(earlier.id), issued_at: earlier.issued_at });
-    Ok(store.statements_with_keys(earlier.id, keys).await?.into_iter().map(corrected).collect())
 }

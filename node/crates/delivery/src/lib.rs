@@ -5,9 +5,11 @@
 //!                            |------> mail --> sender: the leader takes them from the outbox --> mail server
 //!                            `------> page: behind the links in those mails
 //!   scheduler: the leader calculates each month, and puts it into the outbox
+//!   holder_watch: the leader reports accounts with several holders, which get no mail
 //! ```
 
 pub mod files;
+mod holder_watch;
 pub mod letters;
 pub mod links;
 pub mod mail;
@@ -19,6 +21,7 @@ mod scheduler;
 mod sender;
 mod triage;
 
+pub use holder_watch::watch_holders;
 pub use plant::Plant;
 pub use scheduler::InformationScheduler;
 pub use sender::Sender;

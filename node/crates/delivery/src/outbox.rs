@@ -1,5 +1,7 @@
 //! Puts messages into the outbox, and keeps a restored database from sending any again.
 
+use std::collections::HashSet;
+
 use billing::{Mailing, MessageState};
 use billing_store::{BillingStore, MailingRow, Messages};
 use raft_store::state::mail::Mail;
@@ -28,7 +30,7 @@ pub async fn queue(
     let row = lock(store, mail, messages.mailing).await?;
     let is_meant = |state: &MessageState| messages.states.is_empty() || messages.states.contains(state);
     let states = Vec::from_iter(
-        [MessageState::Unsent, MessageState::Sent, MessageState::Refused, MessageState::Unknown]
+        [MessageState::Unsent, MessageState::Sent, MessageState::Printed, MessageState::Refused, MessageState::Unknown]
             .into_iter()
             .filter(is_meant),
     );
@@ -38,4 +40,26 @@ pub async fn queue(
     let keys = store.message_keys(&Messages { needs_email: true, states, ..messages.clone() }).await?;
     store.put_messages(messages.mailing, &keys, MessageState::Waiting).await?;
     Ok((keys, row))
+}
+
+/// Begins a transaction, in which those of `messages` become printed whose keys are among `printed`. Returns their number.
+pub async fn note_printed(
+    store: &mut BillingStore,
+    mail: &Mail,
+    messages: &Messages,
+    printed: &HashSet<String>,
+) -> Result<usize, DatabaseError> {
+    lock(store, mail, messages.mailing).await?;
+    if let Mailing::Run(run) = messages.mailing
+        && !store.run(run).await?.is_some_and(|run| run.is_in_force())
+    {
+        // The letters of its correction rest on what had reached the accounts by then.
+        return Ok(0);
+    }
+    let mut keys = store.message_keys(messages).await?;
+    keys.retain(|key| printed.contains(key));
+    if !keys.is_empty() {
+        store.put_messages(messages.mailing, &keys, MessageState::Printed).await?;
+    }
+    Ok(keys.len())
 }

@@ -1,6 +1,6 @@
 //! The resident's page. The token in its path is all that it takes, and opens nothing but one account's page and statements.
 //!
-//! A link that is unknown, has expired, was revoked, or is of an account without a home gets one and the same answer.
+//! A link that is unknown, has expired, was revoked, or is of an account without a home or with several holders gets one and the same answer.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,15 +12,15 @@ use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::{Html, IntoResponse as _, Response};
 use axum::routing::get;
 use base::clock::cluster_now;
-use billing::{Account, Days, Decimal, Place, Run, Statement};
+use billing::{Account, Days, Decimal, Place, Run, Version, Versions};
 use billing_store::{BillingStore, RoomTemperature};
-use documents::overview::{self, Home, Room};
+use documents::overview::{self, Home, Offered, Room};
 use documents::{html, pdf};
 use jiff::Timestamp;
 use raft_store::state::UnixMillis;
 use tokio::sync::Semaphore;
 
-use crate::letters::{Letters, envelope, numbered};
+use crate::letters::{Addressees, Letters, as_sent, envelope};
 use crate::links::{self, PATH};
 use crate::plant::Plant;
 
@@ -85,29 +85,26 @@ impl Pages {
         let Some(account) = store.account_of_link(&hashes).await? else { return Ok(None) };
         let places: Vec<&Place> = account.homes_on(self.plant.today()).collect();
         let Some(first) = places.first() else { return Ok(None) };
-        let statements = statements(&mut store, &account).await?;
+        let holders = store.holders(&[&account.number]).await?.remove(&account.number).unwrap_or_default();
+        if !holders.several().is_empty() {
+            return Ok(None);
+        }
+        let runs = store.runs().await?;
+        let statements = statements(&mut store, &runs, &account).await?;
+        let addressees = Addressees::of(&holders);
         if let Some(file) = file {
-            let asked =
-                statements.into_iter().find(|(run, it)| file.strip_suffix(".pdf") == Some(&it.number_in(run.id)));
-            let Some((run, statement)) = asked else { return Ok(None) };
-            return self.file(&mut store, &run, statement.key).await;
+            let asked = with_file_name(&statements, file).filter(|version| addressees.admit(&version.statement.name));
+            let run = asked.and_then(|asked| runs.iter().find(|run| run.id == asked.run));
+            let Some((run, asked)) = run.zip(asked) else { return Ok(None) };
+            return self.file(&mut store, run, asked.statement.key.clone()).await;
         }
         let mut homes = Vec::new();
         for place in &places {
             homes.push(self.home(&mut store, &account, place).await?);
         }
-        let offered = |(run, statement): (Run, Statement)| {
-            let statement = numbered(run.id, &statement);
-            let address = format!("{token}/{}.pdf", statement.number);
-            (run.into(), statement, address)
-        };
         let envelope = envelope(&store.issuers().await?.at(None), first, &account.contact, None);
-        let document = overview::document(
-            &account.number,
-            &homes,
-            &Vec::from_iter(statements.into_iter().map(offered)),
-            &envelope,
-        );
+        let document =
+            overview::document(&account.number, &homes, &offered(token, &runs, &statements, &addressees), &envelope);
         Ok(Some(Html(html::file(&document)).into_response()))
     }
 
@@ -141,14 +138,41 @@ impl Pages {
     }
 }
 
-/// Of the runs that are in force, the newest first.
-async fn statements(store: &mut BillingStore, account: &Account) -> anyhow::Result<Vec<(Run, Statement)>> {
-    let mut runs = store.runs().await?;
-    runs.retain(Run::is_in_force);
-    let keys = Vec::from_iter(account.homes().map(|place| place.statement_key(&account.number)));
-    let found = store.statements_in_runs(&Vec::from_iter(runs.iter().map(|run| run.id)), &keys).await?;
-    let with_run = |(id, statement)| Some((runs.iter().find(|run| run.id == id)?.clone(), statement));
-    let mut found: Vec<(Run, Statement)> = found.into_iter().filter_map(with_run).collect();
-    found.sort_by_key(|(run, _)| std::cmp::Reverse(run.period));
-    Ok(found)
+/// Returns the versions of each statement in force, the newest period first.
+async fn statements(store: &mut BillingStore, runs: &[Run], account: &Account) -> anyhow::Result<Vec<Versions>> {
+    let keys = Vec::from_iter(account.entered.iter().map(|place| place.statement_key(&account.number)));
+    let in_force = Vec::from_iter(runs.iter().filter(|run| run.is_in_force()).map(|run| run.id));
+    let found = store.statements_in_runs(&in_force, &keys).await?;
+    let mut own = Vec::from_iter(runs.iter().filter(|run| found.iter().any(|(id, _)| *id == run.id)));
+    own.sort_by_key(|run| std::cmp::Reverse(run.period));
+    let mut statements = Vec::new();
+    for run in own {
+        let mut versions = store.versions(run, runs, &keys).await?;
+        statements.extend(keys.iter().filter_map(|key| versions.remove(key)));
+    }
+    // A home that was entered by mistake shows only if a letter about it has reached the account.
+    let is_own =
+        |version: &Version| version.has_reached || account.homes().any(|home| *home == version.statement.place);
+    statements.retain(|versions| versions.0.iter().any(is_own));
+    Ok(statements)
+}
+
+/// Returns the version whose file has `name`, if it is shown or has reached the account.
+fn with_file_name<'a>(statements: &'a [Versions], name: &str) -> Option<&'a Version> {
+    let number = name.strip_suffix(".pdf")?;
+    let reached = statements.iter().flat_map(|versions| &versions.0).filter(|version| version.has_reached);
+    reached.chain(statements.iter().flat_map(Versions::shown)).find(|version| version.number() == number)
+}
+
+/// Returns the links of the page with `token` to the files of `statements`. None names another holder.
+fn offered(token: &str, runs: &[Run], statements: &[Versions], addressees: &Addressees) -> Vec<Offered> {
+    let mut offered = Vec::new();
+    for versions in statements {
+        for version in versions.shown().into_iter().filter(|version| addressees.admit(&version.statement.name)) {
+            let Some(run) = runs.iter().find(|run| run.id == version.run) else { continue };
+            let (run, statement) = as_sent(run, &version.statement, versions);
+            offered.push((run, statement, format!("{token}/{}.pdf", version.number())));
+        }
+    }
+    offered
 }

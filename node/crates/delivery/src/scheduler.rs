@@ -57,7 +57,7 @@ impl InformationScheduler {
         let (first, zone) = (billing::month(&state.inventory.mail.information_from).ok()?, self.plant.zone());
         let delay = self.plant.config.mail.information_delay.as_millis() as u64;
         let month = Days::month(zone.day_of(UnixMillis(cluster_now().0.saturating_sub(delay)))).before();
-        (first <= month.from).then_some(month.from)
+        (state.inventory.mail.is_on && first <= month.from).then_some(month.from)
     }
 
     fn was_due_before_restore(&self, month: Date) -> bool {

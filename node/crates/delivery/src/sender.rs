@@ -13,6 +13,7 @@ use anyhow::{Context as _, bail, ensure};
 use base::config::{Config, mail_address, name_and_address};
 use billing::{Mailing, MessageState};
 use billing_store::{Attempt, BillingStore, MailingRow, Queued};
+use protocol::coded;
 use raft_store::state::Entry;
 use raft_store::state::inventory::InventoryChange;
 use smtp::{Refusal, Session, TokenCache};
@@ -42,6 +43,8 @@ pub struct Sender {
     letters: Option<Letters>,
     /// The database was away when the mail server had answered.
     unrecorded: Option<(Queued, Attempt)>,
+    /// The last change of billing data after which it has looked for corrected runs.
+    seen_change: Option<u64>,
     tokens: TokenCache,
     pace: Pace,
     triage: Triage,
@@ -60,6 +63,7 @@ impl Sender {
             store: None,
             letters: None,
             unrecorded: None,
+            seen_change: None,
             tokens: TokenCache::default(),
             triage: Triage::default(),
         }
@@ -107,6 +111,10 @@ impl Sender {
         let mut store = self.plant.whole_store(self.store.take()).await?;
         self.doubt_forgotten(&mut store).await?;
         self.record(&mut store).await?;
+        if self.seen_change != Some(state.inventory.last_change) {
+            withdraw_corrected(&mut store).await?;
+            self.seen_change = Some(state.inventory.last_change);
+        }
         let mut due = if mail.is_on { store.due_messages(BATCH).await? } else { Vec::new() };
         if due.is_empty() {
             self.triage = Triage::default();
@@ -173,6 +181,10 @@ impl Sender {
                 None => {
                     (attempt(MessageState::Refused, "", "its figures are outdated: calculate the month again"), None)
                 }
+                Some(Letter { has_other_holder: true, account, .. }) => (
+                    attempt(MessageState::Refused, "", &coded!(error::AccountHasSeveralHolders { account }).text),
+                    None,
+                ),
                 Some(letter) if letter.email.is_empty() => (attempt(MessageState::NoAddress, "", ""), None),
                 Some(letter) => match self.hand_over(&config, store, &mut session, &queued, letter).await {
                     Ok(attempt) => (attempt, None),
@@ -278,6 +290,16 @@ impl Sender {
         }
         Ok(())
     }
+}
+
+/// Takes the messages of corrected runs out of the outbox, also those that are deferred.
+async fn withdraw_corrected(store: &mut BillingStore) -> anyhow::Result<()> {
+    for run in store.runs().await? {
+        if run.corrected_by > 0 {
+            store.withdraw_messages(Mailing::Run(run.id)).await?;
+        }
+    }
+    Ok(())
 }
 
 async fn answered<T>(server: &str, exchange: impl Future<Output = Result<T, String>>) -> anyhow::Result<T> {

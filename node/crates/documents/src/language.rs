@@ -81,8 +81,8 @@ impl Language {
     pub(crate) fn unit(self, unit: &str) -> &str {
         match unit {
             "units" => self.pick([unit, "单位", "Einh."]),
-            "homes" => self.pick(["home(s)", "户", "Nutzeinh."]),
-            "devices" => self.pick(["device(s)", "台", "Ger."]),
+            "homes" => self.pick(["homes", "户", "Nutzeinh."]),
+            "devices" => self.pick(["devices", "台", "Ger."]),
             "m2h" => "m²·h",
             "m2" => "m²",
             "m3" => "m³",
@@ -94,7 +94,12 @@ impl Language {
 
     /// Empty without a number.
     pub(crate) fn quantity(self, number: &str, unit: &str) -> String {
-        if number.is_empty() { String::new() } else { format!("{} {}", self.number(number), self.unit(unit)) }
+        let unit = match self.unit(unit) {
+            "homes" if number == "1" => "home",
+            "devices" if number == "1" => "device",
+            other => other,
+        };
+        if number.is_empty() { String::new() } else { format!("{} {unit}", self.number(number)) }
     }
 
     /// An amount or a price that was entered as `6.5` is written `6.50`.

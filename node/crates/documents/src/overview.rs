@@ -31,7 +31,7 @@ pub struct Room {
     pub at: DateTime,
 }
 
-/// A statement, and the address of its file.
+/// A statement with its run, both as its letter has them, and the address of its file.
 pub type Offered = (Run, Statement, String);
 
 pub fn document(account: &str, homes: &[Home], statements: &[Offered], envelope: &Envelope) -> Document {
@@ -49,7 +49,8 @@ pub fn document(account: &str, homes: &[Home], statements: &[Offered], envelope:
     }
     let link = |(run, statement, address): &Offered| {
         let result = result(run, statement, language).map(|result| result.join(" ")).unwrap_or_default();
-        let days = language.days(&statement.from, &statement.to);
+        let replaced = language.pick([" (since corrected)", "（已更正）", " (inzwischen berichtigt)"]);
+        let days = language.days(&statement.from, &statement.to) + if run.corrected_by > 0 { replaced } else { "" };
         [format!("{} {}\n{days}\n{result}", title(run, statement, language), statement.number), address.clone()]
     };
     let heading = language.pick(["Statements", "账单", "Abrechnungen"]).to_owned();

@@ -19,6 +19,8 @@ pub struct Printed {
     /// Why its total differs from that of the same days a year earlier.
     pub year_change: Option<YearChange>,
     pub corrected: Option<Corrected>,
+    /// It leaves out an earlier statement for these days, which is not known to have reached the account.
+    pub skips_statement: bool,
 }
 
 /// The statement that a correction replaces.

@@ -33,6 +33,8 @@ pub(crate) const fn title(run: &Run, statement: &Statement, language: Language) 
     }
 }
 
+/// `run` is as the account knows it: it corrects the last run whose letter has reached the account, if any, and is corrected only by one
+/// that has changed this statement.
 pub fn document(run: &Run, zone: &TimeZone, printed: &Printed, envelope: &Envelope) -> Document {
     let statement = &printed.statement;
     let language = envelope.language;
@@ -43,7 +45,7 @@ pub fn document(run: &Run, zone: &TimeZone, printed: &Printed, envelope: &Envelo
     writer.head(&mut document, envelope.issuer.as_ref());
     let blocks = &mut document.blocks;
     blocks.extend(writer.result());
-    blocks.extend(writer.notices(printed.corrected.as_ref()));
+    blocks.extend(writer.notices(printed));
     blocks
         .extend(envelope.issuer.iter().flat_map(|it| writer.note(it).lines()).map(|line| Block::Text(line.to_owned())));
     let tables = [
@@ -123,15 +125,14 @@ impl Writer<'_> {
         amount.parse().ok().filter(|_| !is_vacancy(statement) && statement.problems.is_empty())
     }
 
+    /// Returns what the issuer says about paying or being paid, in the letter's language if it has that.
     fn note(self, issuer: &Issuer) -> &str {
-        let is_credit = self.open_amount().is_some_and(|amount| amount < Decimal::ZERO);
-        if is_vacancy(self.statement) {
-            ""
-        } else if is_credit && !issuer.credit_note.is_empty() {
-            &issuer.credit_note
-        } else {
-            &issuer.note
-        }
+        let (translations, usual) = match self.open_amount().unwrap_or_default().cmp(&Decimal::ZERO) {
+            Ordering::Greater => (&issuer.notes, &issuer.note),
+            Ordering::Less => (&issuer.credit_notes, &issuer.credit_note),
+            Ordering::Equal => return "",
+        };
+        translations.get(self.language.pick(Language::ALL.map(|(code, _)| code))).unwrap_or(usual)
     }
 
     fn head(self, document: &mut Document, issuer: Option<&Issuer>) {
@@ -221,7 +222,7 @@ impl Writer<'_> {
         }
     }
 
-    fn notices(self, corrected: Option<&Corrected>) -> Vec<Block> {
+    fn notices(self, printed: &Printed) -> Vec<Block> {
         let Self { run, statement, language, .. } = self;
         let mut notices = Vec::new();
         if run.corrected_by > 0 {
@@ -251,7 +252,15 @@ impl Writer<'_> {
                 ],
             };
             notices.push(Block::Text(language.fill(texts, &run.corrects)));
-            notices.extend(corrected.map(|corrected| Block::Text(self.replacement(corrected))));
+            notices.extend(printed.corrected.iter().map(|corrected| Block::Text(self.replacement(corrected))));
+        }
+        if printed.skips_statement && self.open_amount().is_some() {
+            let texts = [
+                "Any payment or refund for these days that is not shown here is to be set off against this amount.",
+                "如已就这些日期缴费或收到退款而本账单未列出，请在此金额中抵扣。",
+                "Zahlungen oder Erstattungen für diese Tage, die hier nicht aufgeführt sind, werden mit diesem Betrag verrechnet.",
+            ];
+            notices.push(Block::Text(language.pick(texts).to_owned()));
         }
         if !statement.problems.is_empty() || statement.status == "held" {
             let texts = [

@@ -16,6 +16,8 @@ pub fn restrict_assignment(visible: &mut State) {
 
 pub fn restrict_leader_view(view: &mut LeaderViewReply) {
     view.nodes.iter_mut().filter_map(|heard| heard.report.as_mut()).for_each(restrict_report);
+    view.mixed_account_count = 0;
+    view.mixed_accounts.clear();
 }
 
 /// Leaves out how many of a node's lines are down and of its meters silent: most of them may be outside the area. Leaves out units,

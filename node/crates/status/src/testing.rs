@@ -161,6 +161,8 @@ pub fn leader_view() -> LeaderViewReply {
         alarm_channels: Vec::new(),
         outbox_failure: None,
         information_failure: None,
+        mixed_account_count: 0,
+        mixed_accounts: Vec::new(),
         outlets: Default::default(),
         shared_ids: Vec::new(),
         pushing_missed: Vec::new(),

@@ -9,8 +9,9 @@ use proptest::prelude::RngExt as _;
 use proptest::test_runner::TestRng;
 use serde_json::Value;
 
+use super::mailings::Mailings;
 use super::truth::{
-    CAPACITY_KW, COOLING_CENTS, END, FIRST_READ, NAMED_CHARGES, NEW_COOLING_KWH, SHOP_CENTS, Truth, random,
+    CAPACITY_KW, COOLING_CENTS, END, FIRST_READ, NAMED_CHARGES, NEW_COOLING_KWH, SHOP_CENTS, Truth, holder, random,
 };
 use crate::billing::office::{Clerk, items, pick};
 
@@ -23,10 +24,13 @@ enum Entry {
     /// A line of a file of readings.
     Reading(String),
     Command(String),
+    /// A command that gives an account to another person.
+    Mistake(String),
 }
 
 pub struct Work<'a> {
     clerk: &'a Clerk,
+    mailings: &'a Mailings<'a>,
     random: TestRng,
     /// The days on which one period ends and the next begins.
     ends: Vec<i64>,
@@ -40,7 +44,7 @@ pub struct Work<'a> {
 }
 
 impl<'a> Work<'a> {
-    pub fn new(clerk: &'a Clerk, truth: &Truth, seed: u64, makes_mistakes: bool) -> Self {
+    pub fn new(clerk: &'a Clerk, mailings: &'a Mailings<'a>, truth: &Truth, seed: u64, makes_mistakes: bool) -> Self {
         let mut random = random(seed + 1_000);
         let mut ends = vec![0];
         while ends.last().is_some_and(|last| *last < END - 60) {
@@ -49,6 +53,7 @@ impl<'a> Work<'a> {
         ends.push(END);
         let mut work = Self {
             clerk,
+            mailings,
             random,
             ends,
             entries: BTreeMap::new(),
@@ -101,9 +106,11 @@ impl<'a> Work<'a> {
 
     fn plan_accounts(&mut self, truth: &Truth, home: usize) {
         let place = format!("household set community=Elm building=1 household={home}");
+        let first = truth.account(home, 0);
+        let name = holder(&first);
         self.enter(
             0,
-            Entry::Command(format!("{place} --account {} --area 80 --capacity {CAPACITY_KW}", truth.account(home, 0))),
+            Entry::Command(format!("{place} --account {first} --name {name} --area 80 --capacity {CAPACITY_KW}")),
         );
         for (day, class) in &truth.homes[home].classes {
             let known = self.perhaps_late(*day, 0.3);
@@ -119,10 +126,11 @@ impl<'a> Work<'a> {
             let advance = format!("account advance {leaver} --day {} --amount 77 --currency EUR", date(day + 3));
             self.enter(leaver_known, Entry::Command(advance));
             let account = truth.account(home, *day);
-            self.enter(
-                known,
-                Entry::Command(format!("{place} --from {} --account {account} --remove-advances", date(*day))),
-            );
+            let move_in = format!("{place} --from {} --name {} --remove-advances", date(*day), holder(&account));
+            if self.makes_mistakes {
+                self.enter(known, Entry::Mistake(format!("{move_in} --account {leaver}")));
+            }
+            self.enter(known, Entry::Command(format!("{move_in} --account {account}")));
             if known == *day {
                 self.final_bills.push((home, *day));
             }
@@ -241,13 +249,16 @@ impl<'a> Work<'a> {
         for entry in std::mem::replace(&mut self.entries, later).into_values().flatten() {
             match entry {
                 Entry::Reading(line) => readings += &line,
-                Entry::Command(command) => commands.push(command),
+                Entry::Command(command) => commands.push((command, false)),
+                Entry::Mistake(command) => commands.push((command, true)),
             }
         }
         self.clerk
             .write("readings.csv", &format!("meter,time,energy [kWh],cooling energy [kWh],volume [L]\n{readings}"));
         self.clerk.run("billing import readings readings.csv --reason 'from the meters'");
-        commands.iter().for_each(|command| drop(self.clerk.run(command)));
+        for (command, is_mistake) in commands {
+            if is_mistake { self.clerk.is_refused(&command, "another holder") } else { drop(self.clerk.run(&command)) }
+        }
     }
 
     /// Without being asked to.
@@ -325,6 +336,7 @@ impl<'a> Work<'a> {
         }
         let issued = clerk.command(&format!("billing issue {id} --yes")).output().expect("hearth runs");
         if issued.status.success() {
+            self.mailings.follow_issue(&id);
             return Ok(Some(id));
         }
         let why = String::from_utf8_lossy(&issued.stderr);

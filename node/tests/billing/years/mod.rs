@@ -1,17 +1,22 @@
-//! Random years of a clerk's work. In the end every account has been charged what one run over the whole time would charge.
+//! Random years of a clerk's work. In the end every account has been charged what one run over the whole time would charge, and
+//! its letters add up to that.
 //!
 //! ```text
 //!   truth: what really happened, and what that costs --> entries, each on time or late --> clerk: drafts, mends, corrects, issues
+//!                                                                                          `--> mailings: sends, prints, or forgets
 //! ```
 
 mod clerk;
+mod mailings;
 mod truth;
 
 use std::collections::BTreeMap;
 
 use self::clerk::Work;
+use self::mailings::Mailings;
 use self::truth::{HOMES, Truth};
-use super::office::{Clerk, Office, items, pick};
+use super::office::{Clerk, items, pick};
+use super::post::PostOffice;
 use crate::harness::hearth_with_bug;
 
 /// In cents.
@@ -59,7 +64,8 @@ async fn play_without_faults(seed: u64) -> Option<Vec<String>> {
 
 async fn play_with(seed: u64, bug: &str, has_faults: bool) -> Option<Vec<String>> {
     let meters: Vec<String> = (0..HOMES).map(|home| format!("m{home},Elm,1,{home},")).collect();
-    let mut office = Office::open(&meters).await?;
+    let mut post = PostOffice::open(&meters).await?;
+    let office = &mut post.office;
     if !bug.is_empty() {
         office.node.kill();
         let mut serve = hearth_with_bug(bug);
@@ -69,7 +75,9 @@ async fn play_with(seed: u64, bug: &str, has_faults: bool) -> Option<Vec<String>
     }
     println!("seed {seed} {bug}");
     let truth = if has_faults { Truth::of(seed) } else { Truth::with_steady_tax(seed) };
-    let mut wrong = match Work::new(&office.admin, &truth, seed, has_faults).play() {
+    let office = &post.office;
+    let mailings = Mailings::new(&office.admin, seed);
+    let mut wrong = match Work::new(&office.admin, &mailings, &truth, seed, has_faults).play() {
         Err(unfinished) => return Some(vec![format!("seed {seed}: {unfinished}")]),
         Ok(_) if has_faults => Vec::new(),
         Ok(questions) => questions,
@@ -84,6 +92,12 @@ async fn play_with(seed: u64, bug: &str, has_faults: bool) -> Option<Vec<String>
             (!found.is_some_and(is_right)).then(|| format!("seed {seed}: {account} has {found:?}, and owes {due:?}")),
         );
     }
+    let mut letters = mailings.finish(&post).await;
+    for account in truth.accounts().into_keys() {
+        let balance = billed.get(&account).map_or(0, |it| it.total - it.advances);
+        wrong.extend(mailings::faults(&account, &letters.remove(&account).unwrap_or_default(), balance));
+    }
+    wrong.extend(letters.keys().map(|recipient| format!("{recipient} has got letters, and is no account")));
     let listed = office.admin.run("billing list");
     wrong.extend(listed.contains("out of date").then_some(listed));
     Some(wrong)

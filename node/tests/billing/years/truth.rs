@@ -61,6 +61,11 @@ pub fn random(seed: u64) -> TestRng {
     TestRng::from_seed(RngAlgorithm::ChaCha, &[seed.to_le_bytes(); 4].concat())
 }
 
+/// Returns the name of the holder of `account`.
+pub fn holder(account: &str) -> String {
+    format!("Holder-{account}")
+}
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Class {
     Dwelling,

@@ -75,11 +75,12 @@ function IssueDialog({ run, onClose }: { run: Run; onClose: () => void }) {
 }
 
 function facts(run: Run): (Fact | undefined)[] {
-  const { statements = 0, amounts, differences } = run.totals ?? {};
+  const { statements = 0, amounts, differences, balanceDifferences = {} } = run.totals ?? {};
   return [
     [w.period, period(run)],
     [w.statements, number(statements)],
-    [w.amount, money(amounts)],
-    run.corrects ? [w.difference, money(differences, signed)] : undefined,
+    [w.netAmount, money(amounts)],
+    run.corrects ? [w.netDifference, money(differences, signed)] : undefined,
+    Object.keys(balanceDifferences).length > 0 ? [w.differenceToPay, money(balanceDifferences, signed)] : undefined,
   ];
 }

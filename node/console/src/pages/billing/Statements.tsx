@@ -3,7 +3,7 @@ import { current, useAnswer } from "../../api/answer";
 import { api } from "../../api/client";
 import type { ListStatementsReply, Run } from "../../api/generated/billing_pb";
 import { at } from "../../browser/places";
-import { remarksText } from "../../codes/bills";
+import { knownHeat, remarksText } from "../../codes/bills";
 import { period } from "../../format/days";
 import { decimal, number, roundedTotal, signed, total } from "../../format/number";
 import { AccountLink } from "../../parts/AccountLinks";
@@ -87,11 +87,11 @@ export function StatementTable({ run, reply: { statements, comparisons, earlier 
             <td class="wide nowrap">{holder}</td>
             <td class="from-1100">{name}</td>
             <td class="num">
-              {total(statement.heatKwh, "kWh")}
+              {total(knownHeat(statement), "kWh")}
               <span class="u on-phone">kWh</span>
             </td>
             <td class="num">
-              {kwhPerM2 === undefined ? "–" : number(kwhPerM2, 1)}
+              {kwhPerM2 === undefined || !knownHeat(statement) ? "–" : number(kwhPerM2, 1)}
               <span class="u on-phone">kWh/m²</span>
             </td>
             {earlier && <td class="num from-850 dim">{total(before, "kWh")}</td>}
@@ -104,9 +104,9 @@ export function StatementTable({ run, reply: { statements, comparisons, earlier 
             </td>
             {isCorrection && (
               <td class="num nowrap">
-                {changed ? <b class="b">{signed(statement.difference)}</b> : "–"}
-                {changed && statement.balanceDifference !== statement.difference && <span class="under">{w.toPay(signed(statement.balanceDifference))}</span>}
-                {changed && <span class="under">{signed(roundedTotal(statement.heatDifferenceKwh, "kWh"))} kWh</span>}
+                {changed ? <b class="b">{signed(statement.balanceDifference)}</b> : "–"}
+                {changed && statement.balanceDifference !== statement.difference && <span class="under">{w.ofCharges(signed(statement.difference))}</span>}
+                {changed && knownHeat(statement) && <span class="under">{signed(roundedTotal(statement.heatDifferenceKwh, "kWh"))} kWh</span>}
               </td>
             )}
             <td class="own">

@@ -13,6 +13,9 @@ export function RunState({ run }: { run: Run }) {
 export function Totals({ run: { totals, corrects } }: { run: Run }) {
   if (!totals) return null;
   const statuses = (["measured", "manual", "estimated", "held"] as const).filter((status) => totals[status] > 0);
+  const net = money(totals.differences, signed);
+  const toPay = money(totals.balanceDifferences, signed);
+  const hasBalances = Object.keys(totals.balanceDifferences).length > 0;
   return (
     <div class="tally billing-totals live">
       <div>
@@ -23,13 +26,15 @@ export function Totals({ run: { totals, corrects } }: { run: Run }) {
       {corrects > 0 && (
         <div>
           <span>{w.difference}</span>
-          <b>{money(totals.differences, signed)}</b>
-          <span>{signed(roundedTotal(totals.heatDifferenceKwh, "kWh"))} kWh</span>
+          <b>{hasBalances ? toPay : net}</b>
+          {hasBalances && toPay !== net && <span>{w.ofCharges(net)}</span>}
+          {!hasBalances && <span>{w.beforeTax}</span>}
+          {totals.heatDifferenceKwh && <span>{signed(roundedTotal(totals.heatDifferenceKwh, "kWh"))} kWh</span>}
         </div>
       )}
       <div>
         <span>{w.heat}</span>
-        <b>{total(totals.heatKwh, "kWh")} kWh</b>
+        <b>{totals.heatKwh ? `${total(totals.heatKwh, "kWh")} kWh` : w.unknownHeat}</b>
         {Number(totals.coolingKwh) > 0 && (
           <span>
             {w.cooling} {total(totals.coolingKwh, "kWh")} kWh

@@ -47,8 +47,12 @@ export const w = words({
   cooling: ["Cooling", "冷量", "Kälte"],
   amount: ["Amount", "金额", "Betrag"],
   withTax: (total: string) => [`${total} with tax`, `含税 ${total}`, `${total} mit Steuer`],
-  toPay: (difference: string) => [`${difference} to pay`, `应缴 ${difference}`, `${difference} zu zahlen`],
+  ofCharges: (difference: string) => [`${difference} before tax and advances`, `不含税及预付款 ${difference}`, `${difference} ohne Steuer und Vorauszahlungen`],
   beforeTax: ["before any added tax", "不含另计税额", "ohne aufgeschlagene Steuer"],
+  netAmount: ["Amount before any added tax", "金额（不含另计税额）", "Betrag ohne aufgeschlagene Steuer"],
+  netDifference: ["Difference before any added tax", "差额（不含另计税额）", "Differenz ohne aufgeschlagene Steuer"],
+  differenceToPay: ["Difference with tax and advances", "差额（含税及预付款）", "Differenz mit Steuer und Vorauszahlungen"],
+  unknownHeat: ["not known", "未知", "unbekannt"],
   corrects: (id: number) => [`corrects run ${id}`, `更正批次 ${id}`, `berichtigt Lauf ${id}`],
   correctedBy: (id: number) => [`corrected by run ${id}`, `已由批次 ${id} 更正`, `berichtigt durch Lauf ${id}`],
 

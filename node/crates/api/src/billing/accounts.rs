@@ -3,17 +3,34 @@
 use std::cmp::Reverse;
 
 use base::spelling::Spellings;
-use billing::{Account, Advance, Contact, Place, Reach, Run, RunState};
+use billing::{Account, Advance, Contact, Holders, Place, Reach, Run, RunState};
 use billing_store::BillingStore;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
+use raft_store::state::level::FeatureLevel;
+use reading_store::Page;
 use tonic::Status;
 
 use super::replacements;
 use super::shared::{PAGE_MAX, Store, failed, page};
 use crate::Admin;
 use crate::sorting::order;
+
+async fn holders_of(store: &mut BillingStore, account: &Account) -> Result<Holders, Status> {
+    Ok(store.holders(&[&account.number]).await.map_err(failed)?.remove(&account.number).unwrap_or_default())
+}
+
+/// Gives those of `accounts` their names that have several holders. One of which only the number is shown gets none.
+async fn add_holders(store: &mut BillingStore, accounts: &mut [api::Account]) -> Result<(), Status> {
+    let numbers = Vec::from_iter(accounts.iter().filter(|it| !it.homes.is_empty()).map(|it| it.account.as_str()));
+    let holders = store.holders(&numbers).await.map_err(failed)?;
+    for account in accounts {
+        let names = holders.get(&account.account).map(Holders::several).unwrap_or_default();
+        account.holders = names.iter().map(str::to_owned).collect();
+    }
+    Ok(())
+}
 
 impl Admin {
     pub(super) async fn account_history(&self, request: api::AccountRequest) -> Result<api::AccountHistory, Status> {
@@ -23,8 +40,10 @@ impl Admin {
         let statements = self.statements_with_keys(&mut store, &keys).await?;
         let households = store.households_at(&Vec::from_iter(account.homes().map(Place::key))).await.map_err(failed)?;
         let advances = store.advances_of_statements(&keys, PAGE_MAX).await.map_err(failed)?;
+        let mut shown = [account.message(self.today())];
+        add_holders(&mut store, &mut shown).await?;
         Ok(api::AccountHistory {
-            account: Some(account.message(self.today())),
+            account: shown.into_iter().next(),
             households: households.iter().map(|(place, household)| household.message(place)).collect(),
             statements,
             advances: advances.iter().map(Advance::message).collect(),
@@ -74,12 +93,21 @@ impl Admin {
     /// The audit log gets no address: it would outlast an erasure.
     pub(super) async fn change_account(&self, request: api::SetAccountRequest) -> Result<api::Account, Status> {
         let fields = [("address", &request.address), ("email", &request.email), ("language", &request.language)];
-        let fields =
-            Vec::from_iter(fields.into_iter().filter(|(_, value)| value.is_some()).map(|(name, _)| name)).join(", ");
+        let given = fields.into_iter().filter(|(_, value)| value.is_some()).map(|(name, _)| name);
+        let fields = Vec::from_iter(given.chain(request.same_person.then_some("same person"))).join(", ");
         if fields.is_empty() {
             return Err(coded!(error::BillingFieldMissing { field: "address, email or language" }).invalid_argument());
         }
-        let (store, account) = self.account_to_change(&request.account).await?;
+        if request.same_person
+            && let Some(fault) = self.level_fault(FeatureLevel::SAFE_DEFAULTS, "confirming the holder of an account")
+        {
+            return Err(fault.failed_precondition());
+        }
+        let (mut store, account) = self.account_to_change(&request.account).await?;
+        if request.same_person {
+            let names = holders_of(&mut store, &account).await?.known_names();
+            store.confirm_holder(&account.number, &names).await.map_err(failed)?;
+        }
         let contact = account.contact.changed(&request).map_err(Message::invalid_argument)?;
         let act = coded!(act::AccountSet { account: account.number, fields });
         self.enter_contact(store, account, contact, act).await
@@ -96,6 +124,9 @@ impl Admin {
         let (mut store, account) = self.account_to_change(&request.account).await?;
         if account.homes_on(self.today()).next().is_none() {
             return Err(coded!(error::AccountHasLeft { account: account.number }).failed_precondition());
+        }
+        if !holders_of(&mut store, &account).await?.several().is_empty() {
+            return Err(coded!(error::AccountHasSeveralHolders { account: account.number }).failed_precondition());
         }
         let link = delivery::links::create(&mut store, &self.delivery_plant(), &account).await.map_err(failed)?;
         self.record_and_commit(&mut store, coded!(act::ResidentLinkCreated { account: account.number })).await?;
@@ -119,7 +150,22 @@ impl Admin {
         })
     }
 
+    /// Lists the accounts with several holders that are within the caller's area.
+    async fn accounts_with_several_holders(&self, page: Page) -> Result<api::ListAccountsReply, Status> {
+        let mut store = self.delivery_store().await?;
+        let numbers = store.accounts_with_several_holders().await.map_err(failed)?;
+        let mut all = store.accounts(&Vec::from_iter(numbers.iter().map(String::as_str))).await.map_err(failed)?;
+        all.retain(|_, account| self.reach(account) == Reach::Inside);
+        let listed = all.values().skip(page.offset as usize).take(page.limit as usize);
+        let mut accounts = Vec::from_iter(listed.map(|account| account.message(self.today())));
+        add_holders(&mut store, &mut accounts).await?;
+        Ok(api::ListAccountsReply { accounts, total: all.len() as u64 })
+    }
+
     pub(super) async fn accounts(&self, request: api::ListAccountsRequest) -> Result<api::ListAccountsReply, Status> {
+        if request.several_holders {
+            return self.accounts_with_several_holders(page(request.offset, request.limit)).await;
+        }
         let Some(conditions) = self.place_conditions("")? else { return Ok(Default::default()) };
         let mut store = self.delivery_store().await?;
         let found = store
@@ -142,7 +188,8 @@ impl Admin {
             let is_found_by_email = is_found_in(&account.contact.email) && !is_found_in(number);
             (!is_found_by_email).then(|| api::Account { account: account.number, ..Default::default() })
         };
-        let accounts: Vec<api::Account> = numbers.iter().filter_map(shown).collect();
+        let mut accounts: Vec<api::Account> = numbers.iter().filter_map(shown).collect();
+        add_holders(&mut store, &mut accounts).await?;
         let total = total.saturating_sub((numbers.len() - accounts.len()) as u64);
         Ok(api::ListAccountsReply { accounts, total })
     }

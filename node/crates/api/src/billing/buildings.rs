@@ -21,6 +21,7 @@ use raft_store::state::access::Role;
 use raft_store::state::{Entry, Reply};
 use tonic::{Code, Status};
 
+use super::holders::SamePerson;
 use super::shared::failed;
 use crate::errors::{node_stopping, unexpected_reply};
 use crate::{Admin, run_blocking};
@@ -142,9 +143,7 @@ impl Admin {
             return self.place_meters(meters).await;
         }
         let act = coded!(act::BuildingSet { path: building.path(), homes: entries.len() });
-        self.begin_household_change(store).await?;
-        self.check_accounts_of(store, entries, &act).await?;
-        store.add_household_entries(entries, &self.author()).await.map_err(failed)?;
+        self.enter_households(store, entries, SamePerson::Of(&[]), &act).await?;
         let journal_entry = self.prepare_commit(store, &act, None).await?;
         self.place_meters(meters).await?;
         self.finish_commit(store, act, journal_entry).await.map_err(|error| {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use billing::{Counter, Days, RunRow, Statement, Unit};
+use billing::{Counter, Days, Run, RunRow, Statement, Unit, Version};
 use billing_store::BillingStore;
 use consumption::bills::{Calculator, MeterBill, year_changes};
 use protocol::api::admin as api;
@@ -87,10 +87,33 @@ impl Admin {
             let bills = calculator.bills(&mut store, &billed, counter, &[]).await.map_err(failed)?;
             meters.extend(explained(&mut store, &calculator, (&bills, counter), &rows, unit).await?);
         }
-        let year_changes =
-            year_changes(&mut store, run.period, &statements).await.map_err(failed)?.into_values().collect();
-        Ok(api::Explanation { statements: statements.iter().map(Statement::message).collect(), meters, year_changes })
+        let year_changes = year_changes(&mut store, &run, &statements).await.map_err(failed)?.into_values().collect();
+        let asked_amounts = asked_amounts(&mut store, &run, &statements).await?;
+        let statements = statements.iter().map(Statement::message).collect();
+        Ok(api::Explanation { statements, meters, year_changes, asked_amounts })
     }
+}
+
+/// Returns what the letters of those `statements` of a correction ask for whose accounts have not got the corrected ones.
+async fn asked_amounts(
+    store: &mut BillingStore,
+    run: &Run,
+    statements: &[Statement],
+) -> Result<Vec<api::AskedAmount>, Status> {
+    if run.corrects == 0 {
+        return Ok(Vec::new());
+    }
+    let runs = store.runs().await.map_err(failed)?;
+    let keys = Vec::from_iter(statements.iter().map(|statement| &statement.key));
+    let versions = store.versions(run, &runs, &keys).await.map_err(failed)?;
+    let asked = |statement: &Statement| {
+        let versions = versions.get(&statement.key).filter(|versions| versions.skips_any(run.id))?;
+        let letter = versions.as_letter(run.id, statement.clone()).message();
+        let replaces = versions.replaced_in(run.id).map(Version::number).unwrap_or_default();
+        let amount = if replaces.is_empty() { letter.balance } else { letter.balance_difference };
+        (!amount.is_empty()).then_some(api::AskedAmount { statement: letter.key, amount, replaces })
+    };
+    Ok(statements.iter().filter_map(asked).collect())
 }
 
 fn rows_of(rows: &[RunRow], meter: u64, counter: Counter) -> impl Iterator<Item = &RunRow> {

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use billing::{Row, Run, RunRow, Statement, Unit};
-use billing_store::BillingStore;
-use delivery::files::{self, LetterFile};
+use billing::{MessageState, Row, Run, RunRow, Statement, Unit};
+use billing_store::Messages;
+use delivery::files;
 use delivery::letters::Letters;
 use lists::billing_export::tables::{self, RunTable};
 use lists::csv_writer::{BYTE_ORDER_MARK, CsvWriter};
@@ -16,6 +16,7 @@ use protocol::coded;
 use protocol::codes::Message;
 use tonic::Status;
 
+use super::printing::PrintJob;
 use super::shared::{Store, failed};
 use crate::client_stream::{ClientStream, StreamSender};
 use crate::download::{PARTS_QUEUED, send, send_workbook, unwritten, workbook_language};
@@ -190,38 +191,15 @@ impl Export {
             Letters::of_run(&self.admin.delivery_plant(), &mut self.store, &self.run).await.map_err(failed)?;
         letters.language = language;
         letters.area = self.admin.area().cloned();
+        let is_for_print_shop = format == files::Format::Pdf && self.named.is_none() && self.run.is_in_force();
         let keys = match self.named.take() {
             Some(named) => named.into_iter().map(|statement| statement.key).collect(),
             None => self.store.statement_keys(self.run.id).await.map_err(failed)?,
         };
-        let now = self.admin.delivery_plant().local_time();
-        send_letters(&mut self.store, &letters, &keys, format, now, &self.sender).await
+        // Where a message can be mailed, the file may be only a copy.
+        let mut states = vec![MessageState::NoAddress];
+        states.extend(self.admin.config.mail.server.is_none().then_some(MessageState::Unsent));
+        let posted = is_for_print_shop.then(|| Messages { states, ..Messages::of(letters.mailing) });
+        self.admin.send_letters(&mut self.store, PrintJob { letters, keys, format, posted }, &self.sender).await
     }
-}
-
-/// The next letters are read while the last ones are written.
-pub(super) async fn send_letters(
-    store: &mut BillingStore,
-    letters: &Letters,
-    keys: &[String],
-    format: files::Format,
-    now: jiff::civil::DateTime,
-    sender: &StreamSender<api::ListPart>,
-) -> Result<(), Status> {
-    let (mut pages, total, mut done) = (keys.chunks(PAGE_ROWS as usize), keys.len() as u64, 0);
-    let mut page = letters.with_keys(store, pages.next().unwrap_or_default()).await.map_err(failed)?;
-    let mut file = LetterFile::new(format, page.first(), now).map_err(unwritten)?;
-    while done < total {
-        let write = run_blocking(move || Ok((file.add(&page).map_err(unwritten)?, file)));
-        let read = async {
-            let Some(keys) = pages.next() else { return Ok(Vec::new()) };
-            letters.with_keys(store, keys).await.map_err(failed)
-        };
-        let data;
-        ((data, file), page) = tokio::try_join!(write, read)?;
-        done = total.min(done + u64::from(PAGE_ROWS));
-        send(sender, api::ListPart { data, done, total, warnings: Vec::new() }).await?;
-    }
-    let (data, warnings) = run_blocking(move || file.finish().map_err(unwritten)).await?;
-    send(sender, api::ListPart { data, done, total, warnings: warnings.into_iter().map(Into::into).collect() }).await
 }

@@ -19,6 +19,7 @@ use reading_store::MeterCondition;
 use tonic::Status;
 
 use super::edits::stored_meter;
+use super::holders::SamePerson;
 use super::replacements;
 use super::shared::{everything, failed, page};
 use crate::Admin;
@@ -181,12 +182,6 @@ impl Admin {
         if entry.facts.is_empty() { None } else { self.price_list_fault("a capacity or another fact") }
     }
 
-    /// For a caller with an area it depends on what it reads: who has the accounts.
-    pub(super) async fn begin_household_change(&self, store: &mut BillingStore) -> Result<(), Status> {
-        let is_checked = self.area().is_some() && self.require_delivery().is_ok();
-        if is_checked { store.begin_change().await } else { store.begin().await }.map_err(failed)
-    }
-
     /// Whether `place` is in the caller's area.
     pub(crate) fn has_place(&self, place: &Place) -> bool {
         self.area().is_none_or(|area| place.is_selected_by(area))
@@ -215,6 +210,7 @@ impl Admin {
             [
                 ("account", entry.account.as_deref()),
                 ("stray advances", request.remove_advances.then_some("removed")),
+                ("same person", request.same_person.then_some("confirmed")),
                 ("name", entry.name.as_deref()),
                 ("area", request.area.as_deref()),
             ]
@@ -250,9 +246,8 @@ impl Admin {
         let changes = replacements::changes(billing::replaced_household_values(&before, std::slice::from_ref(&entry)));
         let removal = stored.filter(|_| request.remove).map(|household| household.cancellations(&place));
         let entries = removal.unwrap_or_else(|| vec![entry]);
-        self.begin_household_change(&mut store).await?;
-        self.check_accounts_of(&mut store, &entries, &act).await?;
-        store.add_household_entries(&entries, &self.author()).await.map_err(failed)?;
+        let same_person = if request.same_person { SamePerson::All } else { SamePerson::Of(&[]) };
+        self.enter_households(&mut store, &entries, same_person, &act).await?;
         let mut households = store.households_at(&[place.key()]).await.map_err(failed)?;
         let stray = replacements::stray_advances(&mut store, &entries, &households).await?;
         if request.remove_advances && !stray.is_empty() {

@@ -1,11 +1,13 @@
 //! Imports a file of billing: all of it in one transaction, or nothing.
 
 use std::cell::{Cell, OnceCell};
+use std::collections::BTreeMap;
 
 use base::clock::cluster_now;
 use billing::{Cost, Counter, HouseholdEntry, Households, Place};
 use billing_store::{Change, ImportedReading};
 use jiff::Timestamp;
+use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use lists::billing_import::readings::{Defaults, History};
 use lists::billing_import::weather::Scale;
@@ -22,6 +24,7 @@ use tokio::runtime::Handle;
 use tokio::sync::SemaphorePermit;
 use tonic::{Code, Status};
 
+use super::holders::SamePerson;
 use super::replacements;
 use super::shared::failed;
 use crate::errors::node_stopping;
@@ -192,6 +195,7 @@ impl Admin {
         let known = self.known_buildings(&mut *self.billing_store().await?).await?;
         let metered = (!request.new_buildings).then_some(known);
         let (admin, runtime) = (self.clone(), Handle::current());
+        let confirmed = request.same_person_accounts.clone();
         let read = move |bytes: &[u8], options: &Options| {
             let failure = OnceCell::new();
             let stored = |places: &[&Place]| {
@@ -205,9 +209,14 @@ impl Admin {
             let mut import = households::read(bytes, options, &plant);
             let accounts = async { admin.accounts_of_entries(&mut *admin.billing_store().await?, &import.items).await };
             let accounts = runtime.block_on(accounts)?;
-            let fault = |entry: &HouseholdEntry| (plant.fault)(entry).or_else(|| admin.account_fault(entry, &accounts));
+            let conflicts = runtime.block_on(admin.holder_faults_of_file(&import.items, &confirmed))?;
+            let fault = |entry: &HouseholdEntry| {
+                let conflict = || conflicts.get(&(entry.place.clone(), entry.from)).cloned();
+                (plant.fault)(entry).or_else(|| admin.account_fault(entry, &accounts)).or_else(conflict)
+            };
             // Only the reader knows the rows of the entries.
-            if import.items.iter().any(|entry| admin.account_fault(entry, &accounts).is_some()) {
+            if !conflicts.is_empty() || import.items.iter().any(|entry| admin.account_fault(entry, &accounts).is_some())
+            {
                 import = households::read(bytes, options, &households::Plant { fault: &fault, stored: &stored });
             }
             failure.into_inner().map_or(Ok(import), Err)
@@ -222,13 +231,21 @@ impl Admin {
         }
         let mut store = self.billing_store().await?;
         let act = act(request, reply.rows);
-        self.begin_household_change(&mut store).await?;
-        self.check_accounts_of(&mut store, &items, &act).await?;
-        for batch in items.chunks(BATCH_ROWS) {
-            store.add_household_entries(batch, &self.author()).await.map_err(failed)?;
-        }
+        self.enter_households(&mut store, &items, SamePerson::Of(&request.same_person_accounts), &act).await?;
         self.record_and_commit(&mut store, act).await?;
         Ok(reply)
+    }
+
+    /// Returns why `entries` would give accounts another holder, by the home and the day of each entry that would.
+    async fn holder_faults_of_file(
+        &self,
+        entries: &[HouseholdEntry],
+        confirmed: &[String],
+    ) -> Result<BTreeMap<(Place, Option<Date>), Message>, Status> {
+        let faults = self.holder_faults(&mut *self.billing_store().await?, entries, SamePerson::Of(confirmed)).await?;
+        let with_key =
+            |(position, fault): (usize, Message)| entries.get(position).map(|it| ((it.place.clone(), it.from), fault));
+        Ok(faults.into_iter().filter_map(with_key).collect())
     }
 
     async fn stored_households(&self, places: &[&Place]) -> Result<Households, Status> {

@@ -1,5 +1,7 @@
 //! Setting and listing issuers. A user with an area sees those that may apply to it, and changes only those within it.
 
+use std::collections::BTreeSet;
+
 use billing::Issuer;
 use billing_store::BillingStore;
 use protocol::api::admin as api;
@@ -19,8 +21,19 @@ async fn in_force(store: &mut BillingStore) -> Result<Vec<Issuer>, Status> {
 impl Admin {
     pub(super) async fn add_issuer(&self, request: api::Issuer) -> Result<api::Issuer, Status> {
         let issuer = Issuer::parse(&request).map_err(Message::invalid_argument)?;
-        let api::Issuer { name, selector, address, contact, note, language, credit_note, due_days, logo } =
-            &issuer.message;
+        let api::Issuer {
+            name,
+            selector,
+            address,
+            contact,
+            note,
+            language,
+            credit_note,
+            due_days,
+            logo,
+            notes,
+            credit_notes,
+        } = &issuer.message;
         if !credit_note.is_empty() || *due_days > 0 || !logo.is_empty() {
             let level = self.cluster.state().state.level;
             let required = level.require(FeatureLevel::LETTERHEADS, "a logo, a due date or a note for credits");
@@ -31,6 +44,12 @@ impl Admin {
         }
         let due_days = if *due_days == 0 { String::new() } else { due_days.to_string() };
         let logo = if logo.is_empty() { String::new() } else { format!("{} bytes", logo.len()) };
+        let languages = BTreeSet::from_iter(notes.keys().chain(credit_notes.keys()));
+        let translated = |language: &String| {
+            let texts = [notes, credit_notes].into_iter().filter_map(|all| all.get(language).map(String::as_str));
+            format!("{language}: {}", Vec::from_iter(texts).join("\n"))
+        };
+        let translations = Vec::from_iter(languages.into_iter().map(translated)).join("\n");
         let values = [
             ("for", selector),
             ("address", address),
@@ -38,6 +57,7 @@ impl Admin {
             ("note", note),
             ("language", language),
             ("credit note", credit_note),
+            ("translations", &translations),
             ("due days", &due_days),
             ("logo", &logo),
         ];

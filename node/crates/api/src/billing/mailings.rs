@@ -8,10 +8,11 @@ use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::{Message, escaped};
 use raft_store::state::inventory::InventoryChange;
+use raft_store::state::level::FeatureLevel;
 use raft_store::state::{Entry, State, UnixMillis};
 use tonic::Status;
 
-use super::export::send_letters;
+use super::printing::PrintJob;
 use super::shared::{everything, failed, page, run_failed};
 use crate::Admin;
 use crate::client_stream::ClientStream;
@@ -72,10 +73,17 @@ impl Admin {
     /// The answer has no mailings, so that mail can be turned off while the database is away.
     pub(super) async fn turn_mail(&self, request: api::SwitchMailRequest) -> Result<api::Outbox, Status> {
         let (is_on, server) = (request.is_on, self.config.mail.server.clone().unwrap_or_default());
-        let information_from = if is_on { request.information_from } else { String::new() };
-        if !information_from.is_empty() {
-            billing::month(&information_from).map_err(Message::invalid_argument)?;
+        if !request.information_from.is_empty() {
+            billing::month(&request.information_from).map_err(Message::invalid_argument)?;
         }
+        let state = self.read().await?.state;
+        // Nodes below this level forget the month when mail is turned off, and all nodes have to agree.
+        let is_forgotten = !is_on && state.level < FeatureLevel::SAFE_DEFAULTS;
+        let information_from = match request.information_from {
+            _ if request.stop_information || is_forgotten => String::new(),
+            month if month.is_empty() => state.inventory.mail.information_from.clone(),
+            month => month,
+        };
         if is_on && server.is_empty() {
             return Err(coded!(error::MailServerMissing).failed_precondition());
         }
@@ -170,7 +178,7 @@ impl Admin {
         request: api::ListMessagesRequest,
     ) -> Result<api::ListMessagesReply, Status> {
         let mut store = self.delivery_store().await?;
-        let (all, _) = self.mailing(&mut store, &request.mailing).await?;
+        let (all, run) = self.mailing(&mut store, &request.mailing).await?;
         let counts = store.count_messages(&all).await.map_err(failed)?;
         let asked = Messages { states: states(&[request.state])?, search: request.search, ..all };
         let (mut messages, total) = store
@@ -182,7 +190,7 @@ impl Admin {
             .await
             .map_err(failed)?;
         self.withhold_addresses(&mut store, &mut messages).await?;
-        Ok(api::ListMessagesReply { messages, total, counts })
+        Ok(api::ListMessagesReply { messages, total, counts, corrected_by: run.map_or(0, |run| run.corrected_by) })
     }
 
     pub(super) async fn mail_preview(&self, request: api::MailingRequest) -> Result<api::MessagePreview, Status> {
@@ -195,6 +203,9 @@ impl Admin {
         let letters =
             self.letters(&mut store, asked.mailing).await?.with_keys(&mut store, &keys).await.map_err(failed)?;
         let letter = letters.first().ok_or_else(|| none_of(&asked))?;
+        if letter.has_other_holder {
+            return Err(coded!(error::AccountHasSeveralHolders { account: letter.account }).failed_precondition());
+        }
         let account = store.account(&letter.account).await.map_err(failed)?.unwrap_or_default();
         let link = delivery::links::is_mailed(&self.config, &account, self.today())
             .then(|| delivery::links::url(&self.config, "…"));
@@ -239,10 +250,14 @@ impl Admin {
             return Err(none_of(&asked));
         }
         let letters = self.letters(&mut store, asked.mailing).await?;
-        let now = self.delivery_plant().local_time();
+        // A message that is only named, and can still be mailed, is looked at.
+        let mut states = if asked.states.is_empty() { UNDELIVERED.to_vec() } else { asked.states.clone() };
+        states.retain(|state| ![MessageState::Sent, MessageState::Printed].contains(state));
+        let posted = (!states.is_empty()).then_some(Messages { states, ..asked });
+        let admin = self.clone();
         Ok(self.stream(None, PARTS_QUEUED, self.config.admin.export_patience, async move |sender| {
             let _permit = permit;
-            send_letters(&mut store, &letters, &keys, Format::Pdf, now, &sender).await
+            admin.send_letters(&mut store, PrintJob { letters, keys, format: Format::Pdf, posted }, &sender).await
         }))
     }
 }

@@ -56,8 +56,7 @@ impl Admin {
     ) -> Option<Message> {
         let area = self.area().filter(|_| !entry.cancels)?;
         let account = accounts.get(entry.account.as_deref()?)?;
-        let is_free =
-            account.residences.is_empty() && account.contact.address.is_empty() && account.contact.email.is_empty();
+        let is_free = account.residences.is_empty() && !account.contact.has_address();
         let is_allowed =
             is_free || account.reach(area) == Reach::Inside || account.homes().any(|home| *home == entry.place);
         (!is_allowed).then(|| coded!(error::AccountOutsideArea { account: account.number, area }))

@@ -118,11 +118,21 @@ async fn explain_account(
 fn text(explanation: &api::Explanation, with_curve: bool, zone: &Zone) -> String {
     let statements = explanation.statements.iter().map(|statement| {
         let change = explanation.year_changes.iter().find(|change| change.statement == statement.key);
+        let asked = explanation.asked_amounts.iter().find(|asked| asked.statement == statement.key);
         statement_text(statement)
+            + &asked.map(|asked| asked_text(asked, &statement.currency)).unwrap_or_default()
             + &change.map(|change| year_change_text(change, &statement.currency)).unwrap_or_default()
     });
     let meters = explanation.meters.iter().map(|meter| meter_text(meter, with_curve, zone));
     statements.chain(meters).collect::<Vec<_>>().join("\n\n")
+}
+
+fn asked_text(api::AskedAmount { amount, replaces, .. }: &api::AskedAmount, currency: &str) -> String {
+    let basis =
+        if replaces.is_empty() { "the whole balance".to_owned() } else { format!("the difference to {replaces}") };
+    format!(
+        "\n\nthe corrected statement has not reached the account, so its letter states {basis}: {amount} {currency}"
+    )
 }
 
 fn year_change_text(change: &api::YearChange, currency: &str) -> String {

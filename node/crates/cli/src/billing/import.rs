@@ -55,6 +55,9 @@ pub enum Command {
         /// Accept buildings that have neither a meter nor a household yet
         #[arg(long)]
         new_building: bool,
+        /// Confirm that the holders of this account are one person; can be repeated
+        #[arg(long = "same-person", value_name = "ACCOUNT")]
+        same_person_accounts: Vec<String>,
     },
     /// Import the postal and e-mail addresses and the languages of accounts
     #[command(after_long_help = AFTER_HELP)]
@@ -100,9 +103,12 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             let request = api::ImportFileRequest { energy_unit, volume_unit, zone, meter, ..base };
             ("readings", "register value", file, request)
         }
-        Command::Households { file, new_building } => {
-            ("households", "household", file, api::ImportFileRequest { new_buildings: new_building, ..base })
-        }
+        Command::Households { file, new_building, same_person_accounts } => (
+            "households",
+            "household",
+            file,
+            api::ImportFileRequest { new_buildings: new_building, same_person_accounts, ..base },
+        ),
         Command::Accounts(file) => ("accounts", "account", file, base),
         Command::Advances(file) => ("advances", "advance", file, base),
         Command::Costs(file) => ("costs", "cost", file, base),

@@ -329,6 +329,14 @@ fn run_text(run: &api::Run, zone: &Zone) -> String {
         ("metered", totals.balances.iter().map(balance_text).collect::<Vec<_>>().join("\n           ")),
         ("amount", money(&totals.amounts, str::to_owned)),
         ("difference", joined(&difference)),
+        (
+            "to pay",
+            if totals.balance_differences == totals.differences {
+                String::new()
+            } else {
+                money(&totals.balance_differences, signed)
+            },
+        ),
         ("carried", of_statements(totals.carried, "with a difference or an advance of another run")),
         ("first bill", of_statements(totals.first_bills, "with a meter's first amount, which nothing else confirms")),
         (

@@ -97,6 +97,7 @@ pub fn with_option(code: &str, message: &str) -> String {
         "temperature-unit-doubtful" | "temperature-unit-mentioned" | "temperature-series-odd" => {
             "--temperature-unit C, F, K or 0.1C"
         }
+        "account-has-other-holder" | "account-in-use" => "--same-person ACCOUNT",
         "time-zone-unknown" => "--zone NAME",
         "sheets-differ" | "sheets-all-hidden" | "sheets-hidden" => "--sheet NAME reads one sheet",
         "encoding-guessed" | "encoding-unknown" | "encoding-wrong" => "--encoding NAME reads another encoding",

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use billing::{Counter, Days, Decimal, Statement, Unit};
+use billing::{Counter, Days, Decimal, Run, Statement, Unit};
 use billing_store::BillingStore;
 use protocol::api::admin as api;
 use reading_store::DatabaseError;
@@ -28,20 +28,24 @@ pub struct Comparison {
     pub average_home: Option<Decimal>,
 }
 
-/// Returns a comparison for each of `statements`, which are of the calculator's period. `daily_average` is that of a home of their run.
+/// Returns a comparison for each of `statements`, which are of the calculator's period. `daily_average` is that of a home of their run,
+/// and `in_force` are the runs to compare with. No comparison depends on the other statements.
 pub async fn comparisons(
     store: &mut BillingStore,
     calculator: &Calculator,
+    in_force: &[&Run],
     statements: &[Statement],
     daily_average: Option<Decimal>,
 ) -> Result<Vec<Comparison>, DatabaseError> {
-    let period_before = heat_in(store, calculator, calculator.period.before(), &Vec::from_iter(statements)).await?;
+    let period_before =
+        heat_in(store, calculator, in_force, calculator.period.before(), &Vec::from_iter(statements)).await?;
     let mut by_days = BTreeMap::<Days, Vec<&Statement>>::new();
     statements.iter().for_each(|statement| by_days.entry(statement.period).or_default().push(statement));
     let mut year_before = BTreeMap::new();
     for (period, statements) in by_days {
-        year_before
-            .extend(heat_a_year_earlier(store, &Calculator { period, ..calculator.clone() }, &statements).await?);
+        year_before.extend(
+            heat_a_year_earlier(store, &Calculator { period, ..calculator.clone() }, in_force, &statements).await?,
+        );
     }
     let comparison = |statement: &Statement| Comparison {
         period_before: period_before.get(&statement.key).copied(),
@@ -55,9 +59,10 @@ pub async fn comparisons(
 async fn heat_a_year_earlier(
     store: &mut BillingStore,
     calculator: &Calculator,
+    in_force: &[&Run],
     statements: &[&Statement],
 ) -> Result<BTreeMap<String, EarlierUse>, DatabaseError> {
-    let heat = heat_in(store, calculator, calculator.period.a_year_earlier(), statements).await?;
+    let heat = heat_in(store, calculator, in_force, calculator.period.a_year_earlier(), statements).await?;
     let lacks_year = |it: &&Statement| it.sharing.is_some() && it.information.is_some() && !heat.contains_key(&it.key);
     let lacking = Vec::from_iter(statements.iter().copied().filter(lacks_year));
     let mut shares = shares_a_year_earlier(store, calculator, &lacking).await?;
@@ -65,19 +70,24 @@ async fn heat_a_year_earlier(
     Ok(shares.into_iter().chain(heat).collect())
 }
 
-/// Returns, by their keys, why `statements` of a run of this `period` differ from those that were issued for a year earlier.
+/// Returns, by their keys, why `statements` of `run` differ from those that were issued for the same days a year earlier.
 pub async fn year_changes(
     store: &mut BillingStore,
-    period: Days,
+    run: &Run,
     statements: &[Statement],
 ) -> Result<BTreeMap<String, api::YearChange>, DatabaseError> {
     let by_key = BTreeMap::from_iter(statements.iter().filter(|it| it.days > 0).map(|it| (it.key.as_str(), it)));
     let keys = Vec::from_iter(by_key.keys().copied());
     let mut changes = BTreeMap::new();
-    for run in store.runs().await? {
-        if run.is_in_force() && run.period == period.a_year_earlier() {
-            let earlier = store.statements_with_keys(run.id, &keys).await?;
-            let change = |earlier: &Statement| billing::year_change(by_key.get(earlier.key.as_str())?, earlier);
+    let runs = store.runs().await?;
+    for other in run.in_force_at_issue(&runs) {
+        if other.period == run.period.a_year_earlier() {
+            let earlier = store.statements_with_keys(other.id, &keys).await?;
+            let change = |earlier: &Statement| {
+                let now =
+                    by_key.get(earlier.key.as_str()).filter(|now| now.period.a_year_earlier() == earlier.period)?;
+                billing::year_change(now, earlier)
+            };
             changes.extend(
                 earlier.iter().filter(|it| it.days > 0).filter_map(change).map(|it| (it.statement.clone(), it)),
             );
@@ -114,13 +124,14 @@ async fn shares_a_year_earlier(
 async fn heat_in(
     store: &mut BillingStore,
     calculator: &Calculator,
+    in_force: &[&Run],
     period: Days,
     statements: &[&Statement],
 ) -> Result<BTreeMap<String, EarlierUse>, DatabaseError> {
     let keys: Vec<&str> = statements.iter().map(|statement| statement.key.as_str()).collect();
     let mut heat = BTreeMap::new();
-    for run in store.runs().await? {
-        if run.is_in_force() && run.period == period {
+    for run in in_force {
+        if run.period == period {
             let billed =
                 store.statements_with_keys(run.id, &keys).await?.into_iter().filter(|statement| statement.days > 0);
             heat.extend(billed.map(|statement| {
@@ -132,7 +143,8 @@ async fn heat_in(
     let unbilled = statements.iter().filter(|statement| {
         statement.shares.is_empty() && statement.sharing.is_none() && !heat.contains_key(&statement.key)
     });
-    let ids: BTreeSet<u64> = unbilled.flat_map(|statement| statement.meter_ids.iter().copied()).collect();
+    let own_meters = BTreeMap::from_iter(unbilled.map(|statement| (statement.key.as_str(), &statement.meter_ids)));
+    let ids: BTreeSet<u64> = own_meters.values().copied().flatten().copied().collect();
     let calculator = Calculator { period, ..calculator.clone() };
     let meters = calculator.meters(store, &Vec::from_iter(ids)).await?;
     let meters: Vec<_> = meters.iter().filter(|meter| meter.has(Counter::Energy)).collect();
@@ -140,10 +152,13 @@ async fn heat_in(
     for (row, calculated) in
         calculator.bills(store, &meters, Counter::Energy, &[]).await?.into_iter().flat_map(|bill| bill.rows)
     {
+        let key = row.place().statement_key(&row.account);
+        if !own_meters.get(key.as_str()).is_some_and(|own| own.contains(&row.meter_id)) {
+            continue;
+        }
         let is_whole = row.status != Status::Held
             && !calculated.part.remarks.iter().any(|remark| matches!(remark, Remark::FirstRead { .. }));
-        let (days, sum) =
-            counted.entry(row.place().statement_key(&row.account)).or_insert((row.days, Some(Decimal::ZERO)));
+        let (days, sum) = counted.entry(key).or_insert((row.days, Some(Decimal::ZERO)));
         *days = days.spanning(row.days);
         *sum = sum.zip(row.used.filter(|_| is_whole)).map(|(sum, used)| sum + Unit::KWH.amount(used));
     }

@@ -132,6 +132,7 @@ impl Leader {
         tasks.spawn(HeatAnalyser::new(cluster(), status(), config()).run(stop()));
         let plant = delivery::Plant { cluster: cluster(), config: config() };
         tasks.spawn(delivery::InformationScheduler { plant: plant.clone(), leader_status: status() }.run(stop()));
+        tasks.spawn(delivery::watch_holders(plant.clone(), status(), stop()));
         tasks.spawn(delivery::Sender::new(plant, status()).run(stop()));
         tasks.spawn(feed::outlets::run(cluster(), status(), config(), stop()));
         tasks.spawn(assigner::Assigner::new(cluster(), status(), config()).run(stop()));

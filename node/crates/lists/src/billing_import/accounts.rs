@@ -112,6 +112,7 @@ fn request(row: Row<'_>, report: &mut Report) -> Option<SetAccountRequest> {
     });
     let present = |text: String| (!text.is_empty()).then_some(text);
     Some(SetAccountRequest {
+        same_person: false,
         account: String::new(),
         address: present(address),
         email: present(email?),
@@ -120,7 +121,7 @@ fn request(row: Row<'_>, report: &mut Report) -> Option<SetAccountRequest> {
 }
 
 fn describe(requests: &[SetAccountRequest], report: &mut Report) {
-    for SetAccountRequest { account, address, email, language } in requests {
+    for SetAccountRequest { account, address, email, language, .. } in requests {
         let address = || address.as_ref().map(|lines| lines.replace('\n', " | "));
         report.preview(|| {
             [Some(account.clone()), email.clone(), address(), language.clone()].map(Option::unwrap_or_default)

@@ -30,6 +30,9 @@ use roaring::RoaringTreemap;
 pub use slot_outcomes::Refusal;
 use slot_outcomes::SlotOutcomes;
 
+/// The most accounts that a problem names.
+const ACCOUNTS_NAMED: usize = 5;
+
 /// Events kept for the status.
 const EVENTS_KEPT: usize = 100;
 /// Committed readings that wait for a slow watcher before it is cut off; at least `mysql.gather_rows`.
@@ -60,6 +63,8 @@ struct StatusValues {
     reception_faults: ReceptionFaults,
     outbox_failure: Option<MailFailure>,
     information_failure: Option<MailFailure>,
+    /// Those with several holders.
+    mixed_accounts: Vec<String>,
     shared_ids: Vec<SharedId>,
     rules_error: Option<String>,
 }
@@ -198,6 +203,11 @@ impl LeaderStatus {
         self.with(|status| set_failure(&mut status.information_failure, error));
     }
 
+    /// Sets the accounts that have several holders.
+    pub fn set_mixed_accounts(&self, accounts: Vec<String>) {
+        self.with(|status| status.mixed_accounts = accounts);
+    }
+
     /// Sets the meters that share their id with another device.
     pub fn set_shared_ids(&self, meters: Vec<SharedId>) {
         self.with(|status| status.shared_ids = meters);
@@ -238,6 +248,8 @@ impl LeaderAnswers for LeaderStatus {
             pushing_read: self.with(|status| status.reception_faults.read),
             outbox_failure: self.with(|status| status.outbox_failure.clone()),
             information_failure: self.with(|status| status.information_failure.clone()),
+            mixed_account_count: self.with(|status| status.mixed_accounts.len() as u64),
+            mixed_accounts: self.with(|status| status.mixed_accounts.iter().take(ACCOUNTS_NAMED).cloned().collect()),
             shared_ids: self.with(|status| status.shared_ids.clone()),
             ..LeaderViewReply::default()
         }

@@ -2,8 +2,9 @@
 
 use protocol::api::admin::database_status::State as Database;
 use protocol::api::admin::{Problem, StatusReply};
-use protocol::api::peer::MailFailure;
+use protocol::api::peer::{LeaderViewReply, MailFailure};
 use protocol::coded;
+use protocol::codes::counted;
 
 use super::warning;
 use crate::ClusterView;
@@ -29,12 +30,25 @@ pub fn find(view: &ClusterView<'_>, reply: &StatusReply) -> Vec<Problem> {
                 "remove that cause; it is retried",
             )
         });
-    outbox.into_iter().chain(information).collect()
+    outbox.into_iter().chain(information).chain(several_holders(leader_view)).collect()
+}
+
+/// It has no names: an alarm outlasts the erasure of an account.
+fn several_holders(leader_view: &LeaderViewReply) -> Option<Problem> {
+    let count = leader_view.mixed_account_count;
+    let accounts = leader_view.mixed_accounts.join(", ");
+    (count > 0).then(|| {
+        warning(
+            coded!(problem::AccountsWithSeveralHolders { count, accounts }),
+            format!("mail and links are held for {} with several holders: {accounts}", counted(count, "account")),
+            "see `hearth account list --several-holders`: give each holder an own account and correct the runs that billed them, or \
+             run `hearth account set ACCOUNT --same-person`",
+        )
+    })
 }
 
 #[cfg(test)]
 mod tests {
-    use protocol::api::peer::LeaderViewReply;
     use raft_store::state::State;
 
     use super::*;

@@ -66,6 +66,7 @@ async fn migrating_twice_or_from_two_nodes_at_once_makes_the_tables_once() {
             "measured weather|0",
             "home assistant|0",
             "broken sensors|0",
+            "account holders|0",
         ]
     );
     let tables = db.sql("SELECT table_name FROM information_schema.tables WHERE table_schema = DATABASE()").await;
@@ -190,6 +191,7 @@ async fn a_later_migration_adds_to_tables_that_are_in_use_and_the_release_before
             "measured weather|0",
             "home assistant|0",
             "broken sensors|0",
+            "account holders|0",
             "later|0"
         ]
     );

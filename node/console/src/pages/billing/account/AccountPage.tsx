@@ -12,6 +12,7 @@ import { byAmount, type SortKeys, sortedBy } from "../../../parts/SortHeading";
 import { AccountActs, postalText } from "../mail/AccountActs";
 import { AddAdvance, AdvanceTable } from "../mail/Advances";
 import { HISTORY } from "../mail/example";
+import { SeveralHolders } from "../mail/SeveralHolders";
 import { w as mail } from "../mail/words";
 import { HouseholdTable } from "../setup/HouseholdTable";
 import { w as billing } from "../words";
@@ -59,6 +60,7 @@ function Known({
         <AccountActs known={account} onChange={onChange} />
         <AddAdvance account={account.account} onChange={onChange} />
       </Head>
+      <SeveralHolders known={account} onChange={onChange} />
       <section class="sec live">
         <h2 class="h2">{billing.statements}</h2>
         {statements.length > 0 ? <AccountStatements statements={statements} hasHomes={households.length > 1} /> : <p class="dim">{w.noStatements}</p>}

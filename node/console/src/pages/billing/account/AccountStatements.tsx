@@ -3,6 +3,7 @@ import { api } from "../../../api/client";
 import { Billing } from "../../../api/generated/billing_pb";
 import type { StatementOfRun } from "../../../api/generated/delivery_pb";
 import { at } from "../../../browser/places";
+import { knownHeat } from "../../../codes/bills";
 import { period } from "../../../format/days";
 import { decimal, signed, total } from "../../../format/number";
 import { Act } from "../../../parts/Act";
@@ -64,7 +65,7 @@ export function AccountStatements({ statements, hasHomes }: { statements: readon
           )}
         </td>
         <td class="num">
-          {total(statement.heatKwh, "kWh")}
+          {total(knownHeat(statement), "kWh")}
           <span class="u on-phone">kWh</span>
         </td>
         {money(statement.total, explain.total)}

@@ -75,7 +75,12 @@ export function BuildingCosts({ sharing, currency }: { sharing: CostSharing; cur
         {costs
           .filter((it) => it.sharedBy)
           .map((it) => (
-            <Step key={`${it.name} ${it.from}`} name={it.name} how={sharedByName(it.sharedBy)} result={`−(${decimal(it.amount)})`} />
+            <Step
+              key={`${it.name} ${it.from}`}
+              name={it.name}
+              how={sharedByName(it.sharedBy)}
+              result={it.amount.startsWith("-") ? `+${decimal(it.amount.slice(1))}` : `−${decimal(it.amount)}`}
+            />
           ))}
         {hotWaterFormula && <Step name={w.hotWaterHeat} how={hotWaterFormula} result={kwh(hotWaterKwh)} />}
         {parts.map((part) => (

@@ -49,9 +49,15 @@ function Explained() {
       <Head title={w.title} answer={id ? run && `${billing.runName(id)} · ${period(run)} · ${stateName(run.state)}` : w.live(period(request))} />
       <div class="billing-top">{changes.note}</div>
       <Answered of={current(answer)} example={{ explanation: EXPLANATION }}>
-        {({ explanation: { statements, meters, yearChanges } }) => {
+        {({ explanation: { statements, meters, yearChanges, askedAmounts } }) => {
           const ofStatements = statements.map((statement) => (
-            <StatementPanel key={statement.key} run={id} statement={statement} yearChange={yearChanges.find((change) => change.statement === statement.key)} />
+            <StatementPanel
+              key={statement.key}
+              run={id}
+              statement={statement}
+              yearChange={yearChanges.find((change) => change.statement === statement.key)}
+              asked={askedAmounts.find((asked) => asked.statement === statement.key)}
+            />
           ));
           const isOwn = ({ rows }: MeterExplanation) => Number(rows.some(({ row }) => statements.some(({ path }) => path === row?.path)));
           const ofMeters = meters

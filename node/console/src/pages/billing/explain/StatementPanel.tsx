@@ -1,5 +1,5 @@
 // A statement: each charge with its calculation, and how the building's meter was shared.
-import type { Share, Statement, YearChange } from "../../../api/generated/billing_pb";
+import type { AskedAmount, Share, Statement, YearChange } from "../../../api/generated/billing_pb";
 import { counterName, remarksText } from "../../../codes/bills";
 import { capital } from "../../../codes/problems";
 import { period } from "../../../format/days";
@@ -14,7 +14,14 @@ import { BuildingCosts } from "./BuildingCosts";
 import { basis, calculation } from "./calculation";
 import { itemName, w } from "./words";
 
-export function StatementPanel({ run, statement, yearChange }: { run: number; statement: Statement; yearChange?: YearChange }) {
+interface Props {
+  run: number;
+  statement: Statement;
+  yearChange?: YearChange;
+  asked?: AskedAmount;
+}
+
+export function StatementPanel({ run, statement, yearChange, asked }: Props) {
   const { key, path, account, name, area, days, charges, shares, problems, currency } = statement;
   const { button, line } = useDownloads(run);
   const sum = (text: string, amount: string, look = "") => (
@@ -74,7 +81,8 @@ export function StatementPanel({ run, statement, yearChange }: { run: number; st
           {statement.lateAdvances && sum(w.lateAdvances, decimal(statement.lateAdvances), "dim")}
           {statement.advances && sum(statement.balance.startsWith("-") ? w.credit : w.balance, decimal(statement.balance.replace("-", "")), "b")}
           {statement.changed && sum(w.billedBefore, decimal(statement.previousBalance), "dim")}
-          {statement.changed && sum(billing.difference, signed(statement.balanceDifference), "b")}
+          {statement.changed && sum(billing.difference, signed(statement.balanceDifference), asked ? "dim" : "b")}
+          {asked && sum(asked.replaces ? w.askedSince(asked.replaces) : w.askedWhole, decimal(asked.amount), "b")}
         </tbody>
       </table>
       {yearChange && <AgainstLastYear change={yearChange} currency={currency} />}

@@ -1,12 +1,12 @@
 import type { Charge } from "../../../api/generated/billing_pb";
-import { unitName } from "../../../codes/bills";
+import { unitNameAfter } from "../../../codes/bills";
 import { dayText } from "../../../format/calendar";
 import { decimal, price } from "../../../format/number";
 import { w } from "./words";
 
 /** `90 m² × 12.00 × 0.5 terms`; of a pool, `2,160.00 × 70 m² × 0.45 ÷ 200 m²` */
 export function calculation({ quantity, unit, price: each, periods, per, pool, allQuantity, bandAmount, term }: Charge): string {
-  const withUnit = (number: string) => unit && `${decimal(number)}\u00a0${unitName(unit)}`;
+  const withUnit = (number: string) => unit && `${decimal(number)}\u00a0${unitNameAfter(number, unit)}`;
   const product = (factors: string[]) => factors.filter(Boolean).join(" × ");
   if (pool) return `${product([decimal(pool), withUnit(quantity), periods && decimal(periods)])} ÷ ${withUnit(allQuantity)}`;
   const priced = product([withUnit(term?.quantity ?? quantity), each && price(each)]);
@@ -14,7 +14,9 @@ export function calculation({ quantity, unit, price: each, periods, per, pool, a
   if (!term) return product([banded, periods && w.periods(decimal(periods), per)]);
   const rate = term.heatCharge ? `${decimal(each)}\u00a0% × ${decimal(term.heatCharge)}` : priced;
   const whole = term.measure ? `${decimal(term.degrees || "0")}\u00a0K × ${rate} → ${decimal(term.due)}` : banded;
-  return Number(term.billed) === 0 ? whole : `${whole} − (${decimal(term.billed)})`;
+  const billed = Number(term.billed);
+  if (billed === 0) return whole;
+  return billed > 0 ? w.lessBilled(whole, decimal(term.billed)) : w.plusCredited(whole, decimal(term.billed.slice(1)));
 }
 
 /** The highest days of a capacity, or the mean temperature of a bonus. */

@@ -12,6 +12,7 @@ import { ACTS } from "../../../codes/generated/catalogue";
 import { capital } from "../../../codes/problems";
 import { say } from "../../../codes/say";
 import { type Entered, saveValues } from "../../../parts/registerValues";
+import { term } from "../../../codes/terms";
 import { w } from "./words";
 
 export type Settlement = "accept" | "amount" | "failed";
@@ -30,7 +31,12 @@ export interface Changes {
   recalculate(meter: MeterExplanation): Promise<void>;
 }
 
-export const editText = ({ what, kind }: Edit): string => (what ? (say(ACTS, what) ?? what.text) : kind);
+export function editText({ what, kind }: Edit): string {
+  if (!what) return kind;
+  // English has no term for a counter but its name, such as allocator_units.
+  const counter = term(what.parameters.counter ?? "").replaceAll("_", " ");
+  return say(ACTS, { code: what.code, parameters: { ...what.parameters, counter } }) ?? what.text;
+}
 
 interface Outcome {
   count: number;

@@ -58,6 +58,22 @@ export const w = words({
   changeOfUse: ["Change of use, at last year's prices", "用量变化（按去年价格）", "Geänderter Verbrauch, zu den Preisen des Vorjahres"],
   changeOfPrices: ["Change of prices", "价格变化", "Geänderte Preise"],
   changeOfRest: ["The rest: tax, days, floor area, other charges", "其他：税额、天数、面积及其他费用", "Übriges: Steuer, Tage, Fläche, weitere Posten"],
+  lessBilled: (whole: string, billed: string) => [`${whole} − ${billed} billed before`, `${whole} − 已计费 ${billed}`, `${whole} − ${billed} schon berechnet`],
+  plusCredited: (whole: string, credited: string) => [
+    `${whole} + ${credited} credited before`,
+    `${whole} + 已抵扣 ${credited}`,
+    `${whole} + ${credited} schon gutgeschrieben`,
+  ],
+  askedWhole: [
+    "The letter states the whole balance, since no earlier statement has reached the account",
+    "此前的账单均未送达该用户，因此信件列出全部余额",
+    "Der Brief nennt den ganzen Saldo, da das Konto keine frühere Abrechnung erhalten hat",
+  ],
+  askedSince: (number: string) => [
+    `The letter states the difference to ${number}, the last statement that has reached the account`,
+    `信件列出与 ${number}（最后送达该用户的账单）的差额`,
+    `Der Brief nennt die Differenz zu ${number}, der letzten Abrechnung, die das Konto erhalten hat`,
+  ],
   billedBefore: ["Billed by the corrected run", "原批次已出账", "Im berichtigten Lauf abgerechnet"],
   share: ["Share of the building's meter", "楼栋表分摊", "Anteil am Zähler des Gebäudes"],
   byMeters: ["by meters, kWh", "按户用热表，kWh", "nach Zählern, kWh"],

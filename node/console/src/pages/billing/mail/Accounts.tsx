@@ -12,6 +12,7 @@ import { wanted } from "../Paged";
 import { w as billing } from "../words";
 import { AccountActs, postalText } from "./AccountActs";
 import { ACCOUNTS } from "./example";
+import { MixedAccounts } from "./SeveralHolders";
 import { w } from "./words";
 
 export function Accounts() {
@@ -42,6 +43,7 @@ export function Accounts() {
     <>
       <Head title={billing.accounts} answer={w.accountsText} acts={[Delivery.method.setAccount]} />
       <section class="stack billing-top live">
+        <MixedAccounts />
         <Find label={billing.findStatement} />
         <Answered of={current(answer)} example={ACCOUNTS}>
           {({ accounts, total }) => (

@@ -87,11 +87,18 @@ function SetIssuer({ known, all, onClose }: { known?: Issuer; all: readonly Issu
   const { name = "", selector = "", address = "", contact = "", note = "", creditNote = "", dueDays = 0, language = "" } = known ?? {};
   const [form, field] = useForm({ name, selector, address, contact, note, creditNote, dueDays: String(dueDays || ""), language: language || "en" });
   const [logo, setLogo] = useState(known?.logo ?? new Uint8Array());
+  const [translated, setTranslated] = useState({ notes: known?.notes ?? {}, creditNotes: known?.creditNotes ?? {} });
+  const translation = (kind: keyof typeof translated, code: string) => ({
+    name: `${kind}-${code}`,
+    value: translated[kind][code] ?? "",
+    onValue: (text: string) => setTranslated((all) => ({ ...all, [kind]: { ...all[kind], [code]: text } })),
+  });
+  const isTranslatable = (code: string) => code !== form.language || code in translated.notes || code in translated.creditNotes;
   const save = async (reason: string) => {
     // The cluster would replace the other one.
     if (!known && all.some((other) => other.name === form.name.trim())) throw new Error(w.issuerTaken);
     if (!/^\d{0,9}$/.test(form.dueDays.trim())) throw new Error(w.dueDaysWrong);
-    await api.delivery.setIssuer({ ...form, selector: form.selector.trim(), dueDays: Number(form.dueDays), logo }, because(reason));
+    await api.delivery.setIssuer({ ...form, ...translated, selector: form.selector.trim(), dueDays: Number(form.dueDays), logo }, because(reason));
   };
   return (
     <Ask title={known?.name ?? w.issuerTitle} leave={billing.cancel} act={setup.save} onAct={save} onClose={onClose}>
@@ -103,6 +110,15 @@ function SetIssuer({ known, all, onClose }: { known?: Issuer; all: readonly Issu
       </div>
       <Lines label={w.note} class="ask" {...field("note")} />
       <Lines label={w.creditNote} class="ask" {...field("creditNote")} />
+      <details class="ask">
+        <summary>{w.translations}</summary>
+        {LANGUAGES.filter(([code]) => isTranslatable(code)).map(([code, name]) => (
+          <div key={code} class="fields ask">
+            <Lines label={`${name}: ${w.note}`} {...translation("notes", code)} />
+            <Lines label={`${name}: ${w.creditNote}`} {...translation("creditNotes", code)} />
+          </div>
+        ))}
+      </details>
       <div class="fields ask">
         <Input label={w.dueDays} {...field("dueDays")} />
         <LogoField logo={logo} onLogo={setLogo} />

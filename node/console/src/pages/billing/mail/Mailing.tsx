@@ -27,6 +27,8 @@ import { STATES, stateName, w } from "./words";
 export const EVERY_MS = 3_000;
 const { sendMailing, printMailing, previewMessage } = Delivery.method;
 
+const UNDELIVERED = ["no-address", "refused", "unknown"];
+
 export const mailingName = (mailing: string): string => (mailing.includes("-") ? w.ofMonth(monthText(mailing)) : w.ofRun(mailing));
 
 /** Which messages are to be sent, and how many those are. */
@@ -44,9 +46,11 @@ export function Mailing({ mailing, state }: { mailing: string; state?: string })
   const [previewed, setPreviewed] = useState<MailMessage>();
   const { download, line } = useDownload();
   const counts = answer.value?.counts ?? {};
-  const again = ["refused", "unknown"].includes(request.state) && counts[request.state];
+  const correctedBy = answer.value?.correctedBy ?? 0;
+  const again = !correctedBy && ["refused", "unknown"].includes(request.state) && counts[request.state];
   // Without figures there is no letter.
   const states = ["", "no-figures"].includes(request.state) ? [] : [request.state];
+  const canPrint = !correctedBy && (states.length > 0 ? states : UNDELIVERED).some((state) => counts[state]);
   const send = (sendAgain: boolean) => async (reason: string) => {
     const { queued } = await api.delivery.sendMailing({ mailing, account: sending?.account, states: sending?.states, sendAgain }, because(reason));
     if (queued === 0) throw new Error(w.noneQueued);
@@ -61,20 +65,30 @@ export function Mailing({ mailing, state }: { mailing: string; state?: string })
         <a href={at.billing("mail")}>{billing.mail}</a>
       </nav>
       <Head title={mailingName(mailing)} answer={state} acts={[sendMailing]}>
-        <Act call={printMailing} onClick={() => download(`letters-${mailing}`, "pdf", (options) => api.delivery.printMailing({ mailing, states }, options))}>
-          {states.length > 0 ? w.printThese(stateName(request.state)) : w.printRest}
-        </Act>
+        {canPrint && (
+          <Act call={printMailing} onClick={() => download(`letters-${mailing}`, "pdf", (options) => api.delivery.printMailing({ mailing, states }, options))}>
+            {states.length > 0 ? w.printThese(stateName(request.state)) : w.printRest}
+          </Act>
+        )}
         {again ? (
           <Act call={sendMailing} onClick={() => setSending({ states: [request.state], count: again })}>
             {w.sendAgain(stateName(request.state))}
           </Act>
         ) : null}
-        {counts.unsent ? (
+        {counts.unsent && !correctedBy ? (
           <Act call={sendMailing} look="main" onClick={() => setSending({ count: counts.unsent ?? 0 })}>
             {w.send}
           </Act>
         ) : null}
       </Head>
+      {correctedBy > 0 && (
+        <p class="note late billing-note billing-top">
+          {w.isCorrected(correctedBy)}{" "}
+          <a class="link" href={at.mailing(String(correctedBy))}>
+            {mailingName(String(correctedBy))}
+          </a>
+        </p>
+      )}
       {line}
       <nav class="seg billing-tabs billing-top billing-states" aria-label={billing.status}>
         {["", ...STATES.filter((state) => counts[state] || state === request.state)].map((state) => (
@@ -109,6 +123,7 @@ export function Mailing({ mailing, state }: { mailing: string; state?: string })
         <Preview
           mailing={mailing}
           message={previewed}
+          canSend={!correctedBy}
           onClose={(sends) => {
             setPreviewed(undefined);
             if (sends) setSending({ account: previewed.key, count: 1 });
@@ -155,7 +170,14 @@ function Messages({ messages, onPreview }: { messages: readonly MailMessage[]; o
   );
 }
 
-function Preview({ mailing, message, onClose }: { mailing: string; message: MailMessage; onClose: (sends: boolean) => void }) {
+interface PreviewProps {
+  mailing: string;
+  message: MailMessage;
+  canSend: boolean;
+  onClose: (sends: boolean) => void;
+}
+
+function Preview({ mailing, message, canSend, onClose }: PreviewProps) {
   const request = { mailing, account: message.key };
   const { value, failure } = useAnswer((options) => api.delivery.previewMessage(request, options), []);
   const { download, line } = useDownload();
@@ -177,9 +199,9 @@ function Preview({ mailing, message, onClose }: { mailing: string; message: Mail
         {line}
         <div class="row end wrap">
           <Act call={printMailing} onClick={() => download(`letter-${mailing}`, "pdf", (options) => api.delivery.printMailing(request, options))}>
-            PDF
+            {canSend && UNDELIVERED.includes(message.state) ? w.printOne : "PDF"}
           </Act>
-          {value?.email && message.state !== "waiting" && (
+          {canSend && value?.email && message.state !== "waiting" && (
             <Act call={sendMailing} onClick={() => onClose(true)}>
               {w.sendOne}
             </Act>

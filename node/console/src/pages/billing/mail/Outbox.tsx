@@ -96,9 +96,12 @@ function Mailings({ mailings }: { mailings: readonly MailingSummary[] }) {
 }
 
 function Switch({ outbox, isOn, onClose }: { outbox: Known; isOn: boolean; onClose: () => void }) {
-  const [form, field] = useForm({ informationFrom: outbox.informationFrom });
+  const [shownMonth] = useState(outbox.informationFrom);
+  const [form, field] = useForm({ informationFrom: shownMonth });
   const [title, sub, act] = isOn ? [w.onTitle, w.onText, w.onAct] : [w.offTitle, w.offText, w.offAct];
-  const turn = (reason: string) => api.delivery.switchMail({ isOn, informationFrom: form.informationFrom }, because(reason));
+  // A month that was not changed here is not sent: somebody else may have changed it.
+  const month = form.informationFrom === shownMonth ? {} : { informationFrom: form.informationFrom, stopInformation: !form.informationFrom };
+  const turn = (reason: string) => api.delivery.switchMail({ isOn, ...month }, because(reason));
   return (
     <Ask title={title} sub={sub} facts={[[w.server, outbox.server || "–"]]} leave={billing.cancel} act={act} onAct={turn} onClose={onClose}>
       {isOn && <ValueInput label={w.firstMonth} hint={w.firstMonthHint} class="ask" kind="month" {...field("informationFrom")} />}

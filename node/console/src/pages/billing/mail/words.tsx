@@ -2,7 +2,7 @@ import { named } from "../../../codes/bills";
 import { counted, number } from "../../../format/number";
 import { words } from "../../../language/words";
 
-export const STATES = ["unsent", "no-address", "no-figures", "waiting", "sent", "refused", "unknown"];
+export const STATES = ["unsent", "no-address", "no-figures", "waiting", "sent", "printed", "refused", "unknown"];
 
 export const stateName = named({
   unsent: ["not sent", "未发送", "nicht gesendet"],
@@ -10,6 +10,7 @@ export const stateName = named({
   "no-figures": ["no figures", "无数据", "ohne Werte"],
   waiting: ["waiting", "等待发送", "wartend"],
   sent: ["sent", "已发送", "gesendet"],
+  printed: ["printed", "已打印", "gedruckt"],
   refused: ["refused", "被拒收", "abgewiesen"],
   unknown: ["perhaps sent", "可能已发送", "vielleicht gesendet"],
 });
@@ -72,6 +73,11 @@ export const w = words({
   ofMonth: (month: string) => [`Information of ${month}`, `${month} 的用热信息`, `Verbrauchsinformation ${month}`],
 
   // one mailing
+  isCorrected: (run: number) => [
+    `Run ${run} has corrected this run. Whoever was not reached here is on the list of that mailing.`,
+    `本批次已由批次 ${run} 更正。此处未送达的用户列在该批次的发送列表中。`,
+    `Lauf ${run} hat diesen Lauf berichtigt. Wer hier nicht erreicht wurde, steht auf der Liste jener Sendung.`,
+  ],
   all: ["All", "全部", "Alle"],
   email: ["E-mail address", "电子邮箱", "E-Mail-Adresse"],
   send: ["Send…", "发送…", "Senden…"],
@@ -92,6 +98,7 @@ export const w = words({
     "Nichts gesendet: Keine dieser Nachrichten hat Adresse und Werte.",
   ],
   printRest: ["Print those not delivered", "打印未送达的信件", "Nicht zugestellte drucken"],
+  printOne: ["Print for the post", "打印以供邮寄", "Für die Post drucken"],
   printThese: (state: string) => [`Print these: ${state}`, `打印“${state}”的信件`, `Drucken: ${state}`],
   since: ["Since", "时间", "Seit"],
   preview: ["Preview…", "预览…", "Vorschau…"],
@@ -104,6 +111,23 @@ export const w = words({
     "Where statements and monthly information go. An account comes from its household.",
     "账单和每月用热信息的寄送地址。户号来自住户信息。",
     "Wohin Abrechnungen und Verbrauchsinformationen gehen. Ein Konto entsteht aus seiner Nutzeinheit.",
+  ],
+  mixedAccounts: (n: number) => [
+    `${counted(n, "account has", "accounts have")} several holders, so mail and links are held:`,
+    `${number(n)} 个户号有多个户主，其邮件和链接已暂停：`,
+    `${counted(n, "Konto hat", "Konten haben")} mehrere Inhaber; E-Mails und Links sind gesperrt:`,
+  ],
+  severalHolders: (names: string) => [
+    `This account has several holders: ${names}. It gets no mail, and its links do not work. Give each holder an own account, and correct the runs that billed them.`,
+    `此户号有多个户主：${names}。其邮件和链接已暂停。请为每人设置各自的户号，并更正已出账的批次。`,
+    `Dieses Konto hat mehrere Inhaber: ${names}. Es erhält keine E-Mails, und seine Links sind gesperrt. Geben Sie jedem Inhaber ein eigenes Konto, und berichtigen Sie deren Läufe.`,
+  ],
+  samePerson: ["They are one person…", "是同一人…", "Es ist eine Person…"],
+  samePersonTitle: ["Are these one person?", "这些姓名属于同一人？", "Ist das eine Person?"],
+  samePersonText: [
+    "All statements of the account then go to its addresses and links.",
+    "该户号的全部账单都将发往其地址和链接。",
+    "Alle Abrechnungen des Kontos gehen dann an seine Adressen und Links.",
   ],
   noAccounts: ["No household has an account yet.", "还没有住户设置户号。", "Noch hat keine Nutzeinheit ein Konto."],
   reached: ["Reached at", "联系方式", "Erreichbar unter"],
@@ -197,5 +221,6 @@ export const w = words({
   logoHint: ["PNG or JPEG, up to 48 KiB", "PNG 或 JPEG，不超过 48 KiB", "PNG oder JPEG, bis 48 KiB"],
   chooseLogo: ["Choose a logo…", "选择标志…", "Logo wählen…"],
   removeLogo: ["Remove the logo", "移除标志", "Logo entfernen"],
-  note: ["How and when to pay, and other notes", "缴费方式、期限及其他说明", "Zahlungsweise, Zahlungsziel und weitere Hinweise"],
+  note: ["How and when to pay", "缴费方式和期限", "Zahlungsweise und Zahlungsziel"],
+  translations: ["These notes in other languages", "其他语言的说明", "Diese Hinweise in anderen Sprachen"],
 });

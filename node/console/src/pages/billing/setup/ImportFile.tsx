@@ -19,6 +19,7 @@ import { ENCODINGS, TABLE_FILES } from "../../../parts/tableFiles";
 import { useSettled } from "../../../parts/useSettled";
 import { w as billing } from "../words";
 import { valueName } from "./Facts";
+import { SamePerson } from "./SamePerson";
 import { costKindName, previewName, w } from "./words";
 
 const FILE_MAX = 32 * 1024 * 1024;
@@ -150,7 +151,8 @@ function Refused({ text }: { text: string }) {
 }
 
 function Checked({ request, onColumns }: { request: Request; onColumns: (columns: Record<string, string>) => void }) {
-  const dryRun = useAnswer((options) => api.billing.importFile({ ...request, dryRun: true }, options), []);
+  const [samePersonAccounts, confirm] = useState<string[]>([]);
+  const dryRun = useAnswer((options) => api.billing.importFile({ ...request, samePersonAccounts, dryRun: true }, options), [samePersonAccounts]);
   const [imported, setImported] = useState<ImportFileReply>();
   const [isAsking, setAsking] = useState(false);
   const reply = imported ?? dryRun.value;
@@ -171,6 +173,7 @@ function Checked({ request, onColumns }: { request: Request; onColumns: (columns
         )}
       </div>
       <Findings of={reply.errors} look="miss" more={reply.errorCount - reply.errors.length} />
+      {!imported && <SamePerson errors={reply.errors} confirmed={samePersonAccounts} onConfirmed={confirm} />}
       <Findings of={reply.notes} look="late" more={0} />
       {!imported && (
         <HeadingMenus headings={reply.headings} columns={reply.knownColumns} chosen={request.columns ?? {}} isOpen={isWrong} onChoose={onColumns} />
@@ -190,7 +193,7 @@ function Checked({ request, onColumns }: { request: Request; onColumns: (columns
           leave={billing.cancel}
           act={w.importAct}
           needsReason={request.kind === "readings"}
-          onAct={async (reason) => setImported(await api.billing.importFile(request, because(reason)))}
+          onAct={async (reason) => setImported(await api.billing.importFile({ ...request, samePersonAccounts }, because(reason)))}
           onClose={() => setAsking(false)}
         />
       )}

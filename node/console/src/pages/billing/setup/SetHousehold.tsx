@@ -14,6 +14,7 @@ import { PathPicker, trimmed } from "../../../parts/PlacePicker";
 import { ValueInput } from "../../../parts/ValueInput";
 import { w as billing } from "../words";
 import { FactFields } from "./Facts";
+import { HOLDER_REFUSALS, w as holder } from "./SamePerson";
 import { w } from "./words";
 
 const stray = words({
@@ -56,13 +57,13 @@ export function SetHousehold({ household, from, onClose }: Props) {
   const storedFacts = Object.fromEntries((household?.facts ?? []).filter((fact) => fact.from <= day).map((fact) => [fact.name, fact.value]));
   const isBuilding = !("household" in (household?.place ?? trimmed(picked)));
   const [strayAdvances, setStrayAdvances] = useState<readonly Advance[]>([]);
-  const save = async (reason: string) => {
+  const save = (samePerson: boolean) => async (reason: string) => {
     const place = household?.place ?? trimmed(picked);
     if (Object.keys(place).length === 0) throw new Error(w.pickPlace);
     if (Object.keys({ ...typed, ...facts }).length === 0) throw new Error(w.nothingChanged);
     // The picker has said so if no meter is there.
     const removeAdvances = strayAdvances.length > 0;
-    const request = { place, newBuilding: true, from: day, facts, ...typed, area: typed.area?.trim(), removeAdvances };
+    const request = { place, newBuilding: true, from: day, facts, ...typed, area: typed.area?.trim(), removeAdvances, samePerson };
     const saved = await api.billing.setHousehold(request, because(reason));
     if (removeAdvances || saved.strayAdvances.length === 0) return undefined;
     setStrayAdvances(saved.strayAdvances);
@@ -70,7 +71,7 @@ export function SetHousehold({ household, from, onClose }: Props) {
   };
   if (strayAdvances.length > 0) {
     const listed = strayAdvances.map(({ account, day, amount, currency }): Fact => [`${account}, ${dayText(day)}`, `${price(amount)} ${currency}`]);
-    return <Ask title={stray.title} sub={stray.text} facts={listed} leave={stray.keep} act={stray.remove} onAct={save} onClose={onClose} />;
+    return <Ask title={stray.title} sub={stray.text} facts={listed} leave={stray.keep} act={stray.remove} onAct={save(false)} onClose={onClose} />;
   }
   // On the first day of an entry, that entry is replaced.
   const isReplaced = Boolean(day) && present?.from === day;
@@ -85,7 +86,8 @@ export function SetHousehold({ household, from, onClose }: Props) {
       facts={isMove ? moveFacts : undefined}
       leave={billing.cancel}
       act={w.save}
-      onAct={save}
+      onAct={save(false)}
+      anyway={HOLDER_REFUSALS.map((after) => ({ after, consent: ({ account = "" }) => holder.consent(account), act: holder.save, onAct: save(true) }))}
       onClose={onClose}
     >
       {!household && <PathPicker label={billing.home} class="ask" value={picked} onValue={pick} />}
