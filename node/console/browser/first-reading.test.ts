@@ -178,6 +178,9 @@ test("a building's table is opened again, for a flat whose meter is read by hand
   await fill(page, row(13), { household: "Attic", area: "40", name: "Ada", account: "A-1", meter: "W-13" });
   await click(page, `${row(13)} [name=byHand]`);
   await press(page, "Save the building");
+  await reads(page, row(13), "has or had another holder: Resident 1");
+  await click(page, "[name=samePerson]");
+  await press(page, "Save the building");
   await reads(page, row(13), 'Account A-1 also has "Elm Road 3 / 1"');
   await press(page, "Save the building");
   await reads(page, "main", "Elm Road 3 is saved");

@@ -37,18 +37,21 @@ pub struct Import {
     /// Only check it, and count what would change
     #[arg(long)]
     dry_run: bool,
+    /// Confirm that the holders of this account are one person; can be repeated
+    #[arg(long = "same-person", value_name = "ACCOUNT")]
+    same_person_accounts: Vec<String>,
     #[command(flatten)]
     reading: FileArgs,
 }
 
 pub async fn import(import: Import, session: &Session, out: Out) -> Result<(), Failure> {
-    let Import { file, place, main_meter, from, dry_run, reading } = import;
+    let Import { file, place, main_meter, from, dry_run, same_person_accounts, reading } = import;
     let place = args::labels(&place)?;
     let api::ReadFlatsReply { flats, errors, notes, .. } = read(file, reading, session).await?;
     let rows = Vec::from_iter(flats.iter().map(|flat| flat.row));
     let mut reply = api::SetBuildingReply { errors, ..api::SetBuildingReply::default() };
     if reply.errors.is_empty() {
-        let request = api::SetBuildingRequest { place, flats, main_meter, from, dry_run };
+        let request = api::SetBuildingRequest { place, flats, main_meter, from, dry_run, same_person_accounts };
         let answer = session.billing().set_building(request).await;
         reply = answer.map_err(if dry_run { Failure::of_read } else { Failure::of_change })?.into_inner();
         for fault in reply.errors.iter_mut().chain(&mut reply.warnings) {

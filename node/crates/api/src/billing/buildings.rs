@@ -49,6 +49,8 @@ impl Admin {
     async fn check_and_save_building(&self, request: api::SetBuildingRequest) -> Result<api::SetBuildingReply, Status> {
         let place = building::building(&request.place).map_err(Message::invalid_argument)?;
         let is_dry_run = request.dry_run;
+        let confirmed = request.same_person_accounts.clone();
+        let same_person = SamePerson::Of(&confirmed);
         let mut store = self.billing_store().await?;
         let households = self.households_of(&mut store, &place).await?;
         let building = place.clone();
@@ -58,13 +60,18 @@ impl Admin {
         self.check_rights_to_flats(&mut plan);
         self.check_accounts_of_flats(&mut store, &mut plan).await?;
         let BuildingPlan { entries, meters, mut faults } = plan;
+        let (rows, entries): (Vec<_>, Vec<_>) = entries.into_iter().unzip();
+        if faults.errors.is_empty() {
+            for (position, fault) in self.holder_faults(&mut store, &entries, same_person).await? {
+                faults.error(rows.get(position).copied().unwrap_or_default(), "account", fault);
+            }
+        }
         if !faults.errors.is_empty() {
             faults.errors.sort_by_key(|error| error.row);
             return Ok(api::SetBuildingReply { errors: faults.errors, ..api::SetBuildingReply::default() });
         }
-        let entries = Vec::from_iter(entries.into_iter().map(|(_, entry)| entry));
         if !is_dry_run {
-            self.save_building(&mut store, &place, &entries, &meters).await?;
+            self.save_building(&mut store, &place, &entries, same_person, &meters).await?;
         }
         Ok(api::SetBuildingReply {
             errors: Vec::new(),
@@ -137,13 +144,14 @@ impl Admin {
         store: &mut BillingStore,
         building: &Place,
         entries: &[HouseholdEntry],
+        same_person: SamePerson<'_>,
         meters: &MeterChanges,
     ) -> Result<(), Status> {
         if entries.is_empty() {
             return self.place_meters(meters).await;
         }
         let act = coded!(act::BuildingSet { path: building.path(), homes: entries.len() });
-        self.enter_households(store, entries, SamePerson::Of(&[]), &act).await?;
+        self.enter_households(store, entries, same_person, &act).await?;
         let journal_entry = self.prepare_commit(store, &act, None).await?;
         self.place_meters(meters).await?;
         self.finish_commit(store, act, journal_entry).await.map_err(|error| {

@@ -16,6 +16,7 @@ import { Head } from "../../../parts/Head";
 import { trimmed } from "../../../parts/PlacePicker";
 import { LEVELS, levelName, placesAround, placesOf, placeText } from "../../../parts/placeNames";
 import { ValueInput } from "../../../parts/ValueInput";
+import { SamePerson } from "../setup/SamePerson";
 import { FlatTable } from "./FlatTable";
 import { localised, paste } from "./paste";
 import { COLUMNS, type Column, EMPTY, padded, type Row, withValues } from "./rows";
@@ -96,6 +97,9 @@ function BuildingForm({ place, stored, onSaved }: { place: Labels; stored: GetBu
   const [said, setSaid] = useState<Said>({});
   const [isBusy, setBusy] = useState(false);
   const [wantsUnits, setWantsUnits] = useState(false);
+  const [samePersonAccounts, confirm] = useState<string[]>([]);
+  // A confirmation holds only for the names that were refused.
+  useEffect(() => confirm([]), [form.rows]);
   const element = useRef<HTMLFormElement>(null);
   const meters = useId();
   const { errors = [], warnings = [], notes = [], failure } = said;
@@ -121,7 +125,7 @@ function BuildingForm({ place, stored, onSaved }: { place: Labels; stored: GetBu
     });
   const save = async () => {
     const flats = form.rows.map(({ isStored, ...flat }) => flat);
-    const request = { place: trimmed(form.place), mainMeter: form.mainMeter, from: form.from, flats };
+    const request = { place: trimmed(form.place), mainMeter: form.mainMeter, from: form.from, flats, samePersonAccounts };
     const checked = await api.billing.setBuilding({ ...request, dryRun: true });
     const isUnseen = (warning: RowError) => !warnings.some((seen) => seen.message === warning.message);
     if (checked.errors.length > 0 || checked.warnings.some(isUnseen)) return setSaid(checked);
@@ -174,6 +178,7 @@ function BuildingForm({ place, stored, onSaved }: { place: Labels; stored: GetBu
             </p>
           ))}
         </div>
+        <SamePerson errors={errors} confirmed={samePersonAccounts} onConfirmed={confirm} />
         <div class="row wrap">
           <button type="submit" class="btn main" disabled={isBusy} aria-disabled={refusal ? "true" : undefined} title={refusal}>
             {w.save}
