@@ -17,7 +17,7 @@ async fn an_account_of_another_area_is_refused_and_an_older_mistake_ends_when_it
     assert_eq!(office.sql("SELECT COUNT(*) FROM household_entry"), "2");
 
     // As release 0.3.0 let the clerk do.
-    office.admin.run(&format!("{OAK_HOME} --account E-1"));
+    office.admin.run(&format!("{OAK_HOME} --account E-1 --same-person"));
     oak.run("billing draft --month 2025-11");
     let told = oak.run("billing export 1 letters.html");
     assert!(told.contains("postal address is left out of 1 letter"), "{told}");
