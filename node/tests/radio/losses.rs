@@ -60,6 +60,8 @@ async fn every_message_is_counted_by_its_reason_over_all_nodes_with_the_latest_e
     // Only a body without any known form is a bad request: platforms punish those by dropping other meters' messages.
     let heartbeat = json!({"messageType": "dataReport", "deviceId": "d", "payload": {"APPdata": "AQI="}});
     assert_eq!(network.post(1, &[heartbeat.to_string()]).await, "0|0|0|0|1 no-meter-frame");
+    let wired = "68 13 13 68 08 05 73 78 56 34 12 0A 00 E9 7E 01 00 00 00 35 01 00 00 3C 16";
+    assert_eq!(network.post(1, &[json!({"wmbus": wired.replace(' ', "")}).to_string()]).await, "0|0|0|0|1 wired-frame");
     let bearer = format!("Authorization: Bearer {}\r\n", network.token);
     assert_eq!(network.request(1, "/push/", &bearer, "latest \u{1b}[2J nonsense").await.0, 400);
     assert_eq!(network.request(1, "/push", &format!("{bearer}Content-Encoding: gzip\r\n"), "x").await.0, 415);
@@ -69,6 +71,7 @@ async fn every_message_is_counted_by_its_reason_over_all_nodes_with_the_latest_e
         "refused|disabled|1",
         "refused|no-meter-frame|1",
         "refused|simulated|1",
+        "refused|wired-frame|1",
         "undecoded|no-key|1",
         "unregistered|unregistered|1",
         "skipped|no-payload|1",

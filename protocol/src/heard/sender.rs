@@ -5,13 +5,13 @@ use super::{
     things_stack, wmbusmeters,
 };
 
-/// Who sent `message`, even if it is refused. Nobody is named for one that failed a check or is simulated.
+/// Who sent `message`, even if it is refused. Nobody is named for one that failed a check, is simulated or has no radio header.
 pub fn sender_of(message: &str, paths: Option<&Paths>) -> Option<Sender> {
     let source = Source::by(message, paths).or_else(|| hex::has_form(message.trim()).then_some(Source::Hex))?;
     match source.parse_each(message, paths).next()? {
         Ok(heard) => Some(heard.sender),
         Err(Refusal::Simulated | Refusal::TooLong(_)) => None,
-        Err(refusal) if refusal.code() == "bad-checksum" => None,
+        Err(refusal) if ["bad-checksum", "wired-frame"].contains(&refusal.code()) => None,
         Err(_) => named(source, message.trim(), paths),
     }
 }

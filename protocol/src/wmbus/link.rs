@@ -66,6 +66,22 @@ impl Framing {
     }
 }
 
+/// Returns the wired protocol of which `bytes` are a whole frame. Its first byte would pass for the length of a telegram.
+pub(super) fn wired_protocol(bytes: &[u8]) -> Option<&'static str> {
+    let has_sum = |summed: &[u8], sum: u8| summed.iter().fold(0, |all: u8, byte| all.wrapping_add(*byte)) == sum;
+    let preamble = bytes.iter().take_while(|byte| **byte == 0xFE).count();
+    let [frame @ .., sum, 0x16] = bytes.get(preamble..)? else { return None };
+    match frame {
+        [0x68, length, again, 0x68, data @ ..] if length == again && data.len() == usize::from(*length) => {
+            has_sum(data, *sum).then_some("wired M-Bus")
+        }
+        [0x68, _, _, _, _, _, _, _, _, _, length, data @ ..] if data.len() == usize::from(*length) => {
+            has_sum(frame, *sum).then_some("CJ/T 188")
+        }
+        _ => None,
+    }
+}
+
 /// The data of a first block and of further ones, by their lengths.
 fn joined(bytes: &[u8], first: usize, further: usize) -> Result<Vec<u8>, Refusal> {
     let (front, rest) = bytes.split_at(first.min(bytes.len()));

@@ -9,6 +9,11 @@ pub enum Refusal {
     /// It is shorter than its length field or one of its headers says.
     #[error("the telegram is cut off: give all of it, from its length byte on")]
     Truncated,
+    /// It is a frame of this wired protocol.
+    #[error(
+        "this is a frame of {0}, not a radio telegram: have the gateway pass on radio telegrams, or poll the meter on a line"
+    )]
+    Wired(&'static str),
     /// So many bytes follow the end of the frame.
     #[error("{0} bytes follow the end of the frame: remove what the receiver has added")]
     TooLong(usize),
@@ -58,6 +63,7 @@ impl Refusal {
     pub const fn code(self) -> &'static str {
         match self {
             Self::Truncated => "truncated",
+            Self::Wired(_) => "wired-frame",
             Self::TooLong(_) => "no-frame",
             Self::BadCrc(_) => "bad-checksum",
             Self::Fragment => "fragment",

@@ -38,6 +38,9 @@ pub struct Telegram<'a> {
 impl<'a> Telegram<'a> {
     /// Reads one frame, from its length byte to its end.
     pub fn parse(bytes: &'a [u8], framing: Framing) -> Result<Self, Refusal> {
+        if let Some(protocol) = link::wired_protocol(bytes) {
+            return Err(Refusal::Wired(protocol));
+        }
         let frame = framing.strip(bytes)?;
         let ([_length, _control, address @ ..], data) =
             frame.split_first_chunk::<{ link::HEADER }>().ok_or(Refusal::Truncated)?;

@@ -147,3 +147,19 @@ fn a_telegram_is_parsed_without_allocating_and_decrypted_with_one_allocation() {
         assert_eq!(measure(|| assert!(telegram.open(&access).is_ok())).count_total, 1);
     }
 }
+
+#[test]
+fn a_wired_frame_is_named_as_such_whatever_its_length() {
+    let ending = |summed: &[u8]| [summed.iter().fold(0, |sum: u8, byte| sum.wrapping_add(*byte)), 0x16];
+    let refusal = |frame: &[u8]| Telegram::parse(frame, Framing::detect(frame)).err();
+    // With 99 bytes of data, the start byte is the right length of a telegram.
+    for length in 3..=255 {
+        let data = Vec::from_iter((0..length).map(|nth: u8| nth.wrapping_mul(7)));
+        let mbus = [&[0x68, length, length, 0x68], data.as_slice(), &ending(&data)].concat();
+        assert_eq!(refusal(&mbus), Some(Refusal::Wired("wired M-Bus")), "{length}");
+        let summed = [&[0x68, 0x20, 1, 2, 3, 4, 5, 6, 7, 0x81, length], data.as_slice()].concat();
+        let cjt188 = [&[0xFE; 2], summed.as_slice(), &ending(&summed)].concat();
+        assert_eq!(refusal(&cjt188), Some(Refusal::Wired("CJ/T 188")), "{length}");
+    }
+    assert_eq!(refusal(&bytes(MODE_5)[..20]), Some(Refusal::Truncated));
+}

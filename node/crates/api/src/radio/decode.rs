@@ -83,6 +83,7 @@ fn refusal(fault: &Fault) -> Message {
     match fault.code {
         "bad-hex" => coded!(error::TelegramNotHex),
         "truncated" => coded!(error::TelegramCutOff),
+        "wired-frame" => coded!(error::TelegramWired),
         "bad-checksum" => coded!(error::TelegramDamaged { offset: fault.offset }),
         "no-key" => coded!(error::TelegramEncrypted),
         "wrong-key" => coded!(error::TelegramKeyWrong),
