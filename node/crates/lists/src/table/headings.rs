@@ -7,7 +7,7 @@ use protocol::codes::Message;
 
 use super::column::{CLOSING, Fit, OPENING, splits};
 use super::grid::{COLUMNS_MAX, column_letters};
-use super::text::{fold_all, shortened};
+use super::text::{fold_scripts, shortened};
 use super::{Choices, Column};
 
 /// Longer cells are no headings.
@@ -47,7 +47,7 @@ pub struct Headings<'a> {
 /// What is left of a word to compare: `Gebäude-Nr.` is `gebaeudenr`.
 pub fn key(text: &str) -> String {
     let mut key = String::new();
-    for c in fold_all(text).chars().flat_map(char::to_lowercase) {
+    for c in fold_scripts(text).chars().flat_map(char::to_lowercase) {
         match c {
             'ä' => key.push_str("ae"),
             'ö' => key.push_str("oe"),
@@ -64,7 +64,7 @@ pub fn key(text: &str) -> String {
 pub fn words(text: &str) -> Vec<String> {
     let mut spaced = String::new();
     let mut before = ' ';
-    for c in fold_all(text).chars() {
+    for c in fold_scripts(text).chars() {
         if before.is_lowercase() && c.is_uppercase() && spaced.rsplit(' ').next().is_some_and(|word| word.len() > 2) {
             spaced.push(' ');
         }

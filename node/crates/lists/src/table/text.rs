@@ -66,6 +66,17 @@ pub fn fold_all(text: &str) -> String {
     fold(text).chars().map(folded).collect()
 }
 
+/// For headings and units: lowered and raised digits become ASCII, too, as in `CO₂` and `m³`. In a number they would change its value.
+pub fn fold_scripts(text: &str) -> String {
+    let level = |c| match c {
+        '₀'..='₉' => char::from_digit(u32::from(c) - u32::from('₀'), 10).unwrap_or(c),
+        '²' => '2',
+        '³' => '3',
+        other => other,
+    };
+    fold_all(text).chars().map(level).collect()
+}
+
 pub fn is_digits(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
 }

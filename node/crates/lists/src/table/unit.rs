@@ -5,7 +5,7 @@ use protocol::codes::Message;
 
 use super::column::{CLOSING, Fit, OPENING, qualifier};
 use super::headings::{PLAIN_ADDITIONS, key};
-use super::text::{fold_all, shortened};
+use super::text::{fold_scripts, shortened};
 
 /// Units in any column, as [`unit_key`] writes them. A single letter is a unit only in a column that knows it.
 const COMMON: &str = "% ‰ percent prozent 百分比 wh kwh mwh gwh kj mj gj kcal mcal gcal btu kbtu mbtu mmbtu therm kw mw gw kva \
@@ -24,9 +24,8 @@ fn is_among(words: &str, word: &str) -> bool {
 
 /// Returns a unit as it is compared: `M³ / h` is `m3/h`. Unlike [`key`] it keeps signs, so that `€/m²` is not `m2`.
 pub fn unit_key(text: &str) -> String {
-    let spelled =
-        [("²", "2"), ("³", "3"), ("㎡", "m2"), ("㎥", "m3"), ("℃", "°c"), ("￥", "¥"), (" pro ", "/"), (" per ", "/")];
-    let text = spelled.iter().fold(fold_all(text).to_lowercase(), |text, (sign, plain)| text.replace(sign, plain));
+    let spelled = [("㎡", "m2"), ("㎥", "m3"), ("℃", "°c"), ("￥", "¥"), (" pro ", "/"), (" per ", "/")];
+    let text = spelled.iter().fold(fold_scripts(text).to_lowercase(), |text, (sign, plain)| text.replace(sign, plain));
     let joined: String = text.split_whitespace().collect();
     joined.trim_start_matches(OPENING).trim_end_matches(CLOSING).trim_end_matches('.').to_owned()
 }

@@ -67,6 +67,9 @@ fn the_details_of_a_cost_are_converted_or_refused() {
         ("Menge (t);Heizwert", "4;4,9", "calorific-value-implausible"),
         ("Menge (l);Heizwert (kWh/kg)", "4000;11,8", "units-differ"),
         ("CO2 (t);CO2-Kosten (EUR)", "18,139;100", "18139 kg|100.00 EUR"),
+        ("CO₂ (kg);CO₂-Kosten (EUR)", "18139;100", "18139 kg|100.00 EUR"),
+        ("CO²-Ausstoß (t);CO₂ costs", "18,139;100", "18139 kg|100.00 EUR"),
+        ("CO₂-Menge (kg);CO₂ 费用", "18139;100", "18139 kg|100.00 EUR"),
         ("co2_kg;CO2-Kosten (€/t)", "500;55", "unit-unknown"),
         ("co2_kg;co2_cost", "0,2 kg/kWh;55", "unit-unknown"),
     ] {
