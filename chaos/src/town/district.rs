@@ -79,7 +79,8 @@ pub(super) fn devices(seed: u64, season: &Curve, first: usize, buildings: &[Vec<
         for site in sites {
             let labels = [names::building(first + number), site.labels.clone()].concat();
             for kind in Kind::ALL.into_iter().filter(|kind| *kind == Kind::HeatMeter || site.household.is_some()) {
-                add(kind, Registration::WithKey, position, labels.clone(), site);
+                let factor = (kind == Kind::Allocator).then(|| ("rating_factor", "1".to_owned()));
+                add(kind, Registration::WithKey, position, labels.iter().cloned().chain(factor).collect(), site);
             }
         }
     }

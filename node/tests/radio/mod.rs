@@ -8,3 +8,4 @@ pub mod network;
 mod receivers;
 mod slots;
 mod spool_losses;
+mod swaps;

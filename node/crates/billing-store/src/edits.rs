@@ -53,6 +53,8 @@ pub enum Change {
         /// `None`: the device has failed.
         amount: Option<i64>,
         calculated: Option<i64>,
+        /// The last good reading, if `calculated` was an estimate from there on.
+        unread_since: Option<u64>,
     },
 }
 
@@ -97,8 +99,9 @@ impl Change {
             Self::Assignment { days, ref labels } => {
                 Columns { kind: "assignment", days: Some(days), labels: Some(labels), ..Columns::default() }
             }
-            Self::Settlement { days, device, amount, calculated } => Columns {
+            Self::Settlement { days, device, amount, calculated, unread_since } => Columns {
                 kind: "settlement",
+                times: [unread_since, None],
                 days: Some(days),
                 device: Some(device),
                 values: [amount, calculated],
@@ -123,6 +126,7 @@ impl Change {
                 device: cell(row, "device")?,
                 amount: cell(row, "value")?,
                 calculated: cell(row, "other_value")?,
+                unread_since: cell(row, "from_at_ms")?,
             },
             _ => return None,
         })

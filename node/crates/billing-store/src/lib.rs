@@ -3,6 +3,7 @@
 //! ```text
 //!   meters       which meters a bill is about, their labels over time, their neighbours
 //!   registers    what they showed: polled and imported readings, and telegrams
+//!   serials      which devices they have had
 //!   edits        what people have said about them
 //!   households   accounts and floor areas          tariffs   prices; weather: outdoor temperatures
 //!   costs        the cost items of buildings       advances  what accounts have paid
@@ -46,6 +47,7 @@ mod registers;
 mod rooms;
 mod run_lists;
 mod runs;
+mod serials;
 mod statement_numbers;
 mod store;
 mod stored;

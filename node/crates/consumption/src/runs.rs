@@ -14,6 +14,7 @@ use protocol::codes::Message;
 use raft_store::planted::Bug;
 use raft_store::state::{State, UnixMillis};
 use reading_store::PlantZone;
+use vee::Part;
 
 use crate::bills::{Calculated, Calculator, Draft, PAGE_METERS, is_as_reviewed};
 use crate::error::RunError;
@@ -96,13 +97,13 @@ async fn store_rows<F: Future<Output = ()>>(
 }
 
 /// What the readings alone say of `row` now, since the stored row may be settled already: its number among the rows of the same days,
-/// and its amount. `accepts`: the stored amount is to be billed.
+/// and its part. `accepts`: the stored amount is to be billed.
 pub async fn unsettled(
     store: &mut BillingStore,
     draft: &Draft,
     (run, row): (u64, &Row),
     accepts: bool,
-) -> Result<(u32, Option<i64>), RunError> {
+) -> Result<(u32, Part), RunError> {
     let meters = draft.calculator.meters(store, &[row.meter_id]).await?;
     let bills = draft.calculator.bills(store, &Vec::from_iter(&meters), row.counter, &[]).await?;
     let mut same_days = (0..).zip(bills.iter().flat_map(|bill| &bill.rows).filter(|(other, _)| other.days == row.days));
@@ -111,7 +112,7 @@ pub async fn unsettled(
         Some((device, (now, Calculated { part, is_held })))
             if !accepts || is_as_reviewed(row.used, now.used, *is_held) =>
         {
-            Ok((device, part.used))
+            Ok((device, part.clone()))
         }
         _ => Err(RunError::Refused(stale(run, "meter", &row.meter))),
     }

@@ -4,7 +4,7 @@ use crate::premises::Premises;
 use crate::range::{Basis, OwnHistory, Range, SLACK_KWH};
 use crate::row::{ABSENCE_DAYS, References, Row};
 use crate::screen::DailyLimit;
-use crate::series::{FALL_KWH, Step};
+use crate::series::{FALL_KWH, Series, Step};
 use crate::{DAY, Span, days};
 
 /// A row is largely estimated if the meter was read as usual in less than this share of it.
@@ -42,6 +42,8 @@ pub struct Verdict {
     pub is_stuck: bool,
     /// It follows a discontinuity, or a move and a long gap, and no period of its tenancy bears it out.
     pub is_unsupported: bool,
+    /// A new device counts at another level than the one before it.
+    pub is_unlike_old_device: bool,
 }
 
 impl Verdict {
@@ -76,10 +78,12 @@ pub fn check(row: &Row, references: &References<'_>) -> Verdict {
     let doubt = broken.map(|range| Doubt { span: row.span, kwh: row.kwh, range });
     let doubt = doubt.or_else(|| doubtful_day(row, &own, usual.filter(|_| !water_agrees)));
     let doubt = doubt.or_else(|| doubtful_tail(row, &own).filter(|_| !water_agrees));
-    let doubt = doubt.or_else(|| doubtful_new_device(row, &own).filter(|_| !water_agrees));
+    // Heat and water come from one flow sensor, so the water does not bear out a new device.
+    let of_new_device = doubtful_new_device(row, &own, references.predecessor);
+    let doubt = doubt.or(of_new_device);
     let still_since = still_since(row, &own);
     let is_stuck = still_since.is_some_and(|since| days((since, row.span.1)) >= (length / 2.0).max(ABSENCE_DAYS));
-    Verdict { range, doubt, still_since, is_stuck, is_unsupported }
+    Verdict { range, doubt, still_since, is_stuck, is_unsupported, is_unlike_old_device: of_new_device.is_some() }
 }
 
 /// The narrower range of a row whose register has misbehaved, and whether it lacks one.
@@ -114,13 +118,17 @@ fn doubtful_day(row: &Row, own: &OwnHistory<'_>, usual: Option<Range>) -> Option
 }
 
 /// An exchange is where errors begin, so what the new device has counted in the row is held against the old one's level.
-fn doubtful_new_device(row: &Row, own: &OwnHistory<'_>) -> Option<Doubt> {
+fn doubtful_new_device(row: &Row, own: &OwnHistory<'_>, predecessor: Option<&Series>) -> Option<Doubt> {
     let confirmed = row.confirmed.map_or(0, |(span, _)| span.1);
     let is_recent = |span: &&Span| span.0 >= confirmed && span.1 < row.span.1 && span.1 + NEW_DEVICE > row.span.0;
-    let (last_of_old, first_of_new) = *own.series.exchanges.iter().rfind(is_recent)?;
+    let handover = predecessor.and_then(|old| Some((old, (old.span()?.1, own.series.span()?.0))));
+    let exchanges = own.series.exchanges.iter().map(|exchange| (own.series, *exchange));
+    let (series, (last_of_old, first_of_new)) =
+        handover.into_iter().chain(exchanges).rfind(|(_, exchange)| is_recent(&exchange))?;
+    let old = OwnHistory { series, ..*own };
     let span = (first_of_new.max(row.span.0), row.span.1);
     let kwh = own.series.rate(span)? * days(span);
-    let range = own.range_of_old_device(&Row { span, kwh, ..*row }, last_of_old).filter(|_| own.season.is_some())?;
+    let range = old.range_of_old_device(&Row { span, kwh, ..*row }, last_of_old).filter(|_| own.season.is_some())?;
     (!range.contains(kwh)).then_some(Doubt { span, kwh, range })
 }
 

@@ -37,6 +37,8 @@ pub struct Water {
 #[derive(Debug, Clone, Copy)]
 pub struct References<'a> {
     pub own: &'a Series,
+    /// The meter that this one has replaced under another name.
+    pub predecessor: Option<&'a Series>,
     pub peers: Option<&'a Season>,
     pub weather: Option<&'a Season>,
     pub water: Option<Water>,

@@ -94,6 +94,11 @@ impl Series {
         }
     }
 
+    /// From the begin of its first step to the end of its last.
+    pub fn span(&self) -> Option<Span> {
+        Some((self.steps.first()?.span.0, self.steps.last()?.span.1))
+    }
+
     /// Those of the validated history.
     pub(crate) fn recent(&self) -> &[Step] {
         self.steps.get(self.earlier..).unwrap_or_default()

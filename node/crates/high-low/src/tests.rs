@@ -46,7 +46,7 @@ fn in_november(inside: f64, outside: f64) -> impl Fn(u64) -> f64 {
 }
 
 fn doubt(row: &Row, history: &History, peers: Option<&Season>, water: Option<Water>) -> Option<Basis> {
-    let references = References { own: &Series::of(history, &[]), peers, weather: None, water };
+    let references = References { own: &Series::of(history, &[]), predecessor: None, peers, weather: None, water };
     check(row, &references).doubt.map(|doubt| doubt.range.basis)
 }
 
@@ -137,7 +137,11 @@ fn after_a_discontinuity_a_row_has_to_agree_with_the_periods_before_it() {
         let months = [(10, register), (40, register + before * 30.0), (60, 9_000.0 + 3_600.0)];
         let own = Series::of(&near, &months.map(|(day, kwh)| reading(day, kwh)));
         let weather = Season::of_weather(&(0..150).map(|day| (day * DAY, 0.0)).collect::<Vec<_>>());
-        check(&row(&near), &References { own: &own, peers: None, weather: Some(&weather), water: None }).holds()
+        check(
+            &row(&near),
+            &References { own: &own, predecessor: None, peers: None, weather: Some(&weather), water: None },
+        )
+        .holds()
     };
     assert!(verdict(36.0, 30_003.0), "it fell to the register of a larger home");
     assert!(!verdict(60.0, 30_003.0), "it fell, and counts as before");

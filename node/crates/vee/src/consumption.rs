@@ -129,6 +129,25 @@ impl Part {
         !self.remarks.iter().any(is_estimate)
     }
 
+    /// The time of the last good reading, if the part goes on from there by an estimate: the meter is silent, or its register frozen.
+    pub fn unread_since(&self) -> Option<u64> {
+        let is_frozen = self.remarks.iter().any(|remark| matches!(remark, Remark::Event { event: Event::Frozen, .. }));
+        self.remarks.iter().rev().find_map(|remark| match *remark {
+            Remark::Silent { since, .. } => Some(since),
+            Remark::Unmeasured { before, .. } if is_frozen => Some(before),
+            _ => None,
+        })
+    }
+
+    /// Whether the register that was last read at `since` has gone on, and shows all that was used meanwhile.
+    pub fn has_caught_up(&self, since: u64) -> bool {
+        let breaks_off = |remark: &Remark| match *remark {
+            Remark::Event { event, at } => at > since && event != Event::Rollover,
+            _ => matches!(remark, Remark::Silent { .. } | Remark::Ended { .. }),
+        };
+        self.status() != Status::Held && !self.remarks.iter().any(breaks_off)
+    }
+
     /// The times of the readings that its ends and its remarks rest on, in order.
     pub fn evidence(&self, history: &History) -> Vec<u64> {
         let around = |at: u64, both: bool| {

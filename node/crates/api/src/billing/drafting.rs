@@ -186,14 +186,15 @@ impl Admin {
             return Err(coded!(error::AmountFarOff { amount, calculated, unit: unit.name() }).failed_precondition());
         }
         let unsettled = runs::unsettled(store, draft, (request.run, row), action == Action::Accept).await;
-        let (device, calculated) = unsettled.map_err(run_failed)?;
+        let (device, part) = unsettled.map_err(run_failed)?;
+        let calculated = part.used;
         let before = calculated.map_or_else(|| "nothing".to_owned(), |used| shown(used, unit));
         let (meter, Days { from, to }) = (&row.meter, days);
         let act = match amount.map(|amount| shown(amount, unit)) {
             Some(amount) => coded!(act::RowSettled { meter, from, to, counter: counter.name(), amount, before }),
             None => coded!(act::DeviceDeclaredFailed { meter, from, to, counter: counter.name() }),
         };
-        let change = Change::Settlement { days, device, amount, calculated };
+        let change = Change::Settlement { days, device, amount, calculated, unread_since: part.unread_since() };
         store.add_edit(row.meter_id, Some(counter), &change, &act, &author).await.map_err(failed)?;
         Ok(act)
     }

@@ -5,6 +5,7 @@
 mod classes;
 mod costs;
 mod devices;
+mod factors;
 mod invoices;
 mod price_lists;
 mod prices;
@@ -67,12 +68,11 @@ pub fn add_doubts(terms: Terms<'_>, rows: &[Row], baseline: Baseline<'_>, statem
         statement.doubts.extend(doubts);
     }
     let of_building = costs::check(terms, statements, baseline.before).into_iter().map(|doubt| (None, doubt));
-    let of_homes = devices::check(rows, baseline.earlier_rows).into_iter().chain(shares::check(
-        terms,
-        rows,
-        baseline.earlier_rows,
-    ));
-    for (place, doubt) in of_building.chain(of_homes.map(|(row, doubt)| (Some(row.place()), doubt))) {
+    let areas = statements.iter().filter_map(|it| Some((it.place.clone(), it.area?))).collect();
+    let mut of_homes = devices::check(rows);
+    of_homes.extend(factors::check(rows, baseline.earlier_rows, &areas));
+    of_homes.extend(shares::check(terms, rows, baseline.earlier_rows));
+    for (place, doubt) in of_building.chain(of_homes.into_iter().map(|(row, doubt)| (Some(row.place()), doubt))) {
         let of_home = statements.iter().position(|statement| Some(&statement.place) == place.as_ref());
         statements.get_mut(of_home.unwrap_or(0)).into_iter().for_each(|statement| statement.doubts.push(doubt.clone()));
     }

@@ -33,6 +33,11 @@ const KILOWATT_HOUR: i64 = 3_600_000;
 /// The least rise, and the least multiple of the following one, that may be the catch-up after a standstill.
 const CATCH_UP_MIN: i64 = 100 * KILOWATT_HOUR;
 const CATCH_UP_FACTOR: i64 = 3;
+/// The least rise that the high/low check takes for a catch-up, and the days around a period that show the meter's ordinary rate then.
+const SMALL_CATCH_UP: i64 = 50 * KILOWATT_HOUR;
+const CATCH_UP_DAYS: i64 = 90;
+/// The least time between the readings of two days, ms.
+const NEXT_DAY_MS: u64 = 20 * 3_600_000;
 const CUBIC_METRE: i64 = 1_000_000;
 const UNIT: i64 = 1_000;
 /// The most seconds that a valve counts in an hour, by a clock that is fast.
@@ -362,6 +367,9 @@ impl<'a> Loader<'a> {
             if stands_still(near, to, edits_of(loaded.edits, self.counter).any(is_settled)) {
                 days.to = far.to;
             }
+            if [from, to].into_iter().any(|boundary| may_catch_up_across(&loaded.validated.unvoided(), boundary)) {
+                days = days.spanning(widened(period, CATCH_UP_DAYS));
+            }
             if catches_up_first(near, from) {
                 days.from = far.from;
             }
@@ -449,6 +457,18 @@ fn catches_up_first(history: &History, begin: u64) -> bool {
         pairs.map(|(one, next)| (next.at, next.value.saturating_sub(one.value))).skip_while(|(_, rise)| *rise == 0);
     let Some(((end, rise), (_, next))) = steps.next().zip(steps.next()) else { return false };
     begin < end && rise > CATCH_UP_MIN && rise / CATCH_UP_FACTOR > next
+}
+
+/// Whether the register stands still at `boundary`, and then rises by more than on the next day. The periods on both sides have to see the
+/// same days around that standstill, or they divide the rise in two ways.
+fn may_catch_up_across(readings: &[&Reading], boundary: u64) -> bool {
+    let (before, after) = readings.split_at(readings.partition_point(|reading| reading.at <= boundary));
+    let Some(still) = before.last() else { return false };
+    let Some(risen) = after.iter().find(|reading| reading.value != still.value) else { return false };
+    let stood_still = readings.iter().any(|it| it.value == still.value && it.at.abs_diff(still.at) >= NEXT_DAY_MS);
+    let next = after.iter().find(|reading| reading.at >= risen.at + NEXT_DAY_MS);
+    let rise = risen.value.saturating_sub(still.value);
+    stood_still && rise > SMALL_CATCH_UP && next.is_none_or(|next| rise > next.value.saturating_sub(risen.value))
 }
 
 fn add(all: &mut BTreeMap<u64, Loaded<'_>>, registers: Vec<Register>) {

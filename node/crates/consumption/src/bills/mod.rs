@@ -5,6 +5,7 @@
 //!   histories   its readings and edits, validated by `vee` --------------------------+--> rows --> draft, monthly: by `billing`
 //!   neighbours  the histories of meters near it, where it has a gap -----------------+
 //!   references  what `high-low` compares each row with -------------------------+
+//!   moved_devices   the devices that have gone from one meter to another, and hold the rows of both
 //!   temperatures, peaks   the mean temperatures of its water, and its highest days, where a tariff charges by them
 //!   left_out    the days that issued runs have billed already
 //!   charging    from rows to statements      issued_runs, continuation, outdated   what issued runs mean for a draft, and for themselves
@@ -24,10 +25,12 @@ mod issued_runs;
 mod left_out;
 mod meters;
 mod monthly;
+mod moved_devices;
 mod neighbours;
 mod outdated;
 mod peaks;
 mod peer_samples;
+mod predecessors;
 mod references;
 mod remarks;
 mod rows;
@@ -51,6 +54,7 @@ pub use issued_runs::IssuedRuns;
 pub(crate) use issued_runs::buildings_with;
 use jiff::civil::Date;
 pub use meters::Meter;
+use moved_devices::SharedSerialIndex;
 pub use peer_samples::PeerSamples;
 use raft_store::state::State;
 use raft_store::state::plant::Selector;
@@ -79,6 +83,7 @@ pub struct Calculator {
     season: Season,
     peer_samples: PeerSamples,
     peer_groups: PeerGroups,
+    serial_index: SharedSerialIndex,
     /// The runs whose days it leaves out, for the places that they have billed.
     issued_before: Vec<IssuedDays>,
 }
@@ -127,6 +132,7 @@ impl Calculator {
             season,
             peer_samples: PeerSamples::default(),
             peer_groups,
+            serial_index: SharedSerialIndex::default(),
             issued_before: Vec::new(),
             zone,
         })
@@ -234,13 +240,20 @@ impl Calculator {
         let first_due = store.first_due(&unread).await?;
         let rows: Vec<_> =
             all.iter().flat_map(|(meter, pieces, _)| pieces.iter().map(|piece| (*meter, piece.days))).collect();
-        let references = if cuts.is_empty() { self.references(store, counter, &rows).await? } else { None };
+        let mut references = if cuts.is_empty() { self.references(store, counter, &rows).await? } else { None };
+        let checked = all.iter().filter(|_| cuts.is_empty()).map(|(meter, _, registers)| (*meter, registers));
+        let checked = Vec::from_iter(checked);
+        if let Some(references) = &mut references {
+            references.predecessors = self.predecessors(store, counter, &checked).await?;
+        }
+        let moved = self.moved_devices(store, counter, &checked).await?;
         let bill = |(meter, pieces, registers): (&Meter, _, Registers)| {
             let rows = self.rows(
                 (meter, &registers),
                 counter,
                 pieces,
                 references.as_ref(),
+                moved.get(&meter.place.id).map_or(&[], Vec::as_slice),
                 first_due.get(&meter.place.id).copied(),
             );
             MeterBill { meter: meter.place.id, name: meter.place.name.clone(), registers, rows }

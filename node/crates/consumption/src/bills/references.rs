@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use billing::{Counter, Days, Device, Household, Place};
 use billing_store::MeterFault;
 use billing_store::{BillingStore, Change};
-use high_low::{KWH, Peer, Premises, Row, Season, Verdict, Water, check};
+use high_low::{KWH, Peer, Premises, Row, Season, Series, Verdict, Water, check};
 use protocol::codes::Message;
 use raft_store::state::plant::Selector;
 use reading_store::DatabaseError;
@@ -40,6 +40,8 @@ pub(super) struct References {
     peer_groups: BTreeMap<String, Arc<PeerGroup>>,
     water: BTreeMap<(Days, u64), Water>,
     faults: BTreeMap<u64, Vec<MeterFault>>,
+    /// The series of the meter that each new one has replaced.
+    pub predecessors: BTreeMap<u64, Series>,
 }
 
 /// What the references say of a row.
@@ -51,11 +53,13 @@ pub(super) struct Checked {
     pub due_date: Option<Message>,
     /// Why its values at an exchange are not known.
     pub exchange: Option<Message>,
+    /// Which devices have come from another meter, or gone to one.
+    pub moved_devices: Vec<Message>,
 }
 
 impl Checked {
     pub fn holds(&self) -> bool {
-        let is_unknown = self.due_date.is_some() || self.exchange.is_some();
+        let is_unknown = self.due_date.is_some() || self.exchange.is_some() || !self.moved_devices.is_empty();
         !self.faults.is_empty() || is_unknown || self.verdict.is_some_and(|verdict| verdict.holds())
     }
 }
@@ -101,7 +105,7 @@ impl Calculator {
         }
         let ids = Vec::from_iter(rows.iter().map(|(meter, _)| meter.place.id).collect::<BTreeSet<_>>());
         let faults = by_key(store.meter_faults(&ids).await?, |fault| fault.meter);
-        Ok(Some(References { counter, peer_groups, water, faults }))
+        Ok(Some(References { counter, peer_groups, water, faults, predecessors: BTreeMap::new() }))
     }
 
     async fn peer_group(
@@ -202,6 +206,7 @@ impl Calculator {
             let is_whole = span.0.abs_diff(from).max(span.1.abs_diff(to)) <= PART_MIN_MS;
             let references = high_low::References {
                 own: &registers.series,
+                predecessor: references.predecessors.get(&id),
                 peers: peer_group.map(|peer_group| peer_group.without_member.get(&id).unwrap_or(&peer_group.season)),
                 weather: (references.counter == Counter::Energy && follows_weather).then_some(&self.season),
                 water: references.water.get(&(days, id)).copied().filter(|_| is_whole),

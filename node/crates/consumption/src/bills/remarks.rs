@@ -47,6 +47,7 @@ impl Calculator {
         );
         messages.extend(checked.due_date.clone());
         messages.extend(checked.exchange.clone());
+        messages.extend(checked.moved_devices.iter().cloned());
         if let Some(verdict) = checked.verdict {
             let day = |at| self.zone.day_of(UnixMillis(at));
             let is_row =
@@ -63,6 +64,7 @@ impl Calculator {
                         coded!(remark::DayOutsideRange { amount, high, before, after })
                     });
                     messages.push(basis(doubt.range.basis).1);
+                    messages.extend(verdict.is_unlike_old_device.then(|| coded!(remark::UnlikeOldDevice)));
                 }
                 None if verdict.is_unsupported && part.status() != Status::Held => {
                     messages.push(coded!(remark::Unsupported));

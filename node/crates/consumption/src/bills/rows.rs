@@ -10,6 +10,7 @@ use vee::{Estimator, History, Part, Status};
 
 use super::histories::Registers;
 use super::meters::{Meter, Stretch, edits_of};
+use super::moved_devices::Hold;
 use super::references::{Checked, References};
 use super::{Calculated, Calculator, remarks};
 
@@ -62,6 +63,7 @@ impl Calculator {
         counter: Counter,
         pieces: Vec<Piece<'_>>,
         references: Option<&References>,
+        moved: &[Hold],
         first_due: Option<u64>,
     ) -> Vec<(Row, Calculated)> {
         let first_read = registers.history.ends().map(|(first, _)| first.at);
@@ -83,6 +85,8 @@ impl Calculator {
                 checked.due_date = registers.due_date_doubt(meter.labels(), self.span(piece.days));
             }
             checked.exchange = self.incomplete_exchange(meter, counter, &registers.history, &piece.part);
+            let holds = moved.iter().filter(|hold| hold.meets(self.span(piece.days)));
+            checked.moved_devices = holds.map(|hold| hold.remark.clone()).collect();
             let is_held = piece.part.status() == Status::Held || checked.holds();
             let row = self.row((meter, registers), counter, &piece, &checked, is_held);
             (Row { part: number, register_unit: unit, ..row }, Calculated { part: piece.part, is_held })
@@ -145,12 +149,16 @@ pub fn is_as_reviewed(reviewed: Option<i64>, calculated: Option<i64>, is_held: b
     reviewed == calculated || is_held && reviewed.zip(calculated).is_some_and(is_near)
 }
 
-/// Finds the settlement of `piece`, with its remark. A settlement gives way once later readings tell another amount.
+/// Finds the settlement of `piece`, with its remark. A settlement gives way once later readings tell another amount. One that stood in
+/// for missing readings gives way once the register has caught up, however near that is to the estimate: the next row begins there.
 fn settlement(meter: &Meter, counter: Counter, piece: &Piece<'_>, is_held: bool) -> Option<(Option<i64>, Message)> {
     // What is held only for its amount has no estimate that could drift, and the next row begins where it truly ends.
     let is_held = is_held && piece.part.status() >= Status::Estimated;
     edits_of(&meter.edits, counter).rev().find_map(|edit| match edit.change {
-        Change::Settlement { days, device, amount, calculated }
+        Change::Settlement { amount: Some(_), unread_since: Some(since), .. } if piece.part.has_caught_up(since) => {
+            None
+        }
+        Change::Settlement { days, device, amount, calculated, .. }
             if (days, device) == (piece.days, piece.device) && is_as_reviewed(calculated, piece.part.used, is_held) =>
         {
             let (user, reason) = (&edit.message.author, &edit.message.reason);

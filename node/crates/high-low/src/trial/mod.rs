@@ -2,6 +2,7 @@
 //! is told nothing about the damage. `make bench-bills DATA=FOLDER` runs it at length, with real series too.
 
 mod damage;
+mod exchanges;
 mod flats;
 mod real;
 
@@ -250,8 +251,16 @@ impl Case<'_> {
             };
             let water = damaged.by_water.get(from..to).map(|days| days.iter().sum::<f64>());
             let water = water.map(|kwh| Water { cubic_metres: kwh / 35.0, kwh: Some(kwh) });
-            let verdict =
-                check(&row, &References { own: &own, peers: Some(self.season), weather: Some(self.weather), water });
+            let verdict = check(
+                &row,
+                &References {
+                    own: &own,
+                    predecessor: None,
+                    peers: Some(self.season),
+                    weather: Some(self.weather),
+                    water,
+                },
+            );
             billed.kwh += row.kwh;
             billed.is_held |= is_held(&parts) || verdict.holds();
         }

@@ -40,6 +40,12 @@ fn the_serial_number_of_a_gateway_is_ignored_and_that_of_a_moved_device_is_not()
     assert_eq!(readings("#serial-number;meter;time_utc;energy_kwh\n16000001;M1;2026-10-01;3"), ["1 10-01 00:00 3 kWh"]);
     let moved = "serial;meter;time_utc;energy_kwh\n7;M1;2026-10-01;3\n7;M2;2026-10-02;4";
     assert_eq!(readings(moved), ["1 10-01 00:00 3 kWh 7", "2 10-02 00:00 4 kWh 7"]);
+    let ignored = |rows: &str| {
+        let file = format!("serial;meter;time_utc;energy_kwh\n{}", rows.replace(' ', "\n"));
+        remarks(&import_readings(&file, &Defaults::default()).report.0.notes).concat().contains("serials-ignored")
+    };
+    assert!(!ignored("7;M1;2026-10-01;3 8;M2;2026-10-01;90 7;M2;2026-10-02;4 7;M1;2026-10-03;5"), "it came back");
+    assert!(ignored("7;M1;2026-10-01;3 7;M2;2026-10-01;90 8;M1;2026-10-02;4 8;M2;2026-10-02;91"), "a new gateway");
 }
 
 #[test]
