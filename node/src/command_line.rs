@@ -139,6 +139,9 @@ pub enum Command {
     /// Set and list the accounts and floor areas of households
     #[command(subcommand)]
     Household(household::Command),
+    /// Rename a building, a flat or another place
+    #[command(subcommand)]
+    Place(cli::place::Command),
     /// Set, list and remove tariffs
     #[command(subcommand)]
     Tariff(tariff::Command),

@@ -91,6 +91,7 @@ pub fn run_once(cli: Cli, out: Out) -> Result<(), Failure> {
         Command::Household(command) => {
             with_session(global, async |session| household::run(command, session, out).await)
         }
+        Command::Place(command) => with_session(global, async |session| cli::place::run(command, session, out).await),
         Command::Tariff(command) => with_session(global, async |session| tariff::run(command, session, out).await),
         Command::Cost(command) => with_session(global, async |session| cost::run(command, session, out).await),
         Command::Account(command) => with_session(global, async |session| account::run(command, session, out).await),

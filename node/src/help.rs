@@ -8,7 +8,7 @@ const GROUPS: [(&str, &[&str]); 7] = [
     ("to begin with", &["up", "demo", "read", "scan", "status"]),
     ("for meters", &["line", "meter", "radio", "schedule", "calendar", "command", "profile", "decode"]),
     ("for readings and heat", &["reading", "ledger", "heat", "home", "finding", "alarm", "outlet"]),
-    ("for bills", &["billing", "household", "account", "tariff", "cost", "issuer", "mail", "report"]),
+    ("for bills", &["billing", "household", "place", "account", "tariff", "cost", "issuer", "mail", "report"]),
     ("for access", &["login", "logout", "context", "user", "token", "audit", "authority", "completions"]),
     ("for the cluster", &["config", "init", "join", "serve", "doctor", "top", "node", "fleet", "cloud"]),
     ("for backups and recovery", &["backup", "database", "archive", "recover", "convert"]),

@@ -55,7 +55,13 @@ impl Selector {
 
     /// Whether something is among them that has these values, by the names of fields and labels.
     pub fn selects_by<'a>(&self, value: impl Fn(&str) -> Option<&'a str>) -> bool {
-        self.terms.iter().all(|(name, wanted)| value(name).is_some_and(|value| matches(wanted, value)))
+        self.selects_where(|_| true, value)
+    }
+
+    /// Whether these values meet the terms for whose names `counts` holds.
+    pub fn selects_where<'a>(&self, counts: impl Fn(&str) -> bool, value: impl Fn(&str) -> Option<&'a str>) -> bool {
+        let mut counting = self.terms().filter(|(name, _)| counts(name));
+        counting.all(|(name, wanted)| value(name).is_some_and(|value| matches(wanted, value)))
     }
 }
 

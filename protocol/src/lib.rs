@@ -17,6 +17,8 @@ pub mod dialin;
 pub mod dialogue;
 mod difference;
 pub mod en61107;
+#[cfg(feature = "api")]
+pub mod etag;
 pub mod exchange;
 mod found;
 mod gather;
@@ -35,6 +37,8 @@ mod named;
 mod offsets;
 pub mod optical;
 mod pending;
+#[cfg(feature = "api")]
+pub mod place;
 mod probe;
 pub mod profile;
 pub mod pushed;

@@ -138,12 +138,13 @@ impl ReplayCost {
     /// Returns whether the entry costs anything.
     fn add(&mut self, index: u64, entry: &Entry, state: &State) -> bool {
         let (meters, last_import) = match entry {
-            Entry::Recorded { entry, .. } => return self.add(index, entry, state),
+            Entry::Recorded { entry, .. } | Entry::IfUnchanged { entry, .. } => return self.add(index, entry, state),
             Entry::ImportMeters { meters, .. } => (meters.len(), Some(index)),
             Entry::UpdateMeters { meters, .. } => (meters.len(), Some(index)),
             Entry::AdoptMeters { meters, .. } => (meters.len(), Some(index)),
             Entry::SetCalendar { .. }
             | Entry::ChooseCalendar { .. }
+            | Entry::RenamePlace { .. }
             | Entry::SetPolicy { .. }
             | Entry::RemovePolicy { .. } => (state.registry.meters.len(), self.last_import),
             _ => return false,

@@ -924,7 +924,9 @@ fn a_state_with_commands_to_replay_stays_readable_and_is_written_the_same() {
 
 #[test]
 fn entries_of_level_9_and_states_of_version_13_stay_readable_and_are_written_the_same() {
+    use protocol::place::{Place, Rename};
     use raft_store::state::access::{AccessChange, Role, Secret};
+    use raft_store::state::expected::Expected;
     use raft_store::state::recovery_key::RecoveryKeyChange;
 
     let mut state = State { level: FeatureLevel::SAFE_DEFAULTS, ..state_with_fleet() };
@@ -934,6 +936,9 @@ fn entries_of_level_9_and_states_of_version_13_stay_readable_and_are_written_the
     };
     let key = |change| Entry::ChangeRecoveryKey { change };
     let outcome = Outcome::Replaced(CommandId(43));
+    let if_unchanged = |expected| Entry::IfUnchanged { expected, entry: Box::new(Entry::ForgetActs { upto: 0 }) };
+    let rename = Rename { from: Place::of([("station", "old")]), to: Place::of([("region", "R"), ("station", "new")]) };
+    let selectors = vec![("station=old".parse().unwrap(), "station=new".parse().unwrap())];
     for (name, entry) in [
         ("expire-paused", Entry::ExpirePaused { at: UnixMillis(41), asked_before: UnixMillis(1) }),
         ("finish-command replaced", Entry::FinishCommand { at: AT, command: CommandId(42), epoch: Epoch(1), outcome }),
@@ -942,6 +947,20 @@ fn entries_of_level_9_and_states_of_version_13_stay_readable_and_are_written_the
         ("change-recovery-key confirm", key(RecoveryKeyChange::Confirm)),
         ("change-access role metrics", user(Role::Metrics)),
         ("change-access role readings", user(Role::Readings)),
+        ("if-unchanged calendar", if_unchanged(Expected::calendar(&state))),
+        (
+            "if-unchanged policy",
+            if_unchanged(Expected::Policy("p".to_owned(), state.plant.policies.values().next().cloned())),
+        ),
+        ("if-unchanged alarm rule", if_unchanged(Expected::alarm_rule(&state, "r"))),
+        (
+            "if-unchanged user",
+            if_unchanged(Expected::User("li".to_owned(), Some((Role::Clerk, "station=S1".parse().ok())))),
+        ),
+        ("if-unchanged outlet", if_unchanged(Expected::Outlet("erp".to_owned(), Some(Default::default())))),
+        ("if-unchanged fleet rules", if_unchanged(Expected::fleet_rules(&state))),
+        ("if-unchanged valve rules", if_unchanged(Expected::valve_rules(&state))),
+        ("rename-place", Entry::RenamePlace { at: AT, rename: Box::new(rename), selectors, journal: None }),
     ] {
         assert_frozen(&format!("entry {name}"), &entry, codec::encode_entry, codec::decode_entry);
         assert_eq!(entry.level(), FeatureLevel::SAFE_DEFAULTS, "{name}");

@@ -244,3 +244,82 @@ test("an issued run says that it is out of date, and the next one carries that o
   await reads(page, ".billing-statement", "Heat, difference to an earlier statement");
   await looksRight(page);
 });
+
+describe("two users", () => {
+  const ALDER = "region=north,station=Harbour,community=Quay Road,building=Alder House";
+  const TABLE = `/billing?${new URLSearchParams({ tab: "households", edit: "flats", place: ALDER })}`;
+  const row = (number: number) => `.flats-table tbody:nth-of-type(${number})`;
+  const cells = (page: Page, name: string) => page.$$eval(`.flats-table [name=${name}]`, (fields) => fields.slice(0, 3).map((field) => (field as HTMLInputElement).value));
+
+  test("a form is refused after a colleague's save, and has her values when it is opened again", async () => {
+    const pages = [await visitor.logIn("/billing?tab=tariffs"), await logIn("/billing?tab=tariffs", 1440)] as const;
+    const change = (page: Page) => press(page, "Change…", "tbody tr:last-child");
+    for (const page of pages) await change(page);
+    await answer(pages[0], { fixed: "3" });
+    await send(pages[1], { heatPrice: "0.2" });
+    await reads(pages[1], "dialog [role=alert]", "was changed or removed after you opened it");
+    // What was typed outlasts a click beside the dialog.
+    await pages[1].mouse.click(2, 2);
+    await press(pages[1], "Cancel", "dialog");
+    await reads(pages[1], "tbody tr:last-child", "3.00");
+    await change(pages[1]);
+    expect(await (await pages[1].waitForSelector("dialog [name=fixed]"))?.evaluate((field) => (field as HTMLInputElement).value)).toBe("3");
+    await answer(pages[1], { heatPrice: "0.2" });
+  });
+
+  test("a building's table keeps the changes of both, and is not left unsaved without a question", async () => {
+    const admin = await visitor.logIn(TABLE);
+    const clerk = await logIn(TABLE, 1440);
+    await fill(clerk, row(2), { area: "62" });
+    await fill(clerk, row(3), { area: "64" });
+    await fill(admin, row(1), { area: "61" });
+    await fill(admin, row(3), { area: "63" });
+    await press(admin, "Save the building");
+    await reads(admin, "main", "is saved");
+
+    const questions: string[] = [];
+    clerk.on("dialog", (dialog) => {
+      questions.push(dialog.message());
+      void dialog.dismiss();
+    });
+    await press(clerk, "Tariffs and costs", ".pages");
+    expect(questions).toEqual([expect.stringContaining("is not saved")]);
+    await press(clerk, "Save the building");
+    await reads(clerk, ".flats-foot", 'Flat 1-201, Area, m²: they have entered "63"');
+    expect(await cells(clerk, "area")).toEqual(["61", "62", "64"]);
+    await isUsable(clerk);
+    await press(clerk, "Save the building");
+    await reads(clerk, "main", "is saved");
+    await admin.reload();
+    await expect.poll(() => cells(admin, "area")).toEqual(["61", "62", "64"]);
+  });
+
+  test("a flat's number is corrected in the table, and a renamed building keeps its residents", async () => {
+    const page = await visitor.logIn(TABLE);
+    await fill(page, row(1), { area: "65" });
+    await click(page, `${row(1)} .renumber`);
+    await send(page, { household: "1-102" });
+    await reads(page, "dialog [role=alert]", "two places cannot be merged");
+    await send(page, { household: "1-100" });
+    await reads(page, "dialog [role=status]", "1 meter and 1 household would be at");
+    await answer(page);
+    await expect.poll(() => cells(page, "household")).toEqual(["1-100", "1-102", "1-201"]);
+    expect(await cells(page, "area")).toEqual(["65", "62", "64"]);
+    await press(page, "Save the building");
+    await press(page, "Show the building");
+
+    await click(page, "summary::-p-text(Tools)");
+    await press(page, "Change labels…");
+    await send(page, { label: "building", value: "Ash House" });
+    await reads(page, "dialog [role=alert]", "leave its households behind");
+    await press(page, "Cancel", "dialog");
+    await press(page, "Rename…");
+    await send(page, { building: "Ash House" });
+    await reads(page, "dialog [role=status]", "These follow it: tariff A");
+    await isUsable(page);
+    await answer(page);
+    await reads(page, "h1", "Ash House");
+    await press(page, "Edit flats");
+    await expect.poll(() => cells(page, "name")).toEqual(["Tenant A1", "Tenant A2", "Tenant A3"]);
+  });
+});

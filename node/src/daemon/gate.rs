@@ -28,6 +28,7 @@ use hyper::body::Frame;
 use protocol::api::{Caller as Needed, caller_of, further_roles};
 use protocol::coded;
 use protocol::codes::Message;
+use protocol::etag::IF_MATCH;
 use raft_store::planted::Bug;
 use raft_store::state::State as ReplicatedState;
 use security::caller::{Caller, KnownUser, Who};
@@ -72,7 +73,7 @@ pub(super) async fn check(State(gate): State<Gate>, mut request: Request, next: 
         Ok(caller) => caller,
         // Whoever has an old token must be able to get a new one.
         Err(_) if needed == Needed::Anyone => {
-            Caller { who: Who::Unknown, address: Some(connection.address), reason: String::new() }
+            Caller { who: Who::Unknown, address: Some(connection.address), ..Caller::default() }
         }
         Err(status) => return refuse(status),
     };
@@ -184,7 +185,8 @@ impl Gate {
                 },
             },
         };
-        Ok(Caller { who, address: Some(connection.address), reason: reason(headers) })
+        let if_match = headers.get(IF_MATCH).map(|tag| String::from_utf8_lossy(tag.as_bytes()).into_owned());
+        Ok(Caller { who, address: Some(connection.address), reason: reason(headers), if_match })
     }
 
     async fn user(&self, token: &str) -> Result<Who, Status> {

@@ -275,3 +275,24 @@ async fn a_rule_is_checked_and_stays_within_the_role_and_area_of_its_user() {
     admin
         .says(&format!("alarm rule set tried {COLD_SUPPLY} --while-flowing --dry-run"), &["0 alarms", "0 of 8 meters"]);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_alarm_of_a_renamed_station_stays_open_with_its_acknowledgement() {
+    let Some(town) = Town::start(1, &[8, 4], "").await else { return };
+    let admin = &town.network.admin;
+    admin.run(&format!("alarm rule set cold-supply {COLD_SUPPLY}"));
+    town.send(0, 1..=12, 0, &[70.0, 70.0]).await;
+    town.send(0, 1..=8, 2, &[30.0, 30.0, 30.0, 30.0]).await;
+    let number = pick(&town.expect(admin, &["station S1: 2 5 -"]).await[0], "number");
+    admin.run(&format!("alarm acknowledge {number} --note 'on my way'"));
+
+    admin.run("place rename station=S1 --to station=Harbour --yes");
+    town.send(0, 1..=8, 6, &[30.0]).await;
+    let is_reworded =
+        async || pick(&admin.json(&format!("alarm show {number}")), "what").contains("station Harbour").then_some(());
+    eventually("the alarm names the new station", is_reworded).await;
+    town.send(0, 1..=8, 7, &[70.0]).await;
+    let alarms = town.expect(admin, &["station Harbour: 2 5 7"]).await;
+    assert_eq!(pick(&alarms[0], "number note"), format!("{number}|on my way"));
+    town.expect_events(&["opened|S1", "acknowledged|S1", "ended|Harbour"]).await;
+}

@@ -92,7 +92,10 @@ fn own_value(tried: &NamingField, path: &str, is_text: bool) -> Option<&'static 
         ("DraftRun", "from" | "to") if tried.kind == "run" => return None,
         ("DraftRun", "run") => return None,
         (_, "run" | "mailing") => "2",
-        ("SetCost" | "RemoveCost" | "GetBuilding" | "SetBuilding", "place") => "community=Oak,building=1",
+        ("SetCost" | "RemoveCost" | "GetBuilding" | "SetBuilding" | "RenamePlace", "place") => {
+            "community=Oak,building=1"
+        }
+        ("RenamePlace", "labels") => "building=9",
         ("SetHousehold" | "SetAdvance", "place") => "community=Oak,building=1,household=1",
         ("SetHousehold" | "SetAdvance" | "PreviewMessage", "account") => "O-1",
         ("SetBuilding", "household") => "2",

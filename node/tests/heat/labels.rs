@@ -46,3 +46,16 @@ async fn the_heat_of_a_label_follows_readings_areas_moves_and_labels() {
     assert_eq!(kwh(&heat(&town.heat(), PROFILE).await), "305 R=305");
     assert_eq!(kwh(&heat(&town.heat(), "pilot=yes").await), "1205 R=1205");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_past_heat_of_a_renamed_station_is_under_its_new_name() {
+    let Some(town) = Town::open(1, "").await else { return };
+    town.store(|_, day| Some(day));
+    town.analyse().await;
+    let before = kwh(&heat(&town.heat(), "").await);
+    assert!(before.contains(" S="), "{before}");
+    town.run("place rename station=S --to station=T --yes");
+    town.nodes[0].flush().await;
+    town.until_analysed().await;
+    assert_eq!(kwh(&heat(&town.heat(), "").await), before.replace(" S=", " T="));
+}

@@ -15,6 +15,7 @@ mod reading;
 mod sensor;
 mod shape;
 mod typescript;
+mod value_use;
 
 use std::fmt;
 use std::str::FromStr;
@@ -33,6 +34,7 @@ pub use reading::{Frozen, Kept, Measurement, Reading, SetDay, ValveState};
 pub use sensor::{is_of_broken_sensor, sound_temperature};
 pub use shape::Shape;
 pub use typescript::quantities_file;
+pub use value_use::ValueUse;
 
 use crate::coded;
 use crate::codes::Message;

@@ -16,6 +16,7 @@ mod v11_outlets;
 mod v12_alarm_rules;
 mod v12_command_replay;
 mod v12_spools;
+mod v13_edits;
 mod v13_recovery_key;
 mod v13_replacements;
 mod v13_state;

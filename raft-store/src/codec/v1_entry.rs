@@ -16,6 +16,7 @@ use super::v9_inventory::InventoryChange;
 use super::v9_radio::RadioChange;
 use super::v11_outlets::OutletChange;
 use super::v12_alarm_rules::AlarmRule;
+use super::v13_edits::{Expected, Rename};
 use super::v13_recovery_key::RecoveryKeyChange;
 use super::{CodecError, Kind, from_bytes};
 use crate::state::plant::schedule::Schedule;
@@ -75,6 +76,8 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Entry = state::E
     ExpirePaused { at: u64, asked_before: u64 },
     ChooseCalendar { at: u64, calendar: Calendar },
     ChangeRecoveryKey { change: RecoveryKeyChange },
+    IfUnchanged { expected: Expected, entry: WithinEntry },
+    RenamePlace { at: u64, rename: Rename, selectors: List<(String, String)>, journal: Option<InventoryChange> },
 });
 
 layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Reply = state::Reply {
@@ -300,9 +303,15 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Outcome = comman
     Replaced(newer: u64),
 });
 
-/// An entry within an entry, as its own bytes. There is none within that: nobody can make a decoder go deeper and deeper.
+/// An entry within an entry, as its own bytes. Only a conditional one has a further one, so no decoder goes deeper and deeper.
 #[derive(Debug, Clone, PartialEq, Encode, Decode)]
 pub(super) struct WithinEntry(List<u8>);
+
+impl WithinEntry {
+    fn has_entry(&self) -> Result<bool, CodecError> {
+        Ok(matches!(from_bytes(Kind::Entry, &self.0.0)?, Entry::Recorded { .. } | Entry::IfUnchanged { .. }))
+    }
+}
 
 impl HasLayout for Box<state::Entry> {
     type Layout = WithinEntry;
@@ -316,6 +325,9 @@ impl HasLayout for Box<state::Entry> {
     fn from_layout(layout: WithinEntry) -> Result<Self, CodecError> {
         match from_bytes::<Entry>(Kind::Entry, &layout.0.0)? {
             Entry::Recorded { .. } => Err(CodecError::impossible("entry", "recorded twice")),
+            Entry::IfUnchanged { entry, .. } if entry.has_entry()? => {
+                Err(CodecError::impossible("entry", "an entry within a conditional one"))
+            }
             entry => Ok(Self::new(HasLayout::from_layout(entry)?)),
         }
     }

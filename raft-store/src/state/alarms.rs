@@ -14,6 +14,7 @@ use imbl::OrdMap;
 use protocol::coded;
 use protocol::codes::{alarm, finding};
 use protocol::meter::LineId;
+use protocol::place::Place;
 
 use super::plant::Selector;
 use super::{Refused, Reply, UnixMillis};
@@ -420,6 +421,10 @@ impl Alarms {
         let update = |alarm: &mut Alarm| {
             let before = alarm.trouble.severity;
             let (severity, since) = (trouble.severity.max(before), alarm.trouble.since);
+            // An update that was worked out just before its place was renamed would make it another alarm.
+            if Place::of(&trouble.thing) != Place::of(&alarm.trouble.thing) {
+                return None;
+            }
             alarm.trouble = Trouble { severity, since, ..trouble.clone() };
             (severity > before).then_some(EventKind::Worse)
         };

@@ -5,6 +5,7 @@ use std::fmt;
 use protocol::coded;
 use protocol::codes::Message;
 use protocol::meter::{CommandId, Epoch, LineId, MeterId, NodeId};
+use protocol::place::Rename;
 
 use super::UnixMillis;
 use super::access::AccessChange;
@@ -14,13 +15,14 @@ use super::assignment::{Move, Revocation};
 use super::batch::NewBatch;
 use super::command::{Outcome, Request};
 use super::database::DatabaseChange;
+use super::expected::Expected;
 use super::fleet::FleetChange;
 use super::inventory::InventoryChange;
 use super::level::FeatureLevel;
 use super::membership::NewNode;
 use super::outlets::OutletChange;
-use super::plant::Policy;
 use super::plant::calendar::Calendar;
+use super::plant::{Policy, Selector};
 use super::radio::RadioChange;
 use super::record::{Act, RecordedAct};
 use super::recovery::RecoveryChange;
@@ -421,6 +423,24 @@ pub enum Entry {
     ChangeRecoveryKey {
         /// The change.
         change: RecoveryKeyChange,
+    },
+    /// Carries out `entry` unless the object that it writes has changed since its proposer read it.
+    IfUnchanged {
+        /// The object as it was read.
+        expected: Expected,
+        /// The change.
+        entry: Box<Self>,
+    },
+    /// Renames a place. The reply counts its meters.
+    RenamePlace {
+        /// When.
+        at: UnixMillis,
+        /// The old and the new path.
+        rename: Box<Rename>,
+        /// The selectors that are worded anew, each with its new wording.
+        selectors: Vec<(Selector, Selector)>,
+        /// The journal's entry for the same rename in the database; `None` without a database.
+        journal: Option<InventoryChange>,
     },
 }
 

@@ -206,7 +206,7 @@ impl Entry {
             rows.enumerate().filter_map(GatedValue::of_meter).collect()
         }
         match self {
-            Self::Recorded { entry, .. } => entry.gated_values(),
+            Self::Recorded { entry, .. } | Self::IfUnchanged { entry, .. } => entry.gated_values(),
             Self::ImportLines { lines: rows, .. } => lines(rows.iter()),
             Self::UpdateLines { lines: rows, .. } => lines(rows.iter().map(|row| &row.after)),
             Self::AdoptLines { lines: rows, .. } => lines(rows.iter().map(|(_, line)| line)),
@@ -238,7 +238,8 @@ impl Entry {
             Self::ChangeAlarms { changes, .. } => {
                 changes.iter().map(AlarmChange::level).fold(FeatureLevel::LOWEST, Ord::max)
             }
-            Self::ChangeRecoveryKey { .. } => FeatureLevel::SAFE_DEFAULTS,
+            Self::IfUnchanged { entry, .. } => entry.level_of_kind().max(FeatureLevel::SAFE_DEFAULTS),
+            Self::ChangeRecoveryKey { .. } | Self::RenamePlace { .. } => FeatureLevel::SAFE_DEFAULTS,
             Self::ChangeRadio { .. } => FeatureLevel::INVENTORY,
             Self::ChangeOutlet { .. } => FeatureLevel::FEED,
             Self::ChooseCalendar { .. } => FeatureLevel::SAFE_DEFAULTS,

@@ -45,6 +45,7 @@ pub mod command_replay;
 pub mod database;
 mod endpoint;
 mod entry;
+pub mod expected;
 pub mod fleet;
 pub mod identity;
 pub mod inventory;
@@ -54,9 +55,11 @@ pub mod mail;
 pub mod membership;
 mod meter_index;
 mod meter_labels;
+mod meter_places;
 pub mod numbered_queue;
 pub mod numbering;
 pub mod outlets;
+pub mod place_rename;
 pub mod plant;
 pub mod presence;
 pub mod radio;
@@ -283,6 +286,14 @@ pub fn apply(state: &mut State, position: LogPosition, entry: &Entry) -> Reply {
         Entry::ChangeRecoveryKey { change } => state.change_recovery_key(change).into(),
         Entry::ChangeRadio { change } => state.radio.change(change, &state.registry).into(),
         Entry::SetAlarmRule { name, rule } => state.alarm_rules.set(name, rule.as_ref()).into(),
+        Entry::IfUnchanged { expected, entry } if expected.holds(state) => apply(state, position, entry),
+        Entry::IfUnchanged { expected, .. } => {
+            let (kind, name) = expected.subject();
+            Reply::Refused(Refused::Stale(format!("what was read of {kind} {name}").trim_end().to_owned()))
+        }
+        Entry::RenamePlace { at, rename, selectors, journal } => {
+            state.rename_place(*at, rename, selectors, journal.as_ref()).into()
+        }
         Entry::ChangeOutlet { name, change } => state.outlets.change(name, change).into(),
     }
 }

@@ -130,7 +130,7 @@ impl State {
     pub fn holds(&self, entry: &Entry) -> Option<Held> {
         let unverified = self.recovery.unverified?;
         let creates = match entry {
-            Entry::Recorded { entry, .. } => return self.holds(entry),
+            Entry::Recorded { entry, .. } | Entry::IfUnchanged { entry, .. } => return self.holds(entry),
             Entry::StartCommand { command, .. } => {
                 return unverified.holds(self.commands.commands.get(command)?).then_some(Held::OldCommand);
             }

@@ -20,6 +20,7 @@ pub use super::endpoint::{Endpoint, Parity, StopBits};
 use super::membership::Labels;
 pub(crate) use super::meter_index::MeterIndex;
 pub use super::meter_labels::MeterLabels;
+pub use super::meter_places::MeterPlaces;
 use super::plant::schedule::Schedule;
 use super::{Refused, Reply};
 

@@ -3,7 +3,7 @@
 // and <Answered of={line} example={..}> shows it in all its states.
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { Failure } from "./failure";
-import { noted } from "./session";
+import { noted, outdatedSaves } from "./session";
 
 export interface Answer<T> {
   /** The last one. It stays while the next is on its way. */
@@ -45,7 +45,7 @@ export function useAnswer<T>(call: Call<T>, about: unknown[], everyMs?: number):
       stop.abort();
       clearTimeout(limit);
     };
-  }, [...about, turn]);
+  }, [...about, turn, outdatedSaves.value]);
   useEffect(() => {
     if (!everyMs) return;
     const timer = setInterval(() => document.hidden || isAsking.current || again(), everyMs);

@@ -64,5 +64,8 @@ export function failure(error: unknown): Failure {
   return { kind, text, code: Code[code].toLowerCase(), coded };
 }
 
+/** Whether a save was refused because somebody else has changed or added its object. */
+export const isOutdated = ({ coded }: Failure): boolean => ["changed-meanwhile", "exists-already"].includes(coded.code);
+
 /** One short sentence in the language of the page. */
 export const failureTitle = (failure: Failure): string => w[failure.kind];

@@ -3,11 +3,14 @@ import { signal } from "@preact/signals";
 import { go } from "../browser/address";
 import { at } from "../browser/places";
 import { api } from "./client";
-import { type Failure, failure } from "./failure";
+import { type Failure, failure, isOutdated } from "./failure";
 import type { User } from "./generated/admin_pb";
 
 /** undefined: not known yet, or nobody. */
 export const me = signal<User | undefined>(undefined);
+
+/** Counts the saves that were refused as outdated. The page then asks again for all that it shows. */
+export const outdatedSaves = signal(0);
 
 /** Why it is not known, where it is not for want of a login. */
 export const unknown = signal<Failure | undefined>(undefined);
@@ -117,5 +120,6 @@ export async function logOut(): Promise<void> {
 export function noted(error: unknown): Failure {
   const found = failure(error);
   if (found.kind === "login") endOfLogin();
+  if (isOutdated(found)) outdatedSaves.value += 1;
   return found;
 }

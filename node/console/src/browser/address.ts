@@ -2,6 +2,7 @@
 // Links are plain <a href>: a click on one of this console's own changes the page without loading it again.
 import { signal } from "@preact/signals";
 import { movedTo } from "./moved";
+import { mayLeave } from "./unsaved";
 
 const address = signal(new URL(location.href));
 
@@ -27,6 +28,7 @@ export function changed(words: Record<string, string | undefined>): string {
 export function go(to: string, replace = false): void {
   const given = new URL(to, location.href);
   const next = new URL(movedTo(given.pathname, given.search) ?? given, given);
+  if (next.href !== address.value.href && !mayLeave()) return;
   const isOther = next.pathname !== address.value.pathname;
   if (replace) history.replaceState(null, "", next);
   else if (next.href !== location.href) history.pushState(null, "", next);
@@ -37,7 +39,10 @@ export function go(to: string, replace = false): void {
 export function followLinks(): void {
   const moved = movedTo(path(), query());
   if (moved) go(moved + location.hash, true);
-  addEventListener("popstate", () => (address.value = new URL(location.href)));
+  addEventListener("popstate", () => {
+    if (mayLeave()) address.value = new URL(location.href);
+    else history.pushState(null, "", address.value);
+  });
   addEventListener("click", (event) => {
     const target = event.target as Element;
     const link = target.closest("a");

@@ -1,4 +1,4 @@
-// A dialog is open as long as it is drawn. Esc and a click beside it close it.
+// A dialog is open as long as it is drawn. Esc closes it, and so does a click beside it until something is typed.
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 
@@ -11,6 +11,7 @@ interface Props {
 
 export function Dialog({ label, class: look, onClose, children }: Props) {
   const dialog = useRef<HTMLDialogElement>(null);
+  const hasInput = useRef(false);
   useLayoutEffect(() => {
     dialog.current?.showModal();
     dialog.current?.querySelector<HTMLElement>("[data-first]")?.focus();
@@ -21,7 +22,8 @@ export function Dialog({ label, class: look, onClose, children }: Props) {
       class={look}
       aria-label={label}
       onClose={onClose}
-      onClick={(event) => event.target === event.currentTarget && event.currentTarget.close()}
+      onInput={(event) => (hasInput.current ||= (event.target as Element).closest("form.dlg") !== null)}
+      onClick={(event) => event.target === event.currentTarget && !hasInput.current && event.currentTarget.close()}
     >
       {children}
     </dialog>

@@ -1,7 +1,8 @@
 // Adds a meter, or changes one.
 import { useAnswer } from "../api/answer";
-import { api, because } from "../api/client";
+import { api } from "../api/client";
 import type { MeterSpec } from "../api/generated/admin_pb";
+import { useIfMatch } from "../api/ifMatch";
 import { isSource } from "../api/sources";
 import { go } from "../browser/address";
 import { at } from "../browser/places";
@@ -56,6 +57,8 @@ const LINES_SUGGESTED = 20;
 interface Props {
   /** With a name: the meter that is changed. Without one: what a new meter begins with. */
   spec: Partial<MeterSpec>;
+  /** Of the meter that is changed. */
+  etag?: string;
   onSaved?: () => void;
   onClose: () => void;
 }
@@ -64,10 +67,11 @@ function filled({ name = "", line = "", dialect = "mbus", address = "", profile 
   return { name, line, dialect, address, profile, identity, schedule, ...labelForm(labels) };
 }
 
-export function EditMeter({ spec, onSaved, onClose }: Props) {
+export function EditMeter({ spec, etag, onSaved, onClose }: Props) {
   const isNew = !spec.name;
   const [form, field, set] = useForm(filled(spec));
   const check = useImportOne();
+  const unchanged = useIfMatch(etag);
   const search = useSettled(form.line);
   const lines = useAnswer((options) => api.lines.list({ search, limit: LINES_SUGGESTED }, options), [search]).value?.lines ?? [];
   const line = lines.find((line) => line.spec?.name === form.line);
@@ -79,7 +83,7 @@ export function EditMeter({ spec, onSaved, onClose }: Props) {
     const meters = [{ name, line, dialect, address, profile, identity, schedule, labels: labelsOf(form) }];
     // An interval of the older kind has no field, and stays unless a schedule replaces it.
     const columns = schedule === spec.schedule ? COLUMNS : [...COLUMNS, "schedule"];
-    const apply = await check({ name, isNew, send: (options) => api.meters.import({ meters, options: { columns, ...options } }, because(reason)) });
+    const apply = await check({ name, isNew, send: (options) => api.meters.import({ meters, options: { columns, ...options } }, unchanged(reason)) });
     await apply();
     onSaved?.();
     if (isNew) go(at.meter(name));

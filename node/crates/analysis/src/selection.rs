@@ -13,14 +13,13 @@ use std::ops::Range;
 use billing::{BUILDING, Days, Place};
 use heat::Sums;
 use heat_store::{HeatStore, Members, Places};
+use protocol::place::{HOME, STATION, UNIT};
 use raft_store::state::plant::Selector;
 use raft_store::state::registry::PLACES;
 use reading_store::{DatabaseError, MeterCondition};
 
-use super::tree::{HOME, Sources, UNIT, add_to};
+use super::tree::{Sources, add_to};
 
-/// Its [`Place::depth`].
-const STATION: usize = 2;
 const MANY_PARTS: usize = 200;
 
 #[derive(Debug, Default)]

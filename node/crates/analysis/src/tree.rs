@@ -8,9 +8,6 @@ use heat_store::{HeatStore, Member};
 use jiff::civil::Date;
 use reading_store::DatabaseError;
 
-/// The [`Place::depth`] of a unit.
-pub const UNIT: usize = BUILDING + 1;
-pub const HOME: usize = UNIT + 1;
 /// Meters, places or buildings that one query is about.
 const QUERIED_AT_ONCE: usize = 1_000;
 /// And their days. Memory that is used again is much faster than fresh pages.
@@ -219,7 +216,9 @@ mod tests {
     use super::*;
 
     fn place(building: &str, household: &str) -> Place {
-        Place(["", "", if building.is_empty() { "" } else { "Elm" }, building, "", household].map(str::to_owned))
+        protocol::place::PlacePath(
+            ["", "", if building.is_empty() { "" } else { "Elm" }, building, "", household].map(str::to_owned),
+        )
     }
 
     /// The plant's two days, from meters with their joules and from floor areas.

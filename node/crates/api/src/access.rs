@@ -14,6 +14,7 @@ use protocol::api::admin::access_server::Access;
 use protocol::coded;
 use protocol::codes::{Message, escaped};
 use raft_store::state::access::{AccessChange, JoinToken, Role, Secret, Token};
+use raft_store::state::expected::Expected;
 use raft_store::state::plant::Selector;
 use raft_store::state::{Entry, State, UnixMillis};
 use security::caller::Caller;
@@ -23,6 +24,7 @@ use tonic::{Request, Response, Status};
 
 use super::Admin;
 use super::errors::not_found;
+use crate::if_match::etag_of;
 
 /// The longest name of a user, or of what a token is for.
 const NAME_MAX: usize = 100;
@@ -123,7 +125,9 @@ impl Admin {
             Some(password) => Some(self.hash(password).await?),
             None => None,
         };
-        self.change_access(AccessChange::SetUser { name: name.clone(), role, area, password }).await?;
+        let change = AccessChange::SetUser { name: name.clone(), role, area, password };
+        self.propose_if_unchanged(Expected::user(&state, &name), Entry::ChangeAccess { at: cluster_now(), change })
+            .await?;
         user_message(&self.state(), &name).ok_or_else(|| not_found("user", &name))
     }
 
@@ -315,6 +319,7 @@ fn user_message(state: &State, name: &str) -> Option<api::User> {
         created_at: user.created_at.0,
         tokens: u32::try_from(tokens.count()).unwrap_or(u32::MAX),
         is_openid: is_from_provider(name),
+        etag: etag_of(&Expected::user(state, name)),
     })
 }
 

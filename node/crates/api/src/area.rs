@@ -131,7 +131,11 @@ pub fn refuse_outside(visible: &State, state: &State, area: &Selector, entry: &E
         | Entry::ChangeInventory {
             change: InventoryChange::Journal { .. } | InventoryChange::NumberRun { .. }, ..
         } => Ok(()),
-        Entry::Recorded { entry, .. } => refuse_outside(visible, state, area, entry),
+        Entry::RenamePlace { rename, .. } => {
+            let outside = [&rename.from, &rename.to].into_iter().find(|place| !place.is_selected_by(area));
+            refuse(outside.map(protocol::place::Place::path))
+        }
+        Entry::Recorded { entry, .. } | Entry::IfUnchanged { entry, .. } => refuse_outside(visible, state, area, entry),
         // Whatever is not allowed above is refused, a new entry too.
         _ => Err(coded!(error::PlantOutsideArea { area })),
     }

@@ -10,12 +10,14 @@ use protocol::api::admin as api;
 use protocol::api::admin::fleet_server::Fleet;
 use protocol::coded;
 use protocol::codes::Message;
+use raft_store::state::expected::Expected;
 use raft_store::state::fleet::{FleetChange, FleetRules, Machine};
 use raft_store::state::{Entry, State};
 use tonic::{Request, Response, Status};
 
 use super::Admin;
 use super::errors::cluster_error;
+use crate::if_match::etag_of;
 
 /// Machines launched by one request.
 const LAUNCHED_MAX: u32 = 50;
@@ -51,7 +53,9 @@ impl Admin {
         if rules.is_some() {
             self.require_cloud()?;
         }
-        self.change_fleet(vec![FleetChange::SetRules(rules)]).await?;
+        let read = Expected::fleet_rules(&self.read().await?.state);
+        let changes = vec![FleetChange::SetRules(rules)];
+        self.propose_if_unchanged(read, Entry::ChangeFleet { at: cluster_now(), term: None, changes }).await?;
         self.fleet(api::GetFleetRequest {}).await
     }
 
@@ -110,7 +114,8 @@ impl Admin {
             let FleetRules { min, max, target_percent, lines_at_once } = *rules;
             api::FleetRules { min, max, target_percent, lines_at_once }
         });
-        Ok(api::FleetReply { has_cloud: self.config.cloud.is_on(), rules, machines: machines.collect(), status })
+        let etag = etag_of(&Expected::fleet_rules(&state));
+        Ok(api::FleetReply { has_cloud: self.config.cloud.is_on(), rules, machines: machines.collect(), status, etag })
     }
 }
 

@@ -55,6 +55,9 @@ where
         let service = self.service;
         Box::pin(async move {
             let path = request.uri().path().to_owned();
+            if let Err(refusal) = admin.check_call_takes_etag(&path) {
+                return Ok(refusal.into_http());
+            }
             cluster_time::wait_before(&path).await;
             if admin.area().is_none() {
                 let answer = service(admin).call(request);

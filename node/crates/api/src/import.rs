@@ -15,6 +15,7 @@ use imports::{Listed, Plan, PlanOutline, row_warning};
 use protocol::api::admin::{ImportOptions, ImportReply, RowError, RowWarning};
 use protocol::coded;
 use protocol::codes::Message;
+use protocol::place::Rename;
 use raft_store::state::{Reply, State};
 use tonic::{Code, Status};
 
@@ -41,10 +42,12 @@ impl Admin {
         let rows = Arc::new(rows);
         for _ in 0..IMPORT_ATTEMPTS {
             let state = self.read().await?.state;
-            let plan = match self.import_plan(&state, &rows, &options).await? {
+            self.check_etag_of_row(&state, &rows)?;
+            let (plan, renamed) = match self.import_plan(&state, &rows, &options).await? {
                 Ok(plan) => plan,
                 Err(errors) => return Ok(ImportReply { errors, ..ImportReply::default() }),
             };
+            self.refuse_parting(&renamed).await?;
             if options.dry_run {
                 return run_blocking(move || Ok(dry_run_reply(&state, plan))).await;
             }
@@ -75,15 +78,30 @@ impl Admin {
         }
     }
 
+    /// Returns the plan of `rows` with the buildings that it would give other names, or the faults of the rows.
     async fn import_plan<R: Listed>(
         &self,
         state: &State,
         rows: &Arc<Vec<R>>,
         options: &ImportOptions,
-    ) -> Result<Result<Plan<R>, Vec<RowError>>, Status> {
+    ) -> Result<Result<(Plan<R>, Vec<Rename>), Vec<RowError>>, Status> {
         let (state, rows, options) = (state.clone(), Arc::clone(rows), options.clone());
         let catalogue = self.catalogue.clone();
-        run_blocking(move || Ok(Plan::new(&state, &rows, &options, &catalogue))).await
+        run_blocking(move || {
+            let plan = Plan::new(&state, &rows, &options, &catalogue);
+            let renamed = plan.as_ref().map(|plan| plan.renamed_buildings(&state)).unwrap_or_default();
+            Ok(plan.map(|plan| (plan, renamed)))
+        })
+        .await
+    }
+
+    /// Compares the caller's tag with that of the only row's line or meter.
+    fn check_etag_of_row<R: Listed>(&self, state: &State, rows: &[R]) -> Result<(), Status> {
+        match rows {
+            [row] => self.check_etag(R::KIND, row.name(), R::find(state, row.name()).as_ref().map(protocol::etag::of)),
+            _ if self.caller.if_match.is_some() => Err(crate::if_match::not_taken("Import")),
+            _ => Ok(()),
+        }
     }
 
     fn import_reply(&self, plan: PlanOutline, reply: Reply) -> Result<ImportReply, Status> {

@@ -6,6 +6,7 @@ use protocol::api::admin as api;
 use protocol::api::admin::outlets_server::Outlets;
 use protocol::coded;
 use protocol::codes::Message;
+use raft_store::state::expected::Expected;
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::outlets::{Outlet, OutletChange, OutletSettings};
 use raft_store::state::{Entry, State};
@@ -16,6 +17,7 @@ use super::errors::{cluster_error, not_found};
 use super::feed::{feed_error, start};
 use super::selection::selector;
 use super::{Admin, run_blocking};
+use crate::if_match::etag_of;
 
 impl Outlets for Admin {
     calls! {
@@ -68,9 +70,11 @@ impl Admin {
         let name = request.name;
         let state = self.read().await?.state;
         let before = state.outlets.all.get(&name).ok_or_else(|| not_found("outlet", &name))?.settings.clone();
+        let read = Expected::outlet(&state, &name);
         let settings = checked(state, Some(before), request.settings.unwrap_or_default()).await?;
         let outlet = message(&name, &settings);
-        self.propose(Entry::ChangeOutlet { name, change: OutletChange::Configure(settings) }).await?;
+        self.propose_if_unchanged(read, Entry::ChangeOutlet { name, change: OutletChange::Configure(settings) })
+            .await?;
         Ok(outlet)
     }
 
@@ -112,6 +116,7 @@ fn message(name: &str, settings: &OutletSettings) -> api::Outlet {
         interval_s: settings.interval_s,
         home_assistant: settings.home_assistant,
         progress: None,
+        etag: etag_of(&Expected::Outlet(name.to_owned(), Some(settings.clone()))),
         has_secret: settings.secrets.as_ref().is_some_and(|secrets| secrets.secret.is_some()),
         header_names: settings::header_names(settings),
     }

@@ -4,10 +4,8 @@ use std::borrow::Cow;
 
 use base::spelling::Spellings;
 use protocol::api::admin as api;
-use raft_store::state::plant::Selector;
-use raft_store::state::registry::{PLACES, Registry};
-
-use super::place_paths::{PlacePath, PlacePaths};
+use protocol::place::PlaceRef;
+use raft_store::state::registry::{MeterPlaces, PLACES, Registry};
 
 const FOUND_MAX: usize = 20;
 /// Further words are ignored.
@@ -33,36 +31,36 @@ pub fn find(registry: &Registry, text: &str) -> api::ListPlacesReply {
         let name = if is_lowercase { Cow::Borrowed(name) } else { Cow::Owned(name.to_lowercase()) };
         words.iter().fold(0_u32, |bits, word| bits << 1 | u32::from(has_word(&name, word)))
     };
-    let mut found = Vec::<PlacePath<'_>>::new();
+    let mut found = Vec::<PlaceRef<'_>>::new();
     // Most names are those of the meter before.
-    let (mut paths, mut last) = (PlacePaths::new(registry), [(None, 0); PLACES.len()]);
+    let (mut paths, mut last) = (MeterPlaces::new(registry), [("", 0); PLACES.len()]);
     for meter in registry.meters.values() {
         let (mut path, mut missing) = (paths.of(meter), (1_u32 << words.len()) - 1);
-        for (level, (last_name, bits)) in path.iter_mut().zip(&mut last) {
-            *level = level.filter(|_| missing != 0);
+        for (level, (last_name, bits)) in path.0.iter_mut().zip(&mut last) {
+            if missing == 0 {
+                *level = "";
+            }
             if std::mem::replace(last_name, *level) != *level {
-                *bits = level.map_or(0, words_in);
+                *bits = if level.is_empty() { 0 } else { words_in(level) };
             }
             missing &= !*bits;
         }
-        if missing == 0 && path != PlacePath::default() && !found.contains(&path) {
+        if missing == 0 && path != PlaceRef::default() && !found.contains(&path) {
             found.push(path);
         }
         if found.len() == FOUND_MAX {
             break;
         }
     }
-    found.sort_by_key(|path| path.iter().rposition(Option::is_some));
+    found.sort_by_key(PlaceRef::depth);
     api::ListPlacesReply { places: found.iter().map(place).collect(), ..Default::default() }
 }
 
-fn place(path: &PlacePath<'_>) -> api::Place {
-    let levels =
-        || PLACES.iter().zip(path).filter_map(|(label, name)| Some(((*label).to_owned(), (*name)?.to_owned())));
+fn place(path: &PlaceRef<'_>) -> api::Place {
     api::Place {
-        name: levels().next_back().unwrap_or_default().1,
-        selector: Selector::from_iter(levels()).to_string(),
-        labels: levels().collect(),
+        name: path.levels().next_back().unwrap_or_default().1.to_owned(),
+        selector: path.to_selector().to_string(),
+        labels: path.labels(),
         ..Default::default()
     }
 }

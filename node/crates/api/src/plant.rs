@@ -11,6 +11,7 @@ use protocol::api::admin as api;
 use protocol::api::admin::plant_server::Plant;
 use protocol::coded;
 use protocol::codes::Message;
+use raft_store::state::expected::Expected;
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::plant::calendar::{Calendar, Date};
 use raft_store::state::plant::{Policy, Selector};
@@ -20,6 +21,7 @@ use tonic::Status;
 
 use super::area::is_narrower;
 use super::errors::{cluster_error, unexpected_reply};
+use super::if_match::etag_of;
 use super::names::find_meter;
 use super::page::rows;
 use super::selection::check_names;
@@ -42,7 +44,8 @@ impl Plant for Admin {
 impl Admin {
     async fn get_calendar(&self, _: api::GetCalendarRequest) -> Result<api::Calendar, Status> {
         let state = self.read().await?.state;
-        Ok(api::Calendar { is_zone_default: state.has_default_zone(), ..calendar_message(&state.plant.calendar) })
+        let etag = etag_of(&Expected::calendar(&state));
+        Ok(api::Calendar { is_zone_default: state.has_default_zone(), etag, ..calendar_message(&state.plant.calendar) })
     }
 
     async fn set_calendar(&self, request: api::SetCalendarRequest) -> Result<api::ScheduleEffect, Status> {
@@ -55,7 +58,7 @@ impl Admin {
             let calendar = calendar.clone();
             if is_choice { Entry::ChooseCalendar { at, calendar } } else { Entry::SetCalendar { at, calendar } }
         };
-        self.change_schedules(state, dry_run, entry).await
+        self.change_schedules(Expected::calendar(&state), state, dry_run, entry).await
     }
 
     async fn list_policies(&self, _: api::ListPoliciesRequest) -> Result<api::ListPoliciesReply, Status> {
@@ -70,13 +73,15 @@ impl Admin {
         let state = self.read().await?.state;
         check_policy_limit(&state, &policy.name, self.config.admin.policies)?;
         check_names(&state, &policy.selector)?;
-        self.change_schedules(state, dry_run, |at| Entry::SetPolicy { at, policy: policy.clone() }).await
+        let read = Expected::policy(&state, &policy.name);
+        self.change_schedules(read, state, dry_run, |at| Entry::SetPolicy { at, policy: policy.clone() }).await
     }
 
     async fn remove_policy(&self, request: api::RemovePolicyRequest) -> Result<api::ScheduleEffect, Status> {
         let api::RemovePolicyRequest { name, dry_run, .. } = request;
         let state = self.read().await?.state;
-        self.change_schedules(state, dry_run, |at| Entry::RemovePolicy { at, name: name.clone() }).await
+        let read = Expected::policy(&state, &name);
+        self.change_schedules(read, state, dry_run, |at| Entry::RemovePolicy { at, name: name.clone() }).await
     }
 
     async fn list_upcoming(&self, request: api::UpcomingRequest) -> Result<api::UpcomingReply, Status> {
@@ -90,6 +95,7 @@ impl Admin {
     /// Proposes `entry`, made for the moment it is given; a dry run only counts the meters that would get other slots.
     async fn change_schedules(
         &self,
+        read: Expected,
         state: Arc<State>,
         dry_run: bool,
         entry: impl Fn(UnixMillis) -> Entry,
@@ -98,7 +104,7 @@ impl Admin {
         let trial = entry(UnixMillis(u64::MAX));
         let effect = run_blocking(move || effect(&state, &trial)).await?;
         if !dry_run {
-            self.propose(entry(cluster_now())).await?;
+            self.propose_if_unchanged(read, entry(cluster_now())).await?;
         }
         Ok(effect)
     }
@@ -163,6 +169,7 @@ fn policies(state: &State, area: Option<&Selector>) -> Vec<api::SchedulePolicy> 
             schedule: policy.schedule.to_string(),
             selected: to_u32(selected.len()),
             following: to_u32(following),
+            etag: etag_of(&Expected::policy(state, &policy.name)),
         })
     };
     policies.into_iter().filter_map(message).collect()
@@ -203,7 +210,7 @@ fn calendar_message(calendar: &Calendar) -> api::Calendar {
         days: format!("{first}..{last}"),
     };
     let seasons = calendar.seasons.iter().map(of_year).collect();
-    api::Calendar { zone: calendar.zone.clone(), season, seasons, is_zone_default: false }
+    api::Calendar { zone: calendar.zone.clone(), season, seasons, ..api::Calendar::default() }
 }
 
 fn policy_from(message: api::SchedulePolicy) -> Result<Policy, Message> {

@@ -76,6 +76,8 @@ fn describe(state: &State, entry: &Entry) -> Audited<Message> {
             let rows = meters.iter().map(|row| (row.before.as_ref(), &row.after));
             coded!(act::MetersImported { meters: meters.len(), changes: changes_text::<api::MeterSpec>(rows) })
         }
+        Entry::IfUnchanged { entry, .. } => return describe(state, entry),
+        Entry::RenamePlace { rename, .. } => super::billing::rename_act(rename),
         Entry::RemoveLine { name } => coded!(act::LineRemoved { line: name }),
         Entry::RemoveMeter { name, .. } => coded!(act::MeterRemoved { meter: name }),
         Entry::SetMeterEnabled { name, enabled: true, .. } => coded!(act::MeterEnabled { meter: name }),

@@ -1,6 +1,6 @@
 //! Checks what a request names against the caller's area, before its call runs. `protocol/proto/names.toml` says which fields those are.
 
-use billing::{Mailing, Place};
+use billing::Mailing;
 use protocol::api::names::{Name, names_in};
 use protocol::codes::Message;
 use raft_store::state::State;
@@ -42,7 +42,7 @@ impl Admin {
             Name::Place(labels) => {
                 let given = labels.iter().map(|(label, value)| (label.clone(), value.trim().to_owned()));
                 let place: Selector = given.filter(|(_, value)| !value.is_empty()).collect();
-                let path = || Place::parse(labels).map_or_else(|_| place.to_string(), |place| place.path());
+                let path = || billing::parse_place(labels).map_or_else(|_| place.to_string(), |place| place.path());
                 if self.excludes(&place) { Err(self.outside_area(act, &path())) } else { Ok(()) }
             }
         }

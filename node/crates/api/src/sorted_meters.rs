@@ -2,13 +2,13 @@
 
 use std::cmp::Ordering;
 
-use raft_store::state::registry::{Meter, Registry};
+use protocol::place::PlaceRef;
+use raft_store::state::registry::{Meter, MeterPlaces, Registry};
 use reading_store::{Columns, Order};
 use status::silent_meters::ListedMeter;
 use tonic::Status;
 
 use super::natural_order::NaturalOrder;
-use super::place_paths::{PlacePath, PlacePaths};
 use super::sorting::{self, Compare};
 
 pub enum MeterColumn<T> {
@@ -46,9 +46,9 @@ fn by_line(registry: &Registry, one: &Meter, other: &Meter) -> Ordering {
     name(one).cmp(&name(other))
 }
 
-fn by_place<T>((): &(), (one, _): &(PlacePath<'_>, T), (other, _): &(PlacePath<'_>, T)) -> Ordering {
-    let first_unequal = one.iter().zip(other).find(|(one, other)| one != other);
-    first_unequal.map_or(Ordering::Equal, |(one, other)| one.map(NaturalOrder).cmp(&other.map(NaturalOrder)))
+fn by_place<T>((): &(), (one, _): &(PlaceRef<'_>, T), (other, _): &(PlaceRef<'_>, T)) -> Ordering {
+    let first_unequal = one.0.iter().zip(&other.0).find(|(one, other)| one != other);
+    first_unequal.map_or(Ordering::Equal, |(one, other)| NaturalOrder(one).cmp(&NaturalOrder(other)))
 }
 
 /// The page, and the token of the next. Ties keep the order of `all`.
@@ -63,7 +63,7 @@ pub fn page<'a, T>(
     Ok(match by {
         MeterColumn::Plain(by) => sorting::page(registry, all, Order { by, is_descending }, rows),
         MeterColumn::Place(meter_of) => {
-            let mut paths = PlacePaths::new(registry);
+            let mut paths = MeterPlaces::new(registry);
             let placed = all.into_iter().map(|row| (paths.of(meter_of(row)), row));
             let (page, token) = sorting::page(&(), placed, Order { by: by_place::<&T>, is_descending }, rows);
             (page.into_iter().map(|(_, row)| row).collect(), token)

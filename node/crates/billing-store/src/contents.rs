@@ -17,7 +17,7 @@ const STATEMENTS: Table = Table { name: "billing_statement", on_duplicate: OnDup
 /// Rows that one statement deletes.
 const DELETE_ROWS: u64 = 5_000;
 
-fn row_sort_key(row: &Row) -> Vec<u8> {
+pub(super) fn row_sort_key(row: &Row) -> Vec<u8> {
     let mut key = row.place().sort_key();
     key.extend(row.meter_id.to_be_bytes());
     key.extend(row.counter.name().bytes().take(1));
@@ -25,7 +25,7 @@ fn row_sort_key(row: &Row) -> Vec<u8> {
     key
 }
 
-fn statement_sort_key(statement: &Statement) -> Vec<u8> {
+pub(super) fn statement_sort_key(statement: &Statement) -> Vec<u8> {
     [statement.place.sort_key(), statement.period.from.to_string().into(), statement.key.clone().into()].concat()
 }
 
@@ -163,7 +163,9 @@ impl BillingStore {
     pub async fn statements_named(&mut self, run: u64, name: &str) -> Result<Vec<Statement>, DatabaseError> {
         match self.statements_with_keys(run, &[name]).await? {
             none if none.is_empty() => {
-                self.messages(STATEMENTS.name, run, "account = ? ORDER BY sort_key", vec![name.into()]).await
+                // After a rename, only the message has the key that it was issued with. That is its first field.
+                let condition = "(account = ? OR SUBSTRING(message, 3, 16) = ?) ORDER BY sort_key";
+                self.messages(STATEMENTS.name, run, condition, vec![name.into(), name.into()]).await
             }
             found => Ok(found),
         }

@@ -27,7 +27,9 @@ impl BillingStore {
     pub async fn erase(&mut self, account: &Account) -> Result<(), DatabaseError> {
         for home in &account.entered {
             let names = self.erase_entries(account, home).await?;
-            self.erase_audit(home, &names).await?;
+            for path in self.paths_of(home).await? {
+                self.erase_audit(&path, &names).await?;
+            }
         }
         let keys = Vec::from_iter(account.entered.iter().map(|home| home.statement_key(&account.number)));
         self.erase_statements(&keys).await?;

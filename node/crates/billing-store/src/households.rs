@@ -58,9 +58,9 @@ pub async fn classified_households(session: &mut Session) -> Result<Households, 
     Ok(billing::households(session.select(&sql, Vec::new(), entry).await?))
 }
 
-/// Returns a number that changes with every entry of a household.
+/// Returns a number that changes with every entry of a household, and with every rename.
 pub async fn households_version(session: &mut Session) -> Result<u64, DatabaseError> {
-    let sql = "SELECT COALESCE(MAX(entry_id), 0) FROM household_entry";
+    let sql = "SELECT COALESCE(MAX(entry_id), 0) + (SELECT COALESCE(MAX(last_change), 0) FROM billing_journal) FROM household_entry";
     Ok(session.select(sql, Vec::new(), only).await?.pop().unwrap_or(0))
 }
 

@@ -74,9 +74,14 @@ impl BillingStore {
             for table in RUN_TABLES.into_iter().filter(|_| run != 0) {
                 self.session.execute_slow(&format!("DELETE FROM {table} WHERE run_id = {run}")).await?;
             }
+            let known_renames = self.renames().await?.len();
             write_excerpt(&mut self.session, change).await?;
-            // No later change is repeated after it, so an erasure has to be.
+            for rename in self.renames().await?.iter().skip(known_renames) {
+                self.rename_rows(rename).await?;
+            }
+            // No later change is repeated after it, so renames and erasures have to be.
             if from == to {
+                self.rename_again(run).await?;
                 self.erase_again(run).await?;
             }
             self.pass_changes(from, to).await?;

@@ -14,6 +14,7 @@
 //!   journal      what a change has written, to be kept outside the database
 //!   runs         the states of billing runs        contents  their rows and statements
 //!   changes      what was entered after a run was calculated
+//!   renames      the places that were renamed      renamed_rows  what a rename changes in the other tables
 //!   findings     those that hold a bill           analysis_requests   what an entry makes the heat analysis do again
 //! ```
 //!
@@ -44,6 +45,8 @@ mod months;
 mod outbox;
 mod ranking;
 mod registers;
+mod renamed_rows;
+mod renames;
 mod rooms;
 mod run_lists;
 mod runs;
@@ -68,6 +71,7 @@ pub use households::{classified_households, households_version, place};
 pub use messages::{MESSAGE_COLUMNS, Messages};
 pub use meters::MeterFacts;
 pub use outbox::{Attempt, MailingRow, Queued};
+pub use renames::StoredRename;
 pub use rooms::RoomTemperature;
 pub use run_lists::{
     BALANCE_COLUMNS, ROW_COLUMNS, RowFilter, RunColumn, RunPage, RunQuery, STATEMENT_COLUMNS, StatementFilter,

@@ -79,6 +79,23 @@ impl BillingStore {
         Ok(keys.into_iter().collect())
     }
 
+    /// Returns the meters that report one of `serials`, or were given it at an exchange, each with that number. Leading zeros and
+    /// case do not count.
+    pub async fn meters_with_serials(&mut self, serials: &[String]) -> Result<Vec<(u64, String)>, DatabaseError> {
+        let reported = "SELECT l.meter_id, IF(CHAR_LENGTH(r.identity) = 16, LEFT(r.identity, 8), r.identity) AS serial FROM reading_latest l \
+                        STRAIGHT_JOIN reading r ON r.meter_id = l.meter_id AND r.slot = l.slot AND r.kind = l.kind";
+        let recorded = "SELECT meter_id, JSON_UNQUOTE(JSON_EXTRACT(what_parameters, '$.serial')) AS serial FROM billing_edit \
+                        WHERE kind = 'exchange' AND withdrawn_at IS NULL";
+        let (places, values) = crate::cells::places_for(serials);
+        let mut found = Vec::new();
+        for numbers in [reported, recorded].into_iter().filter(|_| !serials.is_empty()) {
+            let sql = format!("SELECT * FROM ({numbers}) n WHERE TRIM(LEADING '0' FROM UPPER(serial)) IN ({places})");
+            found
+                .extend(self.select(&sql, values.clone(), |row| cell(row, "meter_id").zip(cell(row, "serial"))).await?);
+        }
+        Ok(found)
+    }
+
     pub async fn last_meter(&mut self) -> Result<u64, DatabaseError> {
         self.number("SELECT COALESCE(MAX(meter_id), 0) FROM meter", Vec::new()).await
     }

@@ -1,6 +1,6 @@
 //! The tables `monthly_use` and `monthly_average`.
 
-use billing::{Averages, ComparisonGroup, CostPart, Days, MonthlyUse};
+use billing::{Averages, ComparisonGroup, CostPart, Days, MonthlyUse, Place};
 use jiff::civil::Date;
 use mysql_async::Row;
 use sql::connection::{DatabaseError, OnDuplicate, Table, cell, day_cell, day_value};
@@ -28,6 +28,10 @@ fn monthly_use(row: &Row) -> Option<MonthlyUse> {
     })
 }
 
+pub(super) fn use_sort_key(place: &Place, from: Date) -> Vec<u8> {
+    [place.sort_key(), from.to_string().into()].concat()
+}
+
 impl BillingStore {
     pub async fn add_monthly_uses(&mut self, uses: &[MonthlyUse], version: u64) -> Result<(), DatabaseError> {
         let row = |used: &MonthlyUse| {
@@ -37,7 +41,7 @@ impl BillingStore {
                 [used.area, used.heating_kwh, used.hot_water_kwh].map(|number| number.map(|number| number.to_string()));
             row! {
                 month: day_value(days.from.first_of_month()), statement_key: used.key(),
-                sort_key: [place.sort_key(), days.from.to_string().into()].concat(),
+                sort_key: use_sort_key(place, days.from),
                 region, station, community, building, unit, household, place: place.path(), account, name,
                 from_day: day_value(days.from), to_day: day_value(days.to), area_m2, heating_kwh, hot_water_kwh,
                 is_shared, is_estimated, problem, version,

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use archive::Reading;
 use billing::{Counter, TemperatureBasis, TemperatureSeries, WaterSample};
 use mysql_async::Row;
-use protocol::meter::{ExtraQuantity, Quality, sound_temperature};
+use protocol::meter::{ExtraQuantity, Quality, ValueUse, sound_temperature};
 use reading_store::archive::{ArchiveQuery, archived};
 use reading_store::extra;
 use reading_store::meter_sets::list;
@@ -13,8 +13,7 @@ use sql::connection::{DatabaseError, as_ms, cell};
 
 use crate::store::BillingStore;
 
-const DOUBTS: Quality =
-    Quality::OUT_OF_RANGE.with(Quality::IMPLAUSIBLE).with(Quality::METER_ERROR).with(Quality::AMBIGUOUS_VOLUME);
+const DOUBTS: Quality = ValueUse::MeanTemperature.spoiled_by();
 
 /// By meter and basis, and then by time.
 pub type WaterSamples = BTreeMap<(u64, TemperatureBasis), BTreeMap<u64, WaterSample>>;

@@ -53,6 +53,11 @@ pub enum Reach {
 }
 
 impl Contact {
+    /// Returns the tag of what people enter of it.
+    pub fn etag(&self) -> String {
+        protocol::etag::of(&(&self.address, &self.email, &self.language, self.is_erased))
+    }
+
     /// Returns the contact with the changes of `request`. A link that went to a wrong e-mail address ends with its correction.
     pub fn changed(&self, request: &api::SetAccountRequest) -> Result<Self, Message> {
         let or_kept = |given: &Option<String>, kept: &String, read: &dyn Fn(&str) -> Result<String, Message>| {
@@ -152,6 +157,7 @@ impl Account {
         let Contact { address, email, language, is_erased, .. } = self.contact.clone();
         let (account, name, homes) = (self.number.clone(), self.name().to_owned(), self.homes().map(Place::path));
         let has_left = self.home_from(today).is_none();
+        let etag = self.contact.etag();
         api::Account {
             account,
             name,
@@ -162,6 +168,7 @@ impl Account {
             language,
             is_erased,
             holders: Vec::new(),
+            etag,
         }
     }
 }

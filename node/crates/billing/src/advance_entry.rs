@@ -79,6 +79,12 @@ impl Advance {
             amount: self.amount.to_string(),
             months: 0,
             changes: Vec::new(),
+            etag: self.etag(),
         }
+    }
+
+    /// Returns the tag of its amount.
+    pub fn etag(&self) -> String {
+        protocol::etag::of(&(self.amount.normalize(), &self.currency))
     }
 }

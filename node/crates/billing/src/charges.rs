@@ -98,6 +98,7 @@ fn statement(terms: Terms<'_>, slices: &[Slice<'_>]) -> Option<Statement> {
     Some(Statement {
         key,
         place: first.place.clone(),
+        issued_place: None,
         account: first.account.to_owned(),
         name: last.name.to_owned(),
         period,
@@ -255,6 +256,7 @@ pub fn compare(statements: &mut Vec<Statement>, corrected: Vec<Statement>) {
             doubts,
             first_billed_meters,
             information: None,
+            issued_place: None,
             ..old.clone()
         };
         let mut new = Statement { days, heat_kwh, cooling_kwh, charges, amount, problems, shares, sharing, ..rest };

@@ -161,7 +161,7 @@ impl Cost {
         if labels.get("building").is_none_or(|building| building.trim().is_empty()) {
             return Err(coded!(error::BillingFieldMissing { field: "building" }));
         }
-        let place = Place::parse(labels)?;
+        let place = crate::parse_place(labels)?;
         if place.depth() == BUILDING { Ok(place) } else { Err(coded!(error::CostNotOfBuilding { path: place.path() })) }
     }
 
@@ -178,6 +178,15 @@ impl Cost {
             kind: self.kind.name().to_owned(),
             ..self.details.message()
         }
+    }
+
+    /// Returns its message for a list, with its tag. A statement holds it without one.
+    pub fn tagged_message(&self) -> api::Cost {
+        api::Cost { etag: self.etag(), ..self.message() }
+    }
+
+    pub fn etag(&self) -> String {
+        protocol::etag::of(&api::Cost { place: Default::default(), ..self.message() })
     }
 
     /// Whether it is a stock, or a delivery into one.

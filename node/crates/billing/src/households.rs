@@ -37,7 +37,7 @@ impl HouseholdEntry {
     pub fn parse(request: &api::SetHouseholdRequest) -> Result<Self, Message> {
         let text = |field, text: &Option<String>| text.as_deref().map(|text| input::text(field, text)).transpose();
         let area = request.area.as_deref().map(|area| input::decimal("area", area, AREA_MAX, AREA_DECIMALS));
-        let place = Place::parse(&request.place)?;
+        let place = crate::parse_place(&request.place)?;
         let entry = Self {
             facts: checked_facts(&request.facts, place.depth() == BUILDING)?,
             place,
@@ -225,6 +225,11 @@ impl Household {
         self.on(day).and_then(|tenancy| tenancy.area).or_else(|| self.tenancies.iter().find_map(|tenancy| tenancy.area))
     }
 
+    /// Returns the tag of all its entries.
+    pub fn etag(&self) -> String {
+        if *self == Self::default() { protocol::etag::ABSENT.to_owned() } else { protocol::etag::of(self) }
+    }
+
     pub fn message(&self, place: &Place) -> api::Household {
         let day = |tenancy: &Tenancy| tenancy.from.map(|day| day.to_string()).unwrap_or_default();
         let ends = self.tenancies.iter().skip(1).map(day).chain([String::new()]);
@@ -248,6 +253,7 @@ impl Household {
             path: place.path(),
             tenancies: tenancies.collect(),
             facts,
+            etag: self.etag(),
             ..Default::default()
         }
     }

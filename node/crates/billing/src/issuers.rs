@@ -1,6 +1,6 @@
 //! Who issues the statements of a place.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 
 use protocol::api::admin as api;
 use protocol::coded;
@@ -41,6 +41,7 @@ impl Issuer {
             logo: given.logo.clone(),
             notes: translations("notes", &given.notes)?,
             credit_notes: translations("credit_notes", &given.credit_notes)?,
+            etag: String::new(),
         };
         check_size(&message)?;
         if message.name.is_empty() || message.address.is_empty() {
@@ -49,6 +50,17 @@ impl Issuer {
             }));
         }
         Ok(Self { message, selector })
+    }
+
+    /// Returns its message for a reply, with its tag. It is stored without one.
+    pub fn tagged_message(&self) -> api::Issuer {
+        api::Issuer { etag: self.etag(), ..self.message.clone() }
+    }
+
+    pub fn etag(&self) -> String {
+        let maps = [&self.message.notes, &self.message.credit_notes].map(BTreeMap::from_iter);
+        let rest = api::Issuer { notes: HashMap::new(), credit_notes: HashMap::new(), ..self.message.clone() };
+        protocol::etag::of(&(rest, maps))
     }
 }
 

@@ -139,9 +139,10 @@ impl Statement {
     pub fn message(&self) -> api::Statement {
         let corrected = |number: fn(Correction) -> Option<Decimal>| text(self.correction.and_then(number));
         api::Statement {
-            key: self.key.clone(),
-            place: self.place.labels(),
-            path: self.place.path(),
+            key: self.issued_key(),
+            place: self.shown_place().labels(),
+            path: self.shown_place().path(),
+            present_place: if self.issued_place.is_some() { self.place.labels() } else { Default::default() },
             account: self.account.clone(),
             name: self.name.clone(),
             from: self.period.from.to_string(),
@@ -195,9 +196,12 @@ impl Statement {
             }),
         };
         let amount = if it.currency.is_empty() { None } else { Some(it.amount.parse().ok()?) };
+        let is_renamed = !it.present_place.is_empty();
+        let place = Place::of(if is_renamed { &it.present_place } else { &it.place });
         Some(Self {
-            key: it.key,
-            place: Place::of(&it.place),
+            key: if is_renamed { place.statement_key(&it.account) } else { it.key },
+            place,
+            issued_place: is_renamed.then(|| Place::of(&it.place)),
             account: it.account,
             name: it.name,
             period: Days::parse(&it.from, &it.to).ok()?,

@@ -29,7 +29,10 @@ pub struct Money {
 #[derive(Debug, Clone, PartialEq)]
 pub struct Statement {
     pub key: String,
+    /// Where its home is now. `key` is of this place too.
     pub place: Place,
+    /// The place that it was issued for, if that has been renamed since.
+    pub issued_place: Option<Place>,
     pub account: String,
     pub name: String,
     pub period: Days,
@@ -298,9 +301,19 @@ impl Statement {
         (self.heat_kwh, share.zip(number(&sharing.hot_water_kwh)).map(|(share, kwh)| (share * kwh).min(self.heat_kwh)))
     }
 
+    /// Returns the place that it shows.
+    pub fn shown_place(&self) -> &Place {
+        self.issued_place.as_ref().unwrap_or(&self.place)
+    }
+
+    /// Returns the key that it shows.
+    pub fn issued_key(&self) -> String {
+        self.issued_place.as_ref().map_or_else(|| self.key.clone(), |place| place.statement_key(&self.account))
+    }
+
     /// What it has in `run`, also without a serial number.
     pub fn number_in(&self, run: u64) -> String {
-        if self.number.is_empty() { format!("{run}-{}", self.key) } else { self.number.clone() }
+        if self.number.is_empty() { format!("{run}-{}", self.issued_key()) } else { self.number.clone() }
     }
 
     /// Whether it was calculated from `row`, which is of one of its meters.

@@ -70,6 +70,13 @@ pub struct TaxRate {
 }
 
 impl Tariff {
+    /// Returns the tag of all that is stored of it.
+    pub fn etag(&self) -> String {
+        let maps = [&self.message.rules, &self.message.information].map(BTreeMap::from_iter);
+        let rest = api::Tariff { rules: HashMap::new(), information: HashMap::new(), ..self.message.clone() };
+        protocol::etag::of(&(rest, maps))
+    }
+
     pub fn parse(given: &api::Tariff) -> Result<Self, Message> {
         let name = input::text("name", &given.name)?;
         if name.is_empty() {
@@ -122,6 +129,7 @@ impl Tariff {
                 unit: unit.name().to_owned(),
                 allocation: given.allocation.to_ascii_lowercase(),
                 homes: None,
+                etag: String::new(),
                 changes: Vec::new(),
                 charge_prices: HashMap::new(),
                 ..given.clone()

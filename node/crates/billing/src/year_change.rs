@@ -83,7 +83,7 @@ pub fn year_change(now: &Statement, earlier: &Statement) -> Option<api::YearChan
     // A zero is written without a sign.
     let text = |amount: Decimal| money(if amount.is_zero() { Decimal::ZERO } else { amount }, currency).to_string();
     Some(api::YearChange {
-        statement: now.key.clone(),
+        statement: now.issued_key(),
         from: earlier.period.from.to_string(),
         to: earlier.period.to.to_string(),
         earlier_total: text(earlier_total),

@@ -7,6 +7,7 @@ use client::output::Out;
 use client::session::Session;
 use protocol::api::admin as api;
 use tonic::Response;
+use tonic::metadata::AsciiMetadataValue;
 
 use super::schedule::{confirm_effect, effect_text};
 
@@ -61,6 +62,12 @@ async fn set_calendar(
     session: &Session,
     request: api::SetCalendarRequest,
 ) -> Result<api::ScheduleEffect, tonic::Status> {
+    let etag = request.calendar.as_ref().and_then(|calendar| calendar.etag.parse().ok());
+    let mut request = tonic::Request::new(request);
+    // The calendar is read, changed here and written whole. A node of release 0.5.0 gives no tag.
+    if let Some(etag) = etag.filter(|etag: &AsciiMetadataValue| !etag.is_empty()) {
+        request.metadata_mut().insert(protocol::etag::IF_MATCH, etag);
+    }
     session.plant().set_calendar(request).await.map(Response::into_inner)
 }
 

@@ -107,6 +107,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
                 credit_notes: by_language(credit_note_in),
                 due_days: due_days.unwrap_or_default(),
                 logo: logo.map(read).transpose()?.unwrap_or_default(),
+                etag: String::new(),
             };
             let issuer = session.delivery().set_issuer(request).await;
             let issuer = issuer.map_err(Failure::of_change)?.into_inner();

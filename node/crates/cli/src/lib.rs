@@ -39,6 +39,7 @@ pub mod mail;
 pub mod meter;
 pub mod node;
 pub mod outlet;
+pub mod place;
 pub mod profile;
 pub mod radio;
 pub mod read;

@@ -134,7 +134,7 @@ async fn list(session: &Session) -> Result<Vec<api::SchedulePolicy>, Failure> {
 
 async fn set_policy(set: Set, session: &Session, out: Out) -> Result<(), Failure> {
     let Set { name, schedule, selector, rank, yes } = set;
-    let policy = api::SchedulePolicy { name: name.clone(), rank, selector, schedule, selected: 0, following: 0 };
+    let policy = api::SchedulePolicy { name: name.clone(), rank, selector, schedule, ..Default::default() };
     let request = async |dry_run| {
         let request = api::SetPolicyRequest { policy: Some(policy.clone()), dry_run, key: String::new() };
         session.plant().set_policy(request).await.map(Response::into_inner)
@@ -206,7 +206,7 @@ fn upcoming(args: &Check, now: u64) -> Result<api::UpcomingReply, Failure> {
 
 fn policies_table(policies: &[api::SchedulePolicy]) -> String {
     let row = |policy: &api::SchedulePolicy| {
-        let api::SchedulePolicy { name, rank, selector, schedule, selected, following } = policy.clone();
+        let api::SchedulePolicy { name, rank, selector, schedule, selected, following, .. } = policy.clone();
         [rank.to_string(), name, selector, selected.to_string(), following.to_string(), schedule]
     };
     let header = ["RANK", "NAME", "FOR", "SELECTS", "FOLLOWED BY", "SCHEDULE"];

@@ -206,6 +206,7 @@ impl From<Example> for api::TariffExample {
 impl From<Set> for api::Tariff {
     fn from(set: Set) -> Self {
         Self {
+            etag: String::new(),
             name: set.name,
             from: set.from,
             to: set.to.unwrap_or_default(),

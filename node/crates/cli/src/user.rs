@@ -155,7 +155,7 @@ fn new_password(file: Option<&Path>, name: &str) -> Result<String, Failure> {
 
 fn users_text(users: &[api::User]) -> String {
     let rows = users.iter().map(|user| {
-        let api::User { name, role, area, has_password, created_at, tokens, is_openid } = user;
+        let api::User { name, role, area, has_password, created_at, tokens, is_openid, .. } = user;
         let area = if area.is_empty() { "everything" } else { area };
         let logs_in_with = match (is_openid, has_password) {
             (true, _) => "company account",

@@ -24,7 +24,7 @@ pub const FIRST_COLUMNS: &[&str] = &[
 ];
 /// Fields that a message has gained since its columns were released, each with an older field that tells that message from others.
 /// Their columns come last, in this order. Only append.
-pub const ADDED_FIELDS: [(&str, &str); 149] = [
+pub const ADDED_FIELDS: [(&str, &str); 151] = [
     ("baud", "stop_bits"),
     ("read_at", "booked_at"),
     ("begin_at", "expected_by"),
@@ -174,9 +174,12 @@ pub const ADDED_FIELDS: [(&str, &str); 149] = [
     ("has_left", "holders"),
     ("contact", "notes"),
     ("contact", "credit_notes"),
+    ("etag", "etag"),
+    ("previous_amount", "present_place"),
 ];
 /// Objects that are written as one cell, name=value;name=value.
-const LABELS: [&str; 6] = ["labels", "requires", "parameters", "place", "why_parameters", "result_parameters"];
+const LABELS: [&str; 7] =
+    ["labels", "requires", "parameters", "place", "present_place", "why_parameters", "result_parameters"];
 
 /// Column, value, and the place of its field among those that were added.
 type Cells = Vec<(String, String, Option<usize>)>;

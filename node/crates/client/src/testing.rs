@@ -184,12 +184,14 @@ impl FullAnswers {
             line: full_line(),
             meter: full_meter(),
             calendar: api::Calendar {
+                etag: "1f0c5e9a77b2d413".into(),
                 zone: text("Asia/Shanghai"),
                 season: text("11-15..03-15"),
                 seasons: vec![api::SeasonOf { year: 2026, days: text("2026-11-01..2027-04-05") }],
                 is_zone_default: false,
             },
             policy: api::SchedulePolicy {
+                etag: "2f0c5e9a77b2d413".into(),
                 name: text("bills"),
                 rank: 1,
                 selector: text("station=S1"),
@@ -501,6 +503,7 @@ fn full_line() -> api::Line {
         silent: 5,
     };
     api::Line {
+        etag: "3f0c5e9a77b2d413".into(),
         listens: false,
         source: String::new(),
         id: 1,
@@ -535,6 +538,7 @@ fn full_meter() -> api::Meter {
         identity: text("12345678"),
     };
     api::Meter {
+        etag: "4f0c5e9a77b2d413".into(),
         id: 1,
         spec: Some(spec),
         line_id: 2,

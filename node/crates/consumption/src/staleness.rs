@@ -28,6 +28,9 @@ pub(crate) async fn cause(
     if has_other_zone {
         return found("time zone", zone);
     }
+    if let Some(place) = store.renamed_since(run).await? {
+        return Ok(Some(coded!(error::RunBeforeRename { run: run.id, path: place.path() })));
+    }
     if let Some(meter) = store.row_edited_since(run).await? {
         return found("meter", &meter);
     }

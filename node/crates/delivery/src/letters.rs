@@ -286,10 +286,12 @@ fn as_displayed(whole @ RunRow { row, .. }: &RunRow, statement: &Statement) -> (
     let priced = priced.filter(|charge| !charge.unit.ends_with("Wh"));
     let priced = priced.and_then(|charge| Unit::named(&charge.unit, Counter::Energy).ok());
     let unit = row.register_unit.or(priced).unwrap_or(Unit::KWH);
-    (
-        row.message(unit),
-        whole.register_break().map(|values| values.map(|value| unit.showing(row.counter).text(Some(value)))),
-    )
+    let mut shown = row.message(unit);
+    // The statement keeps the name that its place had when it was issued.
+    if row.place() == statement.place {
+        shown.path = statement.shown_place().path();
+    }
+    (shown, whole.register_break().map(|values| values.map(|value| unit.showing(row.counter).text(Some(value)))))
 }
 
 fn earlier(EarlierUse { days, kwh, hot_water_kwh }: EarlierUse) -> Earlier {

@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use jiff::civil::Date;
+use protocol::place::PlaceRef;
 
 use crate::finding::{Finding, Kind};
 use crate::summary::DaySummary;
@@ -21,8 +22,7 @@ pub struct Period<'a> {
 
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Meter<'a> {
-    /// A name for each level from region to household, and an empty one for a level that it lacks.
-    pub place: &'a [String],
+    pub place: PlaceRef<'a>,
     /// [`WINDOW_DAYS`] days, the oldest first.
     pub days: &'a [Option<DaySummary>],
     pub calibration_due: Option<Date>,
@@ -49,7 +49,7 @@ impl Meter<'_> {
     }
 
     pub(crate) fn is_of_home(&self) -> bool {
-        crate::place::trimmed(self.place).len() == crate::place::HOME
+        self.place.is_home()
     }
 
     /// Also one that has fallen silent, and keeps its finding.

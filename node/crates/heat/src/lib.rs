@@ -14,7 +14,6 @@ pub mod limits;
 mod neighbours;
 pub mod now;
 mod physics;
-mod place;
 pub mod present;
 mod regression;
 mod rooms;

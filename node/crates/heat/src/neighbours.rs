@@ -3,9 +3,10 @@
 use std::collections::HashMap;
 use std::rc::Rc;
 
+use protocol::place::{BUILDING, PlaceRef};
+
 use crate::input::Meter;
 use crate::physics;
-use crate::place::{BUILDING, above, trimmed};
 use crate::statistics::{mean, median, robust_mean};
 use crate::summary::DaySummary;
 
@@ -45,16 +46,16 @@ pub(crate) fn neighbours(meters: &[Meter<'_>]) -> Vec<Rc<Neighbours>> {
     let of_meter = |meter| {
         let (group, members) = groups_of(meter).find_map(|group| groups.get_key_value(&group))?;
         Some(Rc::clone(
-            made.entry(group).or_insert_with(|| Rc::new(Neighbours::of(members, group.1.len() >= BUILDING))),
+            made.entry(group).or_insert_with(|| Rc::new(Neighbours::of(members, group.1.depth() >= BUILDING))),
         ))
     };
     meters.iter().map(of_meter).map(Option::unwrap_or_default).collect()
 }
 
 /// Its level with each place above it, the nearest first.
-fn groups_of<'a>(meter: &Meter<'a>) -> impl Iterator<Item = (usize, &'a [String])> + use<'a> {
-    let path = trimmed(meter.place);
-    above(path).chain(path.is_empty().then_some(path)).map(|place| (path.len(), place))
+fn groups_of<'a>(meter: &Meter<'a>) -> impl Iterator<Item = (usize, PlaceRef<'a>)> + use<'a> {
+    let depth = meter.place.depth();
+    meter.place.above().chain((depth == 0).then_some(meter.place)).map(move |place| (depth, place))
 }
 
 impl Neighbours {

@@ -2,13 +2,12 @@
 
 use std::ops::RangeInclusive;
 
-use protocol::meter::{self, Declaration, ExtraQuantity, Quality};
+use protocol::meter::{self, Declaration, ExtraQuantity, Quality, ValueUse};
 
 use crate::rooms::RoomDay;
 
 /// The flags of a reading that may have lost a value which its meter has.
-const MAY_LACK_VALUE: Quality =
-    Quality::INVALID_VALUE.with(Quality::OUT_OF_RANGE).with(Quality::INCOMPLETE).with(Quality::METER_ERROR);
+const MAY_LACK_VALUE: Quality = ValueUse::Absence.spoiled_by();
 
 /// A present value that heating physics or known faults of sensors say more about than its declared range does.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

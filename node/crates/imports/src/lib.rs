@@ -7,6 +7,7 @@ mod lines;
 mod merge;
 mod meters;
 mod plan;
+mod renamed_buildings;
 mod second_source;
 
 pub use faults::row_warning;

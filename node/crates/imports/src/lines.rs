@@ -66,6 +66,10 @@ impl Listed for api::LineSpec {
         &spec.name
     }
 
+    fn may_move(before: &Self::Spec, after: &Self::Spec) -> bool {
+        billing::Place::of(&before.labels) != billing::Place::of(&after.labels)
+    }
+
     fn entry(at: UnixMillis, changes: Vec<(Option<LineSpec>, LineSpec)>) -> Entry {
         let lines = changes.into_iter().map(|(before, after)| LineUpdate { before, after }).collect();
         Entry::UpdateLines { at, lines }
@@ -137,6 +141,7 @@ pub fn line_message(state: &State, line: &Line) -> api::Line {
     let Message { code: why_code, parameters: why_parameters, text: why } = why_there(state, line, ownership);
     api::Line {
         id: line.id.0,
+        etag: protocol::etag::of(&line.spec),
         spec: Some(spec_message(&line.spec)),
         epoch: ownership.map_or(0, |o| o.epoch.0),
         phase: phase_message(phase).into(),

@@ -74,6 +74,10 @@ impl Listed for api::MeterSpec {
         &spec.line
     }
 
+    fn may_move(before: &Self::Spec, after: &Self::Spec) -> bool {
+        before.line != after.line || billing::Place::of(&before.labels) != billing::Place::of(&after.labels)
+    }
+
     fn entry(at: UnixMillis, changes: Vec<(Option<MeterSpec>, MeterSpec)>) -> Entry {
         let meters = changes.into_iter().map(|(before, after)| MeterUpdate { before, after }).collect();
         Entry::UpdateMeters { at, meters }
@@ -180,9 +184,11 @@ fn profile(name: String, dialect: &str, catalogue: &Catalogue) -> Result<Option<
 pub fn meter_message(state: &State, meter: &Meter) -> api::Meter {
     let (schedule, source) = state.plant.schedule_of(&state.registry, meter);
     let labels = state.registry.labels(meter);
+    let spec = state.registry.meter_spec(&meter.name);
     api::Meter {
         id: meter.id.0,
-        spec: state.registry.meter_spec(&meter.name).map(spec_message),
+        etag: spec.as_ref().map(protocol::etag::of).unwrap_or_default(),
+        spec: spec.map(spec_message),
         line_id: meter.line.0,
         node: state.assignment.owner(meter.line).map_or(0, |node| node.0),
         schedule: schedule.to_string(),

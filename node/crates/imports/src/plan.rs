@@ -11,6 +11,7 @@ use prost::Message as _;
 use protocol::api::admin::{FieldChange, ImportOptions, ImportReply, RowChange, RowError, RowWarning};
 use protocol::coded;
 use protocol::codes::Message;
+use protocol::place::Rename;
 use protocol::profile::Catalogue;
 use raft_store::state::registry::RowFault;
 use raft_store::state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
@@ -18,13 +19,14 @@ use raft_store::state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
 use super::faults::{FieldFault, row_error, row_warning};
 use super::fields;
 use super::merge::GivenColumns;
+use super::renamed_buildings::renamed_buildings;
 
 /// Warnings of one import, at most.
 const WARNINGS_MAX: usize = 20;
 
 /// What import files list: a line or a meter, as a message of the console.
 pub trait Listed: Clone + Default + Send + Sync + 'static {
-    type Spec: Clone + PartialEq + Send + 'static;
+    type Spec: Clone + PartialEq + std::fmt::Debug + Send + 'static;
     const KIND: &'static str;
     const COLUMNS: &'static [&'static str];
     /// Columns without which none can be created.
@@ -49,6 +51,8 @@ pub trait Listed: Clone + Default + Send + Sync + 'static {
     fn cells(&self) -> Vec<String>;
     /// The line that it is, or is on.
     fn line(spec: &Self::Spec) -> &str;
+    /// Whether its meters may be at another place with `after` than with `before`.
+    fn may_move(before: &Self::Spec, after: &Self::Spec) -> bool;
     fn entry(at: UnixMillis, changes: Vec<(Option<Self::Spec>, Self::Spec)>) -> Entry;
 }
 
@@ -108,6 +112,18 @@ impl<R: Listed> Plan<R> {
 
     pub(crate) fn changes(&self) -> &[Change<R::Spec>] {
         &self.changes
+    }
+
+    /// Returns the buildings whose meters would all go to one building that has none yet.
+    pub fn renamed_buildings(&self, state: &State) -> Vec<Rename> {
+        let moves = |change: &Change<R::Spec>| change.before.as_ref().is_some_and(|it| R::may_move(it, &change.after));
+        if !self.changes.iter().any(moves) {
+            return Vec::new();
+        }
+        let changes = self.changes.iter().map(|change| (change.before.clone(), change.after.clone()));
+        let mut after = state.clone();
+        apply(&mut after, LogPosition::default(), &R::entry(UnixMillis(u64::MAX), changes.collect()));
+        renamed_buildings(&state.registry, &after.registry)
     }
 
     pub fn into_entry(self, at: UnixMillis) -> (Entry, PlanOutline) {

@@ -18,6 +18,8 @@ pub struct Caller {
     pub address: Option<SocketAddr>,
     /// Why he does it, for the record.
     pub reason: String,
+    /// The tag that the object of the request has to have, or else nothing is saved.
+    pub if_match: Option<String>,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -147,7 +149,7 @@ mod tests {
 
     fn user(role: Role) -> Caller {
         let user = KnownUser { name: "li".to_owned(), role, area: None, token: 1 };
-        Caller { who: Who::User(Arc::new(user)), address: None, reason: String::new() }
+        Caller { who: Who::User(Arc::new(user)), ..Caller::default() }
     }
 
     #[test]
@@ -170,7 +172,7 @@ mod tests {
 
     #[test]
     fn a_node_speaks_only_for_itself() {
-        let node = Caller { who: Who::Node(NodeId(2)), address: None, reason: String::new() };
+        let node = Caller { who: Who::Node(NodeId(2)), ..Caller::default() };
         assert!(node.refuse_other_node(NodeId(2)).is_ok() && node.refuse_other_node(NodeId(3)).is_err());
     }
 

@@ -70,6 +70,7 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (36, "home assistant", include_str!("../../../../migrations/0036_home_assistant.sql")),
     (37, "broken sensors", include_str!("../../../../migrations/0037_broken_sensors.sql")),
     (38, "account holders", include_str!("../../../../migrations/0038_account_holders.sql")),
+    (39, "place renames", include_str!("../../../../migrations/0039_place_renames.sql")),
 ];
 
 /// The feature level that each migration waits for: the lowest at which every node can work with its result.
@@ -115,6 +116,7 @@ const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
     // A node below this level would estimate without these days.
     FeatureLevel::ALARM_RULES,
     FeatureLevel::FEED_MARKS,
+    FeatureLevel::SAFE_DEFAULTS,
     FeatureLevel::SAFE_DEFAULTS,
     FeatureLevel::SAFE_DEFAULTS,
 ];

@@ -146,6 +146,9 @@ fn metadata(method: &Method, headers: &HeaderMap) -> HeaderMap {
     if let Some(reason) = reason {
         metadata.insert("hearth-reason-bin", reason);
     }
+    if let Some(tag) = headers.get(protocol::etag::IF_MATCH) {
+        metadata.insert(protocol::etag::IF_MATCH, tag.clone());
+    }
     metadata
 }
 

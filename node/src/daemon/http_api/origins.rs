@@ -23,7 +23,7 @@ pub(super) fn preflight(access: &Access, request: &Parts) -> Option<Response> {
     let is_preflight = request.method == Method::OPTIONS && request.headers.contains_key(ACCESS_CONTROL_REQUEST_METHOD);
     let allowed = [
         (ACCESS_CONTROL_ALLOW_METHODS, "GET, HEAD, POST"),
-        (ACCESS_CONTROL_ALLOW_HEADERS, "authorization, content-type, hearth-reason"),
+        (ACCESS_CONTROL_ALLOW_HEADERS, "authorization, content-type, hearth-if-match, hearth-reason"),
         (ACCESS_CONTROL_MAX_AGE, "600"),
     ];
     is_preflight.then(|| (StatusCode::NO_CONTENT, allowed).into_response())

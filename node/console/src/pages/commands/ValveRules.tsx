@@ -1,8 +1,9 @@
 // What closing a valve needs, in the whole cluster.
 import { useState } from "preact/hooks";
 import { useAnswer } from "../../api/answer";
-import { api, because } from "../../api/client";
+import { api } from "../../api/client";
 import { Commands, type ValveRules as Rules } from "../../api/generated/admin_pb";
+import { useIfMatch } from "../../api/ifMatch";
 import { words } from "../../language/words";
 import { Act } from "../../parts/Act";
 import { Ask } from "../../parts/Ask";
@@ -49,6 +50,7 @@ type Rule = "reasonToClose" | "secondPersonToClose";
 function Change({ rules, onSaved, onClose }: { rules: Rules; onSaved: () => void; onClose: () => void }) {
   // Only what somebody touches is sent.
   const [changes, change] = useState<Partial<Record<Rule, boolean>>>({});
+  const unchanged = useIfMatch(rules.etag);
   const box = (rule: Rule, label: string, nodes: readonly string[]) => (
     <label class="row ask">
       <input
@@ -61,7 +63,7 @@ function Change({ rules, onSaved, onClose }: { rules: Rules; onSaved: () => void
       {label} {nodes.length > 0 && <span class="small faint">{w.fixed(nodes.join(", "))}</span>}
     </label>
   );
-  const save = (reason: string) => api.commands.setValveRules(changes, because(reason)).then(onSaved);
+  const save = (reason: string) => api.commands.setValveRules(changes, unchanged(reason)).then(onSaved);
   return (
     <Ask title={w.title} leave={w.cancel} act={w.save} onAct={save} onClose={onClose}>
       {box("reasonToClose", w.reason, rules.reasonConfiguredOn)}

@@ -1,6 +1,7 @@
 // Adds a line, or changes one.
-import { api, because } from "../../api/client";
+import { api } from "../../api/client";
 import type { LineSpec } from "../../api/generated/admin_pb";
+import { useIfMatch } from "../../api/ifMatch";
 import { willListen } from "../../api/sources";
 import { go } from "../../browser/address";
 import { at } from "../../browser/places";
@@ -22,15 +23,16 @@ function filled({ name = "", endpoint = "", baud, parity, stopBits, extraAnswerM
 }
 
 /** Without `spec`, a new one. */
-export function EditLine({ spec, onClose }: { spec?: LineSpec; onClose: () => void }) {
+export function EditLine({ spec, etag, onClose }: { spec?: LineSpec; etag?: string; onClose: () => void }) {
   const [form, field] = useForm(filled(spec ?? {}));
   const check = useImportOne();
+  const unchanged = useIfMatch(etag);
   const listens = willListen(form.endpoint);
   const save = async (reason: string) => {
     const name = form.name.trim();
     const numbers = { baud: Number(form.baud), stopBits: Number(form.stopBits), extraAnswerMs: Number(form.extraAnswerMs), repeats: Number(form.repeats) };
     const lines = [{ name, endpoint: form.endpoint.trim(), parity: form.parity, schedule: form.schedule.trim(), labels: labelsOf(form), ...numbers }];
-    const apply = await check({ name, isNew: !spec, send: (options) => api.lines.import({ lines, options: { columns: COLUMNS, ...options } }, because(reason)) });
+    const apply = await check({ name, isNew: !spec, send: (options) => api.lines.import({ lines, options: { columns: COLUMNS, ...options } }, unchanged(reason)) });
     await apply();
     if (!spec) go(at.line(name));
   };

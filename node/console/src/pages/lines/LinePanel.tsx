@@ -53,7 +53,7 @@ export function LinePanel({ line }: { line: Line }) {
         </div>
       </div>
       {line.listens ? <Messages line={name} /> : <Trace name={name} />}
-      {open === "edit" && line.spec && <EditLine spec={line.spec} onClose={close} />}
+      {open === "edit" && line.spec && <EditLine spec={line.spec} etag={line.etag} onClose={close} />}
       {open === "remove" && (
         <Ask
           title={w.removeTitle(name)}

@@ -73,8 +73,8 @@ export function Changes(props: Props) {
           {[isByHand ? w.exchangedByHand : isRadio ? w.exchangedByRadio : w.exchanged, ...warnings].join(" ")}
         </p>
       )}
-      {open === "edit" && <EditMeter spec={spec} onSaved={onChange} onClose={onClose} />}
-      {open === "exchange" && <Exchange spec={spec} isRadio={isRadio && !isByHand} isByHand={isByHand} facts={facts} onDone={exchanged} onClose={onClose} />}
+      {open === "edit" && <EditMeter spec={spec} etag={meter.etag} onSaved={onChange} onClose={onClose} />}
+      {open === "exchange" && <Exchange spec={spec} etag={meter.etag} isRadio={isRadio && !isByHand} isByHand={isByHand} facts={facts} onDone={exchanged} onClose={onClose} />}
       {open === "address" && <SetAddress {...props} onClose={onClose} />}
       {open === "raw" && <SendBytes {...props} onClose={onClose} />}
       {open === "switch" && <Switch {...props} onClose={onClose} />}

@@ -2,6 +2,7 @@
 import { useRef } from "preact/hooks";
 import { api, because } from "../../api/client";
 import type { MeterSpec } from "../../api/generated/admin_pb";
+import { useIfMatch } from "../../api/ifMatch";
 import { energyUnit } from "../../api/plant";
 import { remarkText } from "../../codes/bills";
 import { capital } from "../../codes/problems";
@@ -24,6 +25,7 @@ const UNITS = ["kWh", "MWh", "GJ", "MJ", "Gcal"];
 
 interface Props {
   spec: MeterSpec;
+  etag: string;
   isRadio: boolean;
   /** No reading will show the exchange, so both values are needed. */
   isByHand: boolean;
@@ -33,7 +35,7 @@ interface Props {
   onClose: () => void;
 }
 
-export function Exchange({ spec: { name, dialect, ...spec }, isRadio, isByHand, facts, onDone, onClose }: Props) {
+export function Exchange({ spec: { name, dialect, ...spec }, etag, isRadio, isByHand, facts, onDone, onClose }: Props) {
   const first = {
     address: isRadio ? "" : spec.address,
     profile: spec.profile,
@@ -46,6 +48,7 @@ export function Exchange({ spec: { name, dialect, ...spec }, isRadio, isByHand, 
   };
   const [form, field] = useForm({ ...first, time: civilText(now(), plantZone.value).slice(0, -3).replace(" ", "T") });
   const check = useImportOne();
+  const unchanged = useIfMatch(etag);
   // If the last of the changes fails, another attempt must not record the values again.
   const recorded = useRef<string[]>(undefined);
   const hasValues = isByHand || Boolean(form.value || form.firstValue);
@@ -62,7 +65,7 @@ export function Exchange({ spec: { name, dialect, ...spec }, isRadio, isByHand, 
     const labels: Record<string, string> = form.calibration ? { calibration_due: form.calibration } : {};
     // A meter that accepts any serial number goes on doing so.
     const meters = [{ name, address, profile: form.profile, identity: spec.identity && serial, labels }];
-    const send = (options: object) => api.meters.import({ meters, options: { columns: COLUMNS, ...options } }, because(reason));
+    const send = (options: object) => api.meters.import({ meters, options: { columns: COLUMNS, ...options } }, unchanged(reason));
     const apply = await check({ name, isNew: false, send });
     // Before the meter is changed: a mistyped key then leaves all as it was.
     if (form.key.trim()) await addKey(reason);

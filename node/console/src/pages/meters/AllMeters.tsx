@@ -135,7 +135,7 @@ function Table({ reply, isSortable, onChange }: { reply: ListMetersReply; isSort
           ))}
         </tbody>
       </table>
-      {edited?.spec && <EditMeter spec={edited.spec} onSaved={onChange} onClose={() => edit(undefined)} />}
+      {edited?.spec && <EditMeter spec={edited.spec} etag={edited.etag} onSaved={onChange} onClose={() => edit(undefined)} />}
     </div>
   );
 }

@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
 import { api, because } from "../../api/client";
 import type { AddOutletReply, Outlet } from "../../api/generated/admin_pb";
+import { useIfMatch } from "../../api/ifMatch";
 import { Ask } from "../../parts/Ask";
 import { Input, Select, useForm } from "../../parts/Field";
 import { PlacePicker } from "../../parts/PlacePicker";
@@ -26,6 +27,7 @@ export function EditOutlet({ outlet, onSaved, onClose }: Props) {
     start: "now",
   });
   const [homeAssistant, setHomeAssistant] = useState(outlet?.homeAssistant ?? false);
+  const unchanged = useIfMatch(outlet?.etag);
   const url = (form.url.trim() || outlet?.receiver || "").toLowerCase();
   const isBroker = url.startsWith("mqtt");
   const isWebhook = url.startsWith("http");
@@ -40,7 +42,7 @@ export function EditOutlet({ outlet, onSaved, onClose }: Props) {
       homeAssistant: isBroker && homeAssistant,
     };
     if (!outlet) return onSaved(await api.outlets.add({ name: form.name.trim(), settings, start: form.start }, because(reason)));
-    await api.outlets.change({ name: outlet.name, settings }, because(reason));
+    await api.outlets.change({ name: outlet.name, settings }, unchanged(reason));
     onSaved();
   };
   const keyHint = outlet ? w.stays : w.generated;

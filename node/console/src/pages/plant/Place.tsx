@@ -3,6 +3,8 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { type Answer, useAnswer } from "../../api/answer";
 import { Commands, type ListPlacesReply, type Place as Listed } from "../../api/generated/admin_pb";
+import { Billing } from "../../api/generated/billing_pb";
+import { go } from "../../browser/address";
 import { at } from "../../browser/places";
 import { number } from "../../format/number";
 import { when } from "../../format/time";
@@ -17,13 +19,14 @@ import { isHeatAsked, TopFindings } from "../../parts/heat/Summaries";
 import { HeatReport } from "../../parts/heatReport/HeatReport";
 import { NetworkNow } from "../../parts/now/NetworkNow";
 import { Placed } from "../../parts/Placed";
-import { placeName, placesOf } from "../../parts/placeNames";
+import { placeName, placesAround, placesOf } from "../../parts/placeNames";
 import { Redecode } from "../../parts/Redecode";
 import { SortHeading, type SortKeys, sortedBy } from "../../parts/SortHeading";
 import { Tools } from "../../parts/Tools";
 import { placesIn } from "./calls";
 import { PLACES } from "./example";
 import { Home, isHome } from "./home/Home";
+import { RenamePlace, renameWords } from "../../parts/RenamePlace";
 import { MeterTable } from "./MeterTable";
 import { othersAt } from "./others";
 import { ReadAll } from "./ReadAll";
@@ -44,6 +47,7 @@ function WiderPlace({ selector }: { selector: string }) {
 
 export function PlaceView({ selector, places }: { selector: string; places: Answer<ListPlacesReply> }) {
   const [isReading, read] = useState(false);
+  const [isRenaming, rename] = useState(false);
   const around = selector ? placesOf(selector) : [];
   const here = around.at(-1);
   const labels = Object.fromEntries(around.map(({ label, value }) => [label, value]));
@@ -91,11 +95,17 @@ export function PlaceView({ selector, places }: { selector: string; places: Answ
           <a class="btn" href={selector ? `${at.commands()}?${new URLSearchParams({ for: selector })}` : at.commands()}>
             {w.commands}
           </a>
+          {here?.selector === selector && (
+            <Act call={Billing.method.renamePlace} onClick={() => rename(true)}>
+              {renameWords.open}
+            </Act>
+          )}
           <Relabel place={selector} onChanged={places.again} />
           <Redecode place={selector} />
         </div>
         <Week selector={selector} />
       </Tools>
+      {isRenaming && <RenamePlace place={labels} onRenamed={(place) => go(at.plant(placesAround(place).at(-1)?.selector), true)} onClose={() => rename(false)} />}
       {isReading && <ReadAll selector={selector} onClose={() => read(false)} />}
     </section>
   );

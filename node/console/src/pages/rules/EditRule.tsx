@@ -1,7 +1,8 @@
 // The form of a rule. It saves only what it has just tried on the last seven days.
 import { useState } from "preact/hooks";
-import { api, because } from "../../api/client";
+import { api } from "../../api/client";
 import type { AlarmRuleQuantity, SetAlarmRuleReply } from "../../api/generated/admin_pb";
+import { ABSENT, ifMatch } from "../../api/ifMatch";
 import { Ask, STAY } from "../../parts/Ask";
 import { type Bound, Input, Select, useForm } from "../../parts/Field";
 import { PlacePicker } from "../../parts/PlacePicker";
@@ -16,7 +17,8 @@ export interface Editing {
   title: string;
   about?: string;
   draft: Draft;
-  isNew: boolean;
+  /** Of the rule that is changed; undefined: a new one. */
+  etag?: string;
 }
 
 interface Props extends Editing {
@@ -30,15 +32,17 @@ interface Tried {
   reply: SetAlarmRuleReply;
 }
 
-export function EditRule({ title, about, draft, isNew, quantities, onClose }: Props) {
+export function EditRule({ title, about, draft, etag, quantities, onClose }: Props) {
+  const isNew = etag === undefined;
   const [form, field] = useForm(draft);
   const [tried, setTried] = useState<Tried>();
   const { unit = "", states = [] } = quantities.find(({ name }) => name === form.quantity) ?? {};
   const request = requestOf(form, states);
   const trial = tried?.request === JSON.stringify(request) ? tried.reply : undefined;
   const act = async (reason: string) => {
-    if (trial) return api.alarms.setRule(request, because(reason));
-    setTried({ request: JSON.stringify(request), reply: await api.alarms.setRule({ ...request, dryRun: true }) });
+    // A new rule replaces only the one that its trial has named.
+    if (trial) return api.alarms.setRule(request, ifMatch(etag ?? trial.replaces?.etag ?? ABSENT, reason));
+    setTried({ request: JSON.stringify(request), reply: await api.alarms.setRule({ ...request, dryRun: true }, ifMatch(etag ?? "")) });
     return STAY;
   };
   const named = (keys: readonly ("below" | "above" | "s" | "min" | "h")[]) => keys.map((key) => [key, w[key]] as const);

@@ -29,12 +29,12 @@ export function Rules() {
     remove(undefined);
     listed.again();
   };
-  const change = (rule: AlarmRule) => edit({ title: w.changeTitle(rule.name), draft: draftOf(rule), isNew: false });
+  const change = (rule: AlarmRule) => edit({ title: w.changeTitle(rule.name), draft: draftOf(rule), etag: rule.etag });
   const count = listed.value?.rules.length;
   return (
     <>
       <Head title={w.title} answer={count === 0 ? w.none : count && w.count(count)} acts={[Alarms.method.setRule]}>
-        <Act call={Alarms.method.setRule} look="main" onClick={() => edit({ title: w.newRule, draft: EMPTY, isNew: true })}>
+        <Act call={Alarms.method.setRule} look="main" onClick={() => edit({ title: w.newRule, draft: EMPTY })}>
           {w.add}
         </Act>
       </Head>
@@ -60,7 +60,7 @@ function CommonRules({ onChoose }: { onChoose: (editing: Editing) => void }) {
       <ul class="common-rules">
         {COMMON.map(({ title, about, draft }) => (
           <li key={draft.name}>
-            <Act call={Alarms.method.setRule} onClick={() => onChoose({ title: said(title), about: said(about), draft, isNew: true })}>
+            <Act call={Alarms.method.setRule} onClick={() => onChoose({ title: said(title), about: said(about), draft })}>
               {said(title)}
             </Act>
             <p class="small dim">{said(about)}</p>

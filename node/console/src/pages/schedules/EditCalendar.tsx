@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
-import { api, because } from "../../api/client";
+import { api } from "../../api/client";
 import type { Calendar } from "../../api/generated/admin_pb";
+import { useIfMatch } from "../../api/ifMatch";
 import { plantZone } from "../../format/clock";
 import { Ask } from "../../parts/Ask";
 import { ValueInput } from "../../parts/ValueInput";
@@ -16,10 +17,11 @@ interface Props {
 
 export function EditCalendar({ calendar: known, onClose, onSaved }: Props) {
   const [form, change] = useState(() => filled(known));
+  const unchanged = useIfMatch(known.etag);
   const calendar = calendarOf(form);
   const isWhole = form.others.every(([first, last]) => first && last);
   const save = async (reason: string) => {
-    await api.plant.setCalendar({ calendar }, because(reason));
+    await api.plant.setCalendar({ calendar }, unchanged(reason));
     plantZone.value = calendar.zone;
     onSaved();
   };

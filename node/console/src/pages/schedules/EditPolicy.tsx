@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
-import { api, because } from "../../api/client";
+import { api } from "../../api/client";
 import type { SchedulePolicy } from "../../api/generated/admin_pb";
+import { useIfMatch } from "../../api/ifMatch";
 import { Ask } from "../../parts/Ask";
 import { PlacePicker } from "../../parts/PlacePicker";
 import { ValueInput } from "../../parts/ValueInput";
@@ -26,12 +27,11 @@ export function EditPolicy({ policy: known, all, onClose, onSaved }: Props) {
     selector: known?.selector ?? ALL,
     schedule: known?.schedule ?? "",
   });
+  const unchanged = useIfMatch(known?.etag);
   const isWhole = Boolean(policy.name.trim() && policy.schedule.trim());
-  // The cluster would replace the other one.
   const isTaken = !known && all.some((other) => other.name === policy.name.trim());
   const save = async (reason: string) => {
-    if (isTaken) throw new Error(w.taken);
-    await api.plant.setPolicy({ policy }, because(reason));
+    await api.plant.setPolicy({ policy }, unchanged(reason));
     onSaved();
   };
   const field = (label: string, name: "name" | "schedule", hint?: string) => (

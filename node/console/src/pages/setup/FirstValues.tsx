@@ -126,7 +126,7 @@ function FirstValue({ name }: { name: string }) {
           </div>
         </>
       )}
-      {isEditing && spec && <EditMeter spec={spec} onSaved={read} onClose={() => setEditing(false)} />}
+      {isEditing && spec && <EditMeter spec={spec} etag={meter.etag} onSaved={read} onClose={() => setEditing(false)} />}
     </section>
   );
 }

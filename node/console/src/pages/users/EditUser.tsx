@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
-import { api, because } from "../../api/client";
+import { api } from "../../api/client";
 import type { User } from "../../api/generated/admin_pb";
+import { useIfMatch } from "../../api/ifMatch";
 import { Ask } from "../../parts/Ask";
 import { PlacePicker } from "../../parts/PlacePicker";
 import { w } from "./words";
@@ -10,20 +11,18 @@ const ROLES = ["viewer", "clerk", "operator", "engineer", "admin", "readings", "
 interface Props {
   /** undefined: a new one. */
   user?: User;
-  all: readonly User[];
   onClose: () => void;
   onSaved: () => void;
 }
 
-export function EditUser({ user: known, all, onClose, onSaved }: Props) {
+export function EditUser({ user: known, onClose, onSaved }: Props) {
   const [user, change] = useState({ name: known?.name ?? "", role: known?.role ?? "viewer", area: known?.area ?? "", password: "" });
+  const unchanged = useIfMatch(known?.etag);
   const set = (part: Partial<typeof user>) => change({ ...user, ...part });
   // An admin could change an area, and so has none.
   const area = user.role === "admin" ? "" : user.area.trim();
   const save = async (reason: string) => {
-    // The cluster would change the other one.
-    if (all.some((other) => other.name === user.name)) throw new Error(w.taken);
-    await api.access.setUser({ ...user, area, password: user.password || undefined }, because(reason));
+    await api.access.setUser({ ...user, area, password: user.password || undefined }, unchanged(reason));
     onSaved();
   };
   return (

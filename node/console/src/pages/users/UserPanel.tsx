@@ -57,7 +57,7 @@ export function UserPanel({ user, tokens, onChanged }: Props) {
           {w.newNodes}
         </a>
       </p>
-      {open === "edit" && <EditUser user={user} all={[]} onClose={() => setOpen(undefined)} onSaved={onChanged} />}
+      {open === "edit" && <EditUser user={user} onClose={() => setOpen(undefined)} onSaved={onChanged} />}
       {open === "remove" && (
         <Ask
           title={w.removeTitle(name)}

@@ -51,7 +51,7 @@ function All({ name }: { name?: string }) {
         }}
       </Answered>
       {isAdding && (
-        <EditUser all={known.value?.users ?? []} onClose={() => setAdding(false)} onSaved={known.again} />
+        <EditUser onClose={() => setAdding(false)} onSaved={known.again} />
       )}
     </>
   );

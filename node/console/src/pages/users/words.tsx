@@ -63,7 +63,6 @@ export const w = words({
     "Ein neues Passwort beendet alle Anmeldungen dieses Benutzers.",
   ],
   suggest: ["Generate", "生成", "Erzeugen"],
-  taken: ["A user with this name already exists.", "已有同名用户。", "Einen Benutzer dieses Namens gibt es schon."],
 
   remove: ["Remove…", "删除…", "Entfernen…"],
   removeTitle: (name: string) => [`Remove ${name}?`, `删除 ${name}？`, `${name} entfernen?`],

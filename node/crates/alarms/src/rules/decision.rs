@@ -2,7 +2,8 @@
 
 use std::collections::HashMap;
 
-use heat::limits::{Cause, STATION, Scope, WITHHELD_MAX};
+use heat::limits::{Cause, Scope, WITHHELD_MAX};
+use protocol::place::STATION;
 use raft_store::state::alarms::{Alarm, AlarmChange, Alarms, Severity, Trouble};
 use raft_store::state::{State, UnixMillis};
 

@@ -134,7 +134,7 @@ impl RuleWatcher {
         }
 
         let state = self.cluster.state().state;
-        if progress.watch.has_rules_of(&state) {
+        if progress.watch.has_rules_of(&state) && !progress.watch.may_lack_a_rename(&state) {
             self.propose(decision::decide(&mut progress.watch, &state.alarms, cluster_now())).await?;
             progress.watch.forget_ends();
             let state = self.cluster.state().state;

@@ -1,9 +1,9 @@
 //! The meters, places and calendar by which rules are judged.
 
 use base::timetable::is_heated;
-use heat::limits::{Path, PlaceTree, Reading, Scope};
-use protocol::labels::PLACES;
+use heat::limits::{PlaceTree, Reading, Scope};
 use protocol::meter::MeterId;
+use protocol::place::PlaceRef;
 use raft_store::state::alarms::Trouble;
 use raft_store::state::plant::Selector;
 use raft_store::state::plant::calendar::Calendar;
@@ -32,7 +32,7 @@ impl Plant {
     pub fn new(state: &State) -> Self {
         let registry = state.registry.clone();
         let meters = registry.all_meters().filter(|meter| meter.enabled);
-        let tree = PlaceTree::new(meters.map(|meter| (meter.id.0, path(&registry, meter))));
+        let tree = PlaceTree::new(meters.map(|meter| (meter.id.0, registry.place_of(meter))));
         Self { registry, tree, season: Season::new(state) }
     }
 
@@ -64,17 +64,13 @@ impl Plant {
             return self.tree.position(self.registry.meter_named(name)?.id.0).map(Scope::of_meter);
         }
         let path_of =
-            |id| self.registry.meter(MeterId(id)).map(|meter| path(&self.registry, meter)).unwrap_or_default();
-        self.tree.find(&path_of_place(trouble), path_of)
+            |id| self.registry.meter(MeterId(id)).map(|meter| self.registry.place_of(meter)).unwrap_or_default();
+        self.tree.find(&place_of_alarm(trouble), path_of)
     }
 }
 
-pub(super) fn path<'a>(registry: &'a Registry, meter: &'a Meter) -> Path<'a> {
-    PLACES.map(|level| registry.label(meter, level).unwrap_or_default())
-}
-
-fn path_of_place(trouble: &Trouble) -> Path<'_> {
-    PLACES.map(|level| trouble.thing.get(level).map_or("", String::as_str))
+fn place_of_alarm(trouble: &Trouble) -> PlaceRef<'_> {
+    PlaceRef::default().with(trouble.thing.iter().map(|(name, value)| (name.as_str(), value.as_str())))
 }
 
 /// Whether `meter` is that of a rule's alarm, or is in its place and selected by its rule.
@@ -82,11 +78,9 @@ pub fn is_in_place_of(state: &State, trouble: &Trouble, meter: &Meter) -> bool {
     if let Some(name) = trouble.meter() {
         return meter.name == name;
     }
-    let place = path_of_place(trouble);
-    let levels = PLACES.into_iter().zip(place).rev().skip_while(|(_, name)| name.is_empty());
     let rule = trouble.rule().and_then(|name| state.alarm_rules.all.get(name));
     let selector = rule.and_then(|rule| rule.selector.as_ref());
-    levels.into_iter().all(|(level, name)| state.registry.label(meter, level).unwrap_or_default() == name)
+    place_of_alarm(trouble).contains(&state.registry.place_of(meter))
         && selector.is_none_or(|selector| state.registry.is_selected(meter, selector))
 }
 

@@ -84,6 +84,12 @@ impl Watch {
         self.arranged_rules == state.alarm_rules
     }
 
+    /// Whether an open alarm is at a place that the watch does not know, and the meters have changed since it was arranged.
+    pub fn may_lack_a_rename(&self, state: &State) -> bool {
+        let mut troubles = state.alarms.open().map(|(_, alarm)| &alarm.trouble).filter(|it| it.is_broken_rule());
+        !self.plant.has_meters_of(state) && troubles.any(|trouble| self.plant.scope_of(trouble).is_none())
+    }
+
     /// The watch for the meters and rules of `state`, with all that still holds of this one.
     pub fn arranged_for(self, state: &State) -> Self {
         let plant = Plant::new(state);

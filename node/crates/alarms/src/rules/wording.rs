@@ -7,14 +7,13 @@ use heat::limits::{Cause, Limit, Side, Subject};
 use humantime_serde::re::humantime::format_duration;
 use protocol::coded;
 use protocol::codes::Coded;
-use protocol::labels::PLACES;
 use protocol::meter::{Declaration, Quantity};
 use raft_store::state::UnixMillis;
 use raft_store::state::alarm_rules::AlarmRule;
 use raft_store::state::alarms::Trouble;
 use raft_store::state::plant::Selector;
 
-use super::plant::{Plant, path};
+use super::plant::Plant;
 
 const IN_SEASON: &str = "in-season";
 const WHILE_FLOWING: &str = "while-flowing";
@@ -109,8 +108,8 @@ impl Location {
             let thing = [owned(("meter", &meter.name))].into();
             return Some(Self { level: "meter", name: meter.name.clone(), thing, labels });
         }
-        let levels = PLACES.into_iter().zip(path(&plant.registry, meter)).take(cause.scope.depth);
-        let levels = Vec::from_iter(levels.filter(|(_, name)| !name.is_empty()));
+        let place = plant.registry.place_of(meter).top(cause.scope.depth);
+        let levels = Vec::from_iter(place.levels());
         let (level, name) = levels.last().copied().unwrap_or(("plant", ""));
         let labels: BTreeMap<_, _> = levels.into_iter().map(owned).collect();
         Some(Self { level, name: name.to_owned(), thing: labels.clone(), labels })

@@ -1,9 +1,9 @@
 //! Adds meters up to the places above them. The meters come in the order of their places, so only one path is open at a time.
 
 use heat::now::{Counted, Tally};
+use protocol::place::PlaceRef;
 
 use super::curve::Source;
-use super::meters::Path;
 
 /// The state of some meters, and which of them a curve is made of.
 #[derive(Debug, Default)]
@@ -14,7 +14,7 @@ pub(super) struct Subtotal {
 
 #[derive(Debug, Default)]
 struct OpenPlace<'r> {
-    path: Path<'r>,
+    path: PlaceRef<'r>,
     own: Subtotal,
     below: Subtotal,
 }
@@ -59,12 +59,12 @@ impl OpenPlace<'_> {
     }
 }
 
-impl<'r, F: FnMut(&Path<'r>, &Path<'r>, &Tally)> Aggregator<'r, F> {
+impl<'r, F: FnMut(&PlaceRef<'r>, &PlaceRef<'r>, &Tally)> Aggregator<'r, F> {
     pub fn new(take: F) -> Self {
         Self { plant: OpenPlace::default(), open: Vec::new(), take }
     }
 
-    pub fn add(&mut self, path: Path<'r>, meter: Subtotal) {
+    pub fn add(&mut self, path: PlaceRef<'r>, meter: Subtotal) {
         let shared = self.lowest().path.shared_with(&path).depth();
         self.close_below(shared);
         let places = (shared + 1..=path.depth()).map(|depth| (depth, path.top(depth)));

@@ -11,9 +11,9 @@ use heat::now::{Curve, Pace, Point, Reading, STEP};
 use heat_store::HeatStore;
 use protocol::api::admin as api;
 use protocol::meter::MeterId;
+use protocol::place::PlaceRef;
 use reading_store::DatabaseError;
 
-use super::meters::Path;
 use super::units::{cubic_metres, kilowatts, thousandths};
 
 const DAY: u64 = 86_400_000;
@@ -48,7 +48,7 @@ pub(super) struct Source {
 
 impl Source {
     /// `None` if a meter with this `last` reading has nothing to add.
-    pub fn of(meter: MeterId, path: &Path<'_>, pace: Pace, last: &Reading, now: u64) -> Option<Self> {
+    pub fn of(meter: MeterId, path: &PlaceRef<'_>, pace: Pace, last: &Reading, now: u64) -> Option<Self> {
         let source =
             Self { meter: meter.0, depth: path.depth() as u8, interval_s: (pace.interval / 1_000).max(1) as u32 };
         (last.is_of_network() && last.at() + 2 * DAY >= now).then_some(source)

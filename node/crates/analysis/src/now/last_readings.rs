@@ -8,13 +8,13 @@ use heat::now::{Pace, Reading, Tally};
 use heat_store::HeatStore;
 use protocol::labels::{MEASURES, RATING_FACTOR};
 use protocol::meter::MeterId;
+use protocol::place::PlaceRef;
 use raft_store::state::registry::{Meter, Registry};
 use raft_store::state::{State, UnixMillis};
 use reading_store::{DatabaseError, PlantZone};
 
-use super::meters::{Paces, Path};
+use super::meters::Paces;
 use crate::labels;
-use crate::tree::HOME;
 
 /// Earlier readings that are in memory at once, about.
 const READINGS_AT_ONCE: u64 = 50_000;
@@ -54,14 +54,14 @@ impl<'r> Surveyed<'r> {
         Ok(batch)
     }
 
-    pub fn tally(&self, registry: &Registry, path: &Path<'_>, now: u64) -> Tally {
+    pub fn tally(&self, registry: &Registry, path: &PlaceRef<'_>, now: u64) -> Tally {
         let label = |name| registry.label(self.meter, name);
         let Some(last) = &self.last else {
             let is_other_device = label(MEASURES).is_some() || label(RATING_FACTOR).is_some();
             return if is_other_device { Tally::default() } else { Tally::unread() };
         };
         let mut tally = Tally::of_meter(last, &self.earlier, self.pace, now);
-        if last.room.is_some() && path.depth() == HOME && last.is_present(self.pace, now) {
+        if last.room.is_some() && path.is_home() && last.is_present(self.pace, now) {
             tally += Tally::of_room(last, self.room_target(registry));
         }
         tally

@@ -3,80 +3,23 @@
 use std::collections::{BTreeMap, HashMap};
 
 use base::timetable::{Timetable, Zone};
-use billing::{BUILDING, Place};
 use heat::now::Pace;
-use protocol::meter::{LineId, MeterId};
+use protocol::meter::MeterId;
+use protocol::place::{BUILDING, PlaceRef};
 use raft_store::state::State;
 use raft_store::state::plant::schedule::Schedule;
-use raft_store::state::registry::{Meter, PLACES, Registry};
+use raft_store::state::registry::{Meter, MeterPlaces, Registry};
 
 /// The interval of a schedule that has no open slot, ms.
 const DAY: u64 = 86_400_000;
 
-/// A [`Place`] that borrows its names. It sorts before all places within it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
-pub(super) struct Path<'r>([&'r str; PLACES.len()]);
-
-impl<'r> Path<'r> {
-    /// Returns the path with these labels in place of its own.
-    fn with(mut self, labels: impl Iterator<Item = (&'r str, &'r str)>) -> Self {
-        for (name, value) in labels {
-            if let Some((_, level)) = PLACES.iter().zip(&mut self.0).find(|(level, _)| **level == name) {
-                *level = value;
-            }
-        }
-        self
-    }
-
-    /// As [`Place::depth`].
-    pub fn depth(&self) -> usize {
-        self.0.iter().rposition(|name| !name.is_empty()).map_or(0, |lowest| lowest + 1)
-    }
-
-    /// Its first `levels` levels.
-    pub fn top(mut self, levels: usize) -> Self {
-        self.0.iter_mut().skip(levels).for_each(|name| *name = "");
-        self
-    }
-
-    /// The lowest place that both are, or lie in.
-    pub fn shared_with(self, other: &Self) -> Self {
-        self.top(self.0.iter().zip(other.0).take_while(|(one, other)| **one == *other).count())
-    }
-
-    pub fn place(&self) -> Place {
-        Place(self.0.map(str::to_owned))
-    }
-}
-
-/// Where meters are. It remembers the last line, which the next meter mostly shares.
-pub(super) struct Paths<'r> {
-    registry: &'r Registry,
-    of_line: Option<(LineId, Path<'r>)>,
-}
-
-impl<'r> Paths<'r> {
-    pub const fn new(registry: &'r Registry) -> Self {
-        Self { registry, of_line: None }
-    }
-
-    pub fn of(&mut self, meter: &'r Meter) -> Path<'r> {
-        self.of_line.take_if(|(line, _)| *line != meter.line);
-        let (_, of_line) = self.of_line.get_or_insert_with(|| {
-            let labels = self.registry.lines.get(&meter.line).into_iter().flat_map(|line| &line.spec.labels);
-            (meter.line, Path::default().with(labels.map(|(name, value)| (name.as_str(), value.as_str()))))
-        });
-        of_line.with(meter.labels.iter())
-    }
-}
-
 /// Returns the ids of the `meters` that are read, in the order of their places.
 pub fn in_place_order<'r>(registry: &'r Registry, meters: impl Iterator<Item = &'r Meter>) -> Vec<MeterId> {
-    let mut paths = Paths::new(registry);
+    let mut paths = MeterPlaces::new(registry);
     let mut meters =
         meters.filter(|meter| meter.enabled).map(|meter| (paths.of(meter).top(BUILDING), meter)).peekable();
     // The paths of all meters at once would take much memory.
-    let mut buildings = BTreeMap::<Path<'_>, Vec<&Meter>>::new();
+    let mut buildings = BTreeMap::<PlaceRef<'_>, Vec<&Meter>>::new();
     while let Some(&(building, _)) = meters.peek() {
         let next_in_it = || meters.next_if(|(next, _)| *next == building).map(|(_, meter)| meter);
         buildings.entry(building).or_default().extend(std::iter::from_fn(next_in_it));
@@ -91,7 +34,7 @@ pub fn in_place_order<'r>(registry: &'r Registry, meters: impl Iterator<Item = &
 /// The depth of the lowest place that has places within it, on the way down from `depth` through levels of only one place. `meters`
 /// are in the order of their places.
 pub(super) fn branching_depth(registry: &Registry, meters: &[MeterId], mut depth: usize) -> usize {
-    let mut paths = Paths::new(registry);
+    let mut paths = MeterPlaces::new(registry);
     let mut all = meters.iter().filter_map(|id| Some(paths.of(registry.meter(*id)?)));
     let Some(last) = all.next_back() else { return depth };
     let above_last = last.top(last.depth().saturating_sub(1));

@@ -5,15 +5,17 @@ use heat::now::Tally;
 use heat_store::HeatStore;
 use protocol::api::admin as api;
 use protocol::meter::MeterId;
+use protocol::place::PlaceRef;
 use protocol::profile::Catalogue;
 use raft_store::state::State;
 use raft_store::state::plant::Selector;
+use raft_store::state::registry::MeterPlaces;
 use reading_store::DatabaseError;
 
 use super::aggregation::{Aggregator, PlantTotal, Subtotal};
 use super::curve::{Sample, Source, curve};
 use super::last_readings::Surveyed;
-use super::meters::{Paces, Path, Paths, branching_depth};
+use super::meters::{Paces, branching_depth};
 use super::tiles::Tiles;
 use crate::selection::depth_of;
 
@@ -61,14 +63,14 @@ impl Survey {
         now: u64,
     ) -> Result<Self, DatabaseError> {
         let registry = &state.registry;
-        let mut paths = Paths::new(registry);
+        let mut paths = MeterPlaces::new(registry);
         let mut path_of = |id: Option<&MeterId>| Some(paths.of(registry.meter(*id?)?));
         let ends = path_of(meters.first()).zip(path_of(meters.last()));
         let depth = asked.map_or(0, depth_of);
         let mut tiles = Tiles::new(state, depth);
         let branching = branching_depth(registry, meters, depth);
         let mut lower_tiles = (branching > depth).then(|| Tiles::new(state, branching));
-        let mut aggregator = Aggregator::new(|path: &Path<'_>, parent: &Path<'_>, tally: &Tally| {
+        let mut aggregator = Aggregator::new(|path: &PlaceRef<'_>, parent: &PlaceRef<'_>, tally: &Tally| {
             lower_tiles.iter_mut().chain([&mut tiles]).for_each(|tiles| tiles.offer(path, parent, tally));
         });
         let mut controllers = Vec::new();
@@ -93,7 +95,7 @@ impl Survey {
             asked: asked.cloned(),
             place: ends
                 .filter(|(first, last)| first.top(depth) == last.top(depth))
-                .map(|(it, _)| it.top(depth).place()),
+                .map(|(it, _)| it.top(depth).owned()),
             total: total.tally,
             unplaced: ends.is_some_and(|(first, _)| first.depth() == 0).then_some(unplaced),
             tiles,

@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 
 use billing::Place;
 use heat::now::Tally;
+use protocol::place::PlaceRef;
 use raft_store::state::State;
 
 use super::alarms::{OpenAlarms, place_of};
-use super::meters::Path;
 
 /// The most places in one reply.
 pub(super) const PLACES_MAX: usize = 10_000;
@@ -73,12 +73,12 @@ impl Tiles {
     }
 
     /// Takes the place at `path` if it is one of them.
-    pub fn offer(&mut self, path: &Path<'_>, parent: &Path<'_>, tally: &Tally) {
+    pub fn offer(&mut self, path: &PlaceRef<'_>, parent: &PlaceRef<'_>, tally: &Tally) {
         if !(parent.depth()..path.depth()).contains(&self.depth) {
             return;
         }
         self.total += 1;
-        self.kept.push((path.place(), *tally));
+        self.kept.push((path.owned(), *tally));
         if self.kept.len() == 2 * PLACES_MAX {
             let alarmed = &self.alarmed;
             self.kept

@@ -94,7 +94,7 @@ impl Analysis<'_> {
             is_vacant: has_account(it) == Some(false),
             has_account: has_account(it) == Some(true),
             suspensions: suspensions.get(&it.place).map_or(&[], Vec::as_slice),
-            place: &it.place.0,
+            place: it.place.borrowed(),
             days: &it.days,
             calibration_due: labels::calibration_due(&it.meter.labels),
             target_cooling: labels::target_cooling(&it.meter.labels),
@@ -156,7 +156,8 @@ mod tests {
     #[test]
     fn a_large_community_is_parted_between_its_buildings() {
         let sizes = |building: fn(u64) -> String| {
-            let place = |meter| Place(["", "", "Elm", &building(meter), "", ""].map(str::to_owned));
+            let place =
+                |meter| protocol::place::PlacePath(["", "", "Elm", &building(meter), "", ""].map(str::to_owned));
             let meters = (0..4_500).map(|meter| Member { meter, place: place(meter) }).collect();
             parts(meters).iter().map(Vec::len).collect::<Vec<_>>()
         };

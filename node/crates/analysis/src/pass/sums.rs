@@ -4,11 +4,12 @@ use std::collections::HashMap;
 
 use billing::{Days, Place};
 use heat_store::{Members, PlaceDay, Places, Requests};
+use protocol::place::UNIT;
 use reading_store::DatabaseError;
 use reading_store::heat_requests::Request;
 
 use super::{Analysis, ROWS_AT_ONCE, slices};
-use crate::tree::{Sources, Totals, UNIT};
+use crate::tree::{Sources, Totals};
 
 /// The days of sites and units whose stored sums differ from their sources.
 pub(super) struct ChangedSums {

@@ -15,6 +15,7 @@ use protocol::codes::Message;
 use protocol::meter::PointDescription;
 use raft_store::state::alarm_rules::AlarmRule;
 use raft_store::state::alarms::Severity;
+use raft_store::state::expected::Expected;
 use raft_store::state::plant::Selector;
 use raft_store::state::{Entry, State};
 use tonic::Status;
@@ -24,6 +25,7 @@ use super::messages::{message, visible};
 use super::{one_of, subjects};
 use crate::area::is_narrower;
 use crate::errors::{database_error, not_found};
+use crate::if_match::etag_of;
 use crate::{Admin, run_blocking, selection};
 
 /// Alarms in the reply of a dry run, at most.
@@ -69,10 +71,12 @@ impl Admin {
             meters: selected_meters(Arc::clone(&state), rule.selector.clone()).await?,
             trial: None,
         };
+        let read = Expected::alarm_rule(&state, &name);
         if request.dry_run {
+            self.check_read(&read)?;
             reply.trial = Some(self.try_rule(name, rule, limit).await?);
         } else {
-            self.propose(Entry::SetAlarmRule { name, rule: Some(rule) }).await?;
+            self.propose_if_unchanged(read, Entry::SetAlarmRule { name, rule: Some(rule) }).await?;
         }
         Ok(reply)
     }
@@ -235,6 +239,7 @@ fn rule_message(state: &State, name: &str, rule: &AlarmRule) -> api::AlarmRule {
         set_at: rule.set_at.0,
         open_alarms: state.alarms.open().filter(|(_, alarm)| alarm.trouble.rule() == Some(name)).count() as u32,
         state: rule.point_state.clone(),
+        etag: etag_of(&Expected::AlarmRule(name.to_owned(), Some(rule.clone()))),
     }
 }
 

@@ -104,6 +104,7 @@ impl Admin {
             return Err(fault.failed_precondition());
         }
         let (mut store, account) = self.account_to_change(&request.account).await?;
+        self.check_etag("account", &account.number, Some(account.contact.etag()))?;
         if request.same_person {
             let names = holders_of(&mut store, &account).await?.known_names();
             store.confirm_holder(&account.number, &names).await.map_err(failed)?;
@@ -197,6 +198,11 @@ impl Admin {
     pub(super) async fn add_advance(&self, request: api::Advance) -> Result<api::Advance, Status> {
         let (mut store, account) = self.account_to_change(&request.account).await?;
         let advances = Advance::parse_series(&request, &account).map_err(Message::invalid_argument)?;
+        if let Some(first) = advances.first() {
+            let stored = store.advances_of_statements(&[first.statement_key()], u32::MAX).await.map_err(failed)?;
+            let same_day = stored.iter().find(|advance| advance.day == first.day);
+            self.check_etag("advance of account", &account.number, same_day.map(Advance::etag))?;
+        }
         let changes = replacements::changes(replacements::of_advances(&mut store, &advances).await?);
         store.add_advances(&advances, &self.author()).await.map_err(failed)?;
         let first = api::Advance {

@@ -11,19 +11,23 @@
 use std::collections::HashMap;
 
 use base::clock::cluster_now;
-use billing::{Account, HouseholdEntry, Households, Place};
-use billing_store::BillingStore;
+use billing::{Account, Days, HouseholdEntry, Households, Place};
+use billing_store::{BillingStore, Change};
 use imports::building::{self, BuildingPlan, Known, MeterChanges};
+use jiff::civil::Date;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
+use protocol::labels::PLACES;
 use raft_store::state::access::Role;
 use raft_store::state::{Entry, Reply};
 use tonic::{Code, Status};
 
 use super::holders::SamePerson;
+use super::households::assignment_act;
 use super::shared::failed;
 use crate::errors::{node_stopping, unexpected_reply};
+use crate::names::find_meter;
 use crate::{Admin, run_blocking};
 
 impl Admin {
@@ -34,7 +38,8 @@ impl Admin {
             Some(place) => self.households_of(&mut *self.billing_store().await?, place).await?,
             None => Households::new(),
         };
-        self.with_known(households, move |known| Ok(building::shown(place.as_ref(), &request.line, known))).await
+        self.with_known(households, Vec::new(), move |known| Ok(building::shown(place.as_ref(), &request.line, known)))
+            .await
     }
 
     pub(super) async fn change_building(
@@ -52,11 +57,11 @@ impl Admin {
         let confirmed = request.same_person_accounts.clone();
         let same_person = SamePerson::Of(&confirmed);
         let mut store = self.billing_store().await?;
-        let households = self.households_of(&mut store, &place).await?;
-        let building = place.clone();
-        let plan =
-            move |known: &Known<'_>| BuildingPlan::new(&building, &request, known).map_err(Message::invalid_argument);
-        let mut plan = self.with_known(households, plan).await?;
+        if !is_dry_run {
+            store.begin_change().await.map_err(failed)?;
+        }
+        let from = billing::optional_day("from", &request.from).map_err(Message::invalid_argument)?;
+        let mut plan = self.plan_building(&mut store, &place, request).await?;
         self.check_rights_to_flats(&mut plan);
         self.check_accounts_of_flats(&mut store, &mut plan).await?;
         let BuildingPlan { entries, meters, mut faults } = plan;
@@ -71,7 +76,7 @@ impl Admin {
             return Ok(api::SetBuildingReply { errors: faults.errors, ..api::SetBuildingReply::default() });
         }
         if !is_dry_run {
-            self.save_building(&mut store, &place, &entries, same_person, &meters).await?;
+            self.save_building(&mut store, &place, &entries, same_person, &meters, from).await?;
         }
         Ok(api::SetBuildingReply {
             errors: Vec::new(),
@@ -79,6 +84,26 @@ impl Admin {
             households: entries.len() as u32,
             meters: meters.updates.len() as u32,
         })
+    }
+
+    /// Works out what `request` changes, unless its caller has seen another table than the present one.
+    async fn plan_building(
+        &self,
+        store: &mut BillingStore,
+        place: &Place,
+        request: api::SetBuildingRequest,
+    ) -> Result<BuildingPlan, Status> {
+        let households = self.households_of(store, place).await?;
+        let serials = building::serials_to_look_up(&request, &self.state().registry);
+        let serials = store.meters_with_serials(&serials).await.map_err(failed)?;
+        let place = place.clone();
+        let admin = self.clone();
+        self.with_known(households, serials, move |known| {
+            let seen = admin.caller.if_match.is_some().then(|| building::shown(Some(&place), "", known));
+            admin.check_etag("building", &place.path(), seen.as_ref().map(|seen| seen.etag.clone()))?;
+            BuildingPlan::new(&place, &request, seen.as_ref(), known).map_err(Message::invalid_argument)
+        })
+        .await
     }
 
     /// Those of a building that are in the caller's area.
@@ -92,6 +117,7 @@ impl Admin {
     async fn with_known<T: Send + 'static>(
         &self,
         households: Households,
+        serials: Vec<(u64, String)>,
         work: impl FnOnce(&Known<'_>) -> Result<T, Status> + Send + 'static,
     ) -> Result<T, Status> {
         let state = self.read().await?.state;
@@ -99,7 +125,14 @@ impl Admin {
         let today = self.today();
         let has_area = self.area().is_some();
         run_blocking(move || {
-            work(&Known { state: &state, catalogue: &catalogue, households: &households, today, has_area })
+            work(&Known {
+                state: &state,
+                catalogue: &catalogue,
+                households: &households,
+                today,
+                has_area,
+                serials: &serials,
+            })
         })
         .await
     }
@@ -139,6 +172,7 @@ impl Admin {
         Ok(())
     }
 
+    /// Stores `entries` in the open change, and gives the meters their places. Those that move do so from the day `from`.
     async fn save_building(
         &self,
         store: &mut BillingStore,
@@ -146,11 +180,16 @@ impl Admin {
         entries: &[HouseholdEntry],
         same_person: SamePerson<'_>,
         meters: &MeterChanges,
+        from: Option<Date>,
     ) -> Result<(), Status> {
-        if entries.is_empty() {
+        let past = from.and_then(|from| Days::new(from, self.today()).ok()).filter(|_| !meters.moves.is_empty());
+        if entries.is_empty() && past.is_none() {
             return self.place_meters(meters).await;
         }
         let act = coded!(act::BuildingSet { path: building.path(), homes: entries.len() });
+        if let Some(days) = past {
+            self.move_in_the_past(store, &meters.moves, days, &act).await?;
+        }
         self.enter_households(store, entries, same_person, &act).await?;
         let journal_entry = self.prepare_commit(store, &act, None).await?;
         self.place_meters(meters).await?;
@@ -160,6 +199,32 @@ impl Admin {
             }
             coded!(error::BuildingHalfSaved { path: building.path(), error: error.message() }).unavailable()
         })
+    }
+
+    /// Records that the meters of `moves` were at their new places in `days` already. Their other labels stay as they were then.
+    async fn move_in_the_past(
+        &self,
+        store: &mut BillingStore,
+        moves: &[(String, Place)],
+        days: Days,
+        act: &Message,
+    ) -> Result<(), Status> {
+        let mut author = self.author();
+        if author.reason.is_empty() {
+            author.reason.clone_from(&act.text);
+        }
+        for (name, place) in moves {
+            let id = find_meter(&self.state(), name)?.id.0;
+            for (days, mut labels) in self.labels_during(store, id, days).await? {
+                labels.retain(|label, _| !PLACES.contains(&label.as_str()));
+                labels.extend(place.labels());
+                let what = assignment_act(name, days, &labels);
+                let change = Change::Assignment { days, labels };
+                let edit = store.add_edit(id, None, &change, &what, &author).await.map_err(failed)?;
+                store.request_analysis_of_edit(edit.id, id, &change, &self.zone()).await.map_err(failed)?;
+            }
+        }
+        Ok(())
     }
 
     async fn place_meters(&self, changes: &MeterChanges) -> Result<(), Status> {

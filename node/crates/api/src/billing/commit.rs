@@ -62,6 +62,18 @@ impl Admin {
         act: &Message,
         issued: Option<&Run>,
     ) -> Result<Option<Entry>, Status> {
+        let Some(change) = self.journal_change(store, act, issued).await? else { return Ok(None) };
+        let entry = Box::new(Entry::ChangeInventory { term: None, change });
+        Ok(Some(Entry::Recorded { at: cluster_now(), act: self.act(act.clone()), entry }))
+    }
+
+    /// Keeps what the open transaction has written in the journal's files. Returns the change of the inventory that names it.
+    pub(super) async fn journal_change(
+        &self,
+        store: &mut BillingStore,
+        act: &Message,
+        issued: Option<&Run>,
+    ) -> Result<Option<InventoryChange>, Status> {
         let is_kept = self.has_inventory() && !raft_store::planted::Bug::JournalSkipped.is_planted();
         let change = if is_kept { store.change().await.map_err(not_kept)? } else { None };
         let Some(change) = change else { return Ok(None) };
@@ -109,7 +121,7 @@ impl Admin {
         change: Vec<u8>,
         act: &Message,
         issued: Option<&Run>,
-    ) -> Result<Entry, Status> {
+    ) -> Result<InventoryChange, Status> {
         let file = self.write_on_two_nodes(change).await?;
         let at = cluster_now();
         let node = self.cluster.node();
@@ -120,9 +132,7 @@ impl Admin {
             IssuedRun { from, to, rows: run.totals.rows, statements: run.totals.statements, is_lost: false }
         });
         journal::adopt_in_transaction(&self.cluster, store).await.map_err(journal_failed)?;
-        let change = InventoryChange::Journal { number: store.number_change().await.map_err(failed)?, entry, run };
-        let entry = Box::new(Entry::ChangeInventory { term: None, change });
-        Ok(Entry::Recorded { at, act: self.act(act.clone()), entry })
+        Ok(InventoryChange::Journal { number: store.number_change().await.map_err(failed)?, entry, run })
     }
 
     /// Returns the name of the file. A node of an earlier release takes no copy, so one is required only once there is no such node.

@@ -2,8 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use billing::{Cost, CostKind, PlaceKey};
+use billing::{Cost, CostKind, Place, PlaceKey};
 use billing_store::BillingStore;
+use jiff::civil::Date;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
@@ -14,6 +15,11 @@ use super::replacements;
 use super::shared::{failed, page};
 use crate::Admin;
 use crate::sorting::order;
+
+async fn stored(store: &mut BillingStore, building: &Place, name: &str, from: Date) -> Result<Option<Cost>, Status> {
+    let costs = store.costs_of(&[building.building_key()]).await.map_err(failed)?;
+    Ok(costs.into_iter().find(|cost| cost.name == name && cost.days.from == from))
+}
 
 impl Admin {
     /// Until all nodes know kinds, the table has no column for one, and only the name can tell it.
@@ -36,6 +42,9 @@ impl Admin {
             return Err(fault.failed_precondition());
         }
         let mut store = self.billing_store().await?;
+        store.begin_change().await.map_err(failed)?;
+        let known = stored(&mut store, &cost.building, &cost.name, cost.days.from).await?;
+        self.check_etag("cost", &cost.name, known.as_ref().map(Cost::etag))?;
         if let Some(fault) = self.place_fault(&cost.building, Some(&self.known_buildings(&mut store).await?)) {
             return Err(fault.not_found());
         }
@@ -50,12 +59,13 @@ impl Admin {
         let act = coded!(act::CostRemoved { name, path, from });
         self.check_in_area(&building, &act)?;
         let mut store = self.billing_store().await?;
-        let costs = store.costs_of(&[building.building_key()]).await.map_err(failed)?;
-        let cost = costs.into_iter().find(|cost| cost.name == name && cost.days.from == from);
+        store.begin_change().await.map_err(failed)?;
+        let cost = stored(&mut store, &building, name, from).await?;
         let cost = cost.ok_or_else(|| coded!(error::CostMissing { name, path, from }).not_found())?;
         self.enter_cost(&mut store, cost, true, act).await
     }
 
+    /// Sets `cost` or `removes` it, and commits the open change.
     async fn enter_cost(
         &self,
         store: &mut BillingStore,
@@ -64,10 +74,9 @@ impl Admin {
         act: Message,
     ) -> Result<api::Cost, Status> {
         self.require_cost_sharing()?;
-        store.begin().await.map_err(failed)?;
         store.add_cost_entries(std::slice::from_ref(&cost), removes, &self.author()).await.map_err(failed)?;
         self.record_and_commit(store, act).await?;
-        Ok(cost.message())
+        Ok(cost.tagged_message())
     }
 
     pub(super) async fn costs(&self, request: api::ListCostsRequest) -> Result<api::ListCostsReply, Status> {
@@ -89,7 +98,7 @@ impl Admin {
             store.costs_of(&Vec::from_iter(buildings)).await.map_err(failed)?
         };
         Ok(api::ListCostsReply {
-            costs: costs.iter().map(Cost::message).collect(),
+            costs: costs.iter().map(Cost::tagged_message).collect(),
             total,
             sums: billing::yearly_sums(&all),
         })

@@ -28,7 +28,7 @@ impl SamePerson<'_> {
 }
 
 impl Admin {
-    /// Begins a transaction that no other change overtakes, and adds `entries` in it unless an account forbids that.
+    /// Adds `entries` unless an account forbids that. The caller has begun the transaction with [`BillingStore::begin_change`].
     pub(super) async fn enter_households(
         &self,
         store: &mut BillingStore,
@@ -37,7 +37,6 @@ impl Admin {
         act: &Message,
     ) -> Result<(), Status> {
         let has_contacts = self.require_delivery().is_ok();
-        if has_contacts { store.begin_change().await } else { store.begin().await }.map_err(failed)?;
         self.check_accounts_of(store, entries, act).await?;
         for (holders, change) in store.holder_changes(entries).await.map_err(failed)? {
             match change {

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use base::clock::cluster_now;
-use billing::{Advance, Days, Decimal, HouseholdEntry, Households, Labels, Place, PlaceKey};
+use billing::{Advance, Days, Decimal, EnteredAreas, Household, HouseholdEntry, Households, Labels, Place, PlaceKey};
 use billing_store::{BillingStore, Change, HouseholdFilter};
 use consumption::bills::Meter;
 use jiff::civil::{Date, date};
@@ -46,6 +46,13 @@ pub(super) fn listed<'a>(values: impl IntoIterator<Item = (&'a str, Option<&'a s
     values.into_iter().filter_map(|(name, value)| Some(format!("{name}={}", value?))).collect::<Vec<_>>().join(", ")
 }
 
+/// Returns the audit text for the `labels` that a meter had in `days`.
+pub(super) fn assignment_act(meter: &str, days: Days, labels: &Labels) -> Message {
+    let shown = listed(labels.iter().map(|(name, value)| (name.as_str(), Some(value.as_str()))));
+    let from = day_or_beginning(Some(days.from).filter(|from| *from != BEGINNING));
+    coded!(act::MeterAssigned { meter, from, to: days.to, labels: shown })
+}
+
 impl Admin {
     pub(super) async fn assign(&self, request: api::AssignMeterRequest) -> Result<api::Edit, Status> {
         let author = self.author_with_reason()?;
@@ -73,14 +80,14 @@ impl Admin {
         let mut changes = Vec::new();
         for (days, labels) in parts {
             let labels = changed(labels, &request).map_err(Message::invalid_argument)?;
-            let shown = listed(labels.iter().map(|(name, value)| (name.as_str(), Some(value.as_str()))));
-            let from = day_or_beginning(Some(days.from).filter(|from| *from != BEGINNING));
-            let act = coded!(act::MeterAssigned { meter: meter.name, from, to: days.to, labels: shown });
+            let act = assignment_act(&meter.name, days, &labels);
             self.check_labels_in_area(&labels, &act)?;
             changes.push((Change::Assignment { days, labels }, act));
         }
         if request.also_from_today {
             self.relabel(&meter.name, &request).await?;
+        } else if self.caller.if_match.is_some() {
+            return Err(crate::if_match::not_taken("Billing/AssignMeter"));
         }
         let mut last = api::Edit::default();
         for (change, act) in changes {
@@ -101,7 +108,7 @@ impl Admin {
     }
 
     /// `days`, cut where the labels of the meter changed: a new rating factor must not undo its moves.
-    async fn labels_during(
+    pub(super) async fn labels_during(
         &self,
         store: &mut BillingStore,
         id: u64,
@@ -126,6 +133,7 @@ impl Admin {
             return Err(coded!(error::AssignmentNotLasting { labels: LASTING_LABELS.join(", ") }).invalid_argument());
         }
         let before = self.read().await?.state.registry.meter_spec(name).ok_or_else(|| not_found("meter", name))?;
+        self.check_etag("meter", name, Some(protocol::etag::of(&before)))?;
         let labels = changed(before.labels.clone(), request).map_err(Message::invalid_argument)?;
         billing::Device::check(&labels).map_err(Message::invalid_argument)?;
         let after = MeterSpec { labels, ..before.clone() };
@@ -226,7 +234,12 @@ impl Admin {
         };
         self.check_in_area(&place, &act)?;
         let mut store = self.billing_store().await?;
+        store.begin_change().await.map_err(failed)?;
         let stored = store.households_at(&[place.key()]).await.map_err(failed)?.remove(&place);
+        self.check_etag("household", &path, stored.as_ref().map(Household::etag))?;
+        if request.check_area {
+            self.check_area(&mut store, &entry).await?;
+        }
         if entry.cancels && !stored.as_ref().is_some_and(|household| request.remove || household.has_entry(entry.from))
         {
             return Err(coded!(error::HouseholdEntryMissing { path, from }).not_found());
@@ -257,6 +270,17 @@ impl Admin {
         self.record_and_commit(&mut store, act).await?;
         let stray_advances = stray.iter().map(Advance::message).collect();
         Ok(api::Household { changes, stray_advances, ..households.remove(&place).unwrap_or_default().message(&place) })
+    }
+
+    /// Refuses a floor area that may be a typing error.
+    async fn check_area(&self, store: &mut BillingStore, entry: &HouseholdEntry) -> Result<(), Status> {
+        let mut households = store.households_in(&[entry.place.building_key()]).await.map_err(failed)?;
+        households.retain(|place, _| self.has_place(place));
+        let usual = EnteredAreas::new(&households, std::iter::once(entry), self.today()).usual_instead_of(entry);
+        entry.area.zip(usual).map_or(Ok(()), |(area, usual)| {
+            let flat = entry.place.label("household").unwrap_or_default();
+            Err(coded!(error::FlatAreaUnusual { flat, area, usual }).failed_precondition())
+        })
     }
 
     pub(super) async fn households(

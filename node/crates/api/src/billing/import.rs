@@ -231,6 +231,7 @@ impl Admin {
         }
         let mut store = self.billing_store().await?;
         let act = act(request, reply.rows);
+        store.begin_change().await.map_err(failed)?;
         self.enter_households(&mut store, &items, SamePerson::Of(&request.same_person_accounts), &act).await?;
         self.record_and_commit(&mut store, act).await?;
         Ok(reply)

@@ -33,6 +33,7 @@ impl Admin {
             logo,
             notes,
             credit_notes,
+            etag: _,
         } = &issuer.message;
         if !credit_note.is_empty() || *due_days > 0 || !logo.is_empty() {
             let level = self.cluster.state().state.level;
@@ -73,22 +74,23 @@ impl Admin {
     /// Without a `new` one, it is removed.
     async fn enter_issuer(&self, name: &str, new: Option<Issuer>, act: Message) -> Result<api::Issuer, Status> {
         let mut store = self.delivery_store().await?;
+        store.begin_change().await.map_err(failed)?;
         let old = in_force(&mut store).await?.into_iter().find(|issuer| issuer.message.name == name);
         if old.iter().chain(&new).any(|issuer| !self.covers(&issuer.selector)) {
             return Err(self.outside_area(&act, &format!("issuer {name}")));
         }
+        self.check_etag("issuer", name, old.as_ref().map(Issuer::etag))?;
         let removes = new.is_none();
         let issuer = new.or(old).ok_or_else(|| coded!(error::IssuerMissing { name }).not_found())?;
-        store.begin().await.map_err(failed)?;
         store.add_issuer_entry(&issuer, removes, &self.author()).await.map_err(failed)?;
         self.record_and_commit(&mut store, act).await?;
-        Ok(issuer.message)
+        Ok(issuer.tagged_message())
     }
 
     pub(super) async fn issuers(&self, _: api::ListIssuersRequest) -> Result<api::ListIssuersReply, Status> {
         let all = in_force(&mut *self.billing_store().await?).await?;
         let mut issuers =
-            Vec::from_iter(all.into_iter().filter(|it| !self.excludes(&it.selector)).map(|it| it.message));
+            Vec::from_iter(all.into_iter().filter(|it| !self.excludes(&it.selector)).map(|it| it.tagged_message()));
         issuers.sort_by(|one, other| one.name.cmp(&other.name));
         Ok(api::ListIssuersReply { issuers })
     }

@@ -23,6 +23,7 @@ mod issuers;
 mod mailings;
 mod named;
 mod printing;
+mod rename;
 mod replacements;
 mod review;
 mod runs;
@@ -32,6 +33,7 @@ mod tariffs;
 
 use protocol::api::admin as api;
 use protocol::api::admin::billing_server::Billing;
+pub(super) use rename::rename_act;
 pub(super) use shared::{CONNECTIONS_MAX, Store, failed, page};
 use tonic::{Request, Response, Status};
 
@@ -77,6 +79,16 @@ impl Billing for Admin {
         discard_run(api::RunRequest) -> api::Run = discard;
         explain_amount(api::ExplainAmountRequest) -> api::Explanation = explanation;
         export_run(api::ExportRunRequest) -> Self::ExportRunStream = start_run_export;
+    }
+
+    /// A station with years of statements takes longer than other calls may. A caller who goes away must not end it before its commit.
+    async fn rename_place(
+        &self,
+        request: Request<api::RenamePlaceRequest>,
+    ) -> Result<Response<api::RenamePlaceReply>, Status> {
+        let admin = self.clone();
+        let renaming = tokio::spawn(async move { admin.rename(request.into_inner()).await });
+        renaming.await.map_err(|_| crate::errors::node_stopping())?.map(Response::new)
     }
 
     /// A large file takes longer than other calls may.

@@ -26,7 +26,7 @@ impl Admin {
     /// Only homes in the caller's area are counted.
     async fn with_homes(&self, store: &mut BillingStore, tariffs: Vec<Tariff>) -> Result<Vec<api::Tariff>, Status> {
         let Some(area) = self.place_conditions("")? else {
-            return Ok(tariffs.into_iter().map(|it| it.message).collect());
+            return Ok(tariffs.into_iter().map(|it| api::Tariff { etag: it.etag(), ..it.message }).collect());
         };
         let selections =
             BTreeMap::from_iter(tariffs.iter().map(|it| (it.selector.places.to_string(), &it.selector.places)));
@@ -38,6 +38,7 @@ impl Admin {
         let counted = |tariff: Tariff| {
             let of_places = homes.get(&tariff.selector.places.to_string()).copied();
             api::Tariff {
+                etag: tariff.etag(),
                 homes: of_places.map(|count| self.homes_of_class(&tariff, &classes, count)),
                 ..tariff.message
             }
@@ -75,6 +76,7 @@ impl Admin {
             cap,
             allocation,
             homes: _,
+            etag: _,
             changes: _,
             charge_prices: _,
             preset,
@@ -125,7 +127,9 @@ impl Admin {
         let values = listed(values.map(|(name, value)| (name, Some(value.as_str()).filter(|value| !value.is_empty()))));
         let act = coded!(act::TariffSet { name, from, values });
         let mut store = self.billing_store().await?;
+        store.begin_change().await.map_err(failed)?;
         self.check_name_is_free(&mut store, name, &act).await?;
+        self.check_etag("tariff", name, stored(&mut store, name, from).await?.as_ref().map(Tariff::etag))?;
         let changes = self.changes_by(&mut store, &tariff).await?;
         Ok(api::Tariff { changes, ..self.enter_tariff(&mut store, tariff, false, act).await? })
     }
@@ -202,12 +206,14 @@ impl Admin {
     pub(super) async fn drop_tariff(&self, request: api::RemoveTariffRequest) -> Result<api::Tariff, Status> {
         let api::RemoveTariffRequest { name, from } = request;
         let mut store = self.billing_store().await?;
+        store.begin_change().await.map_err(failed)?;
         let tariff = stored(&mut store, &name, &from)
             .await?
             .ok_or_else(|| coded!(error::TariffMissing { name, from }).not_found())?;
         self.enter_tariff(&mut store, tariff, true, coded!(act::TariffRemoved { name, from })).await
     }
 
+    /// Sets `tariff` or `removes` it, and commits the open change.
     async fn enter_tariff(
         &self,
         store: &mut BillingStore,
@@ -218,7 +224,6 @@ impl Admin {
         if !self.covers(&tariff.selector.places) {
             return Err(self.outside_area(&act, &format!("tariff {}", tariff.message.name)));
         }
-        store.begin().await.map_err(failed)?;
         store.add_tariff_entry(&tariff, removes, &self.author()).await.map_err(failed)?;
         self.record_and_commit(store, act).await?;
         Ok(self.with_homes(store, vec![tariff]).await?.pop().unwrap_or_default())

@@ -5,12 +5,14 @@ use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
 use protocol::meter::{Action, MeterId};
+use raft_store::state::expected::Expected;
 use raft_store::state::valve_rules::Demands;
 use raft_store::state::{Entry, State};
 use tonic::Status;
 
 use super::closes_valve;
 use super::heat_loss::HeatLoss;
+use crate::if_match::etag_of;
 use crate::{Admin, run_blocking};
 
 /// What closing some valves does, and what it needs.
@@ -69,7 +71,7 @@ impl Admin {
             reason: asked.reason_to_close.unwrap_or(before.reason),
             second_person: asked.second_person_to_close.unwrap_or(before.second_person),
         };
-        self.propose(Entry::SetValveRules { node: None, demands }).await?;
+        self.propose_if_unchanged(Expected::valve_rules(&state), Entry::SetValveRules { node: None, demands }).await?;
         self.valve_rules(api::GetValveRulesRequest {}).await
     }
 
@@ -87,6 +89,7 @@ impl Admin {
         };
         let Demands { reason, second_person } = self.valve_demands(state);
         api::ValveRules {
+            etag: etag_of(&Expected::valve_rules(state)),
             reason_to_close: reason,
             second_person_to_close: second_person,
             reason_configured_on: configured_on(|demands| demands.reason),

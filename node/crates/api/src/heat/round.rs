@@ -10,7 +10,7 @@ use protocol::exchange::LineFault;
 use protocol::meter::{Address, MeterId};
 use protocol::{MissReason, coded};
 use raft_store::state::State;
-use raft_store::state::registry::{BUILDING_LABELS, Meter};
+use raft_store::state::registry::Meter;
 use status::names::line_name;
 use status::silent_meters::ListedMeter;
 use tonic::Status;
@@ -163,7 +163,7 @@ fn check_on_site(ListedMeter { why, .. }: &ListedMeter) -> Message {
 }
 
 fn by_building(stops: Stops) -> api::Round {
-    let building_of = |stop: &api::RoundStop| Place::of(&stop.labels).top(BUILDING_LABELS.len());
+    let building_of = |stop: &api::RoundStop| Place::of(&stop.labels).top(billing::BUILDING);
     let mut stops = Vec::from_iter(stops.into_values());
     stops.sort_by_cached_key(|stop| {
         let building = building_of(stop);

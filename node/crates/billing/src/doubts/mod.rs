@@ -89,7 +89,7 @@ fn last_class<'a>(tariffs: &'a Tariffs, statement: &Statement) -> &'a str {
 
 /// The median floor area of a building's homes.
 #[derive(Debug, Clone, Copy)]
-pub struct UsualArea(pub Decimal);
+pub(crate) struct UsualArea(pub Decimal);
 
 impl UsualArea {
     /// Returns `None` for too few homes.

@@ -86,11 +86,9 @@ pub async fn year_changes(
             let change = |earlier: &Statement| {
                 let now =
                     by_key.get(earlier.key.as_str()).filter(|now| now.period.a_year_earlier() == earlier.period)?;
-                billing::year_change(now, earlier)
+                Some((now.key.clone(), billing::year_change(now, earlier)?))
             };
-            changes.extend(
-                earlier.iter().filter(|it| it.days > 0).filter_map(change).map(|it| (it.statement.clone(), it)),
-            );
+            changes.extend(earlier.iter().filter(|it| it.days > 0).filter_map(change));
         }
     }
     Ok(changes)

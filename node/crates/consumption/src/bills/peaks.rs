@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use billing::{Counter, DailyPower, Days, Decimal, Place, Row, Unit};
 use billing_store::BillingStore;
 use heat::Used;
-use protocol::meter::Quality;
+use protocol::meter::{Quality, ValueUse};
 use reading_store::DatabaseError;
 use vee::{Estimator, Status};
 
@@ -13,7 +13,7 @@ use super::Calculator;
 use super::histories::{Loader, Registers};
 
 const HOUR_MS: u64 = 3_600_000;
-const DOUBTS: Quality = Quality::IMPLAUSIBLE.with(Quality::JUMP).with(Quality::UNIT_CHANGED).with(Quality::METER_ERROR);
+const DOUBTS: Quality = ValueUse::Peak.spoiled_by();
 /// The number of days that a day after a standstill is compared with. It is doubted if it has half as much again as any of them.
 const DAYS_AFTER: usize = 3;
 

@@ -3,7 +3,7 @@
 use high_low::{Basis, Burst, Doubt};
 use protocol::coded;
 use protocol::codes::Message;
-use protocol::meter::Quality;
+use protocol::meter::{Quality, ValueUse};
 use raft_store::state::UnixMillis;
 use vee::{Event, Method, Part, Remark, Status};
 
@@ -12,7 +12,7 @@ use super::histories::Registers;
 use super::references::Checked;
 
 /// The flags of a reading at a boundary that are worth a remark, although validation has accepted it.
-const DOUBTS: Quality = Quality::IMPLAUSIBLE.with(Quality::JUMP).with(Quality::UNIT_CHANGED);
+const DOUBTS: Quality = ValueUse::Boundary.spoiled_by();
 
 fn whole(kwh: f64) -> i64 {
     kwh.round() as i64

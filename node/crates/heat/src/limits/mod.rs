@@ -13,7 +13,7 @@ mod subject;
 
 pub use breach::Breach;
 pub use limit::{Limit, Reading, Side, Verdict};
-pub use places::{Path, PlaceTree, STATION, Scope};
+pub use places::{PlaceTree, Scope};
 pub use replay::{Episode, Judged, replay};
 pub use standing::{Cause, Standing, WITHHELD_MAX};
 pub use subject::{JudgedValues, Subject, factor};

@@ -4,15 +4,10 @@ use std::cmp::Ordering;
 use std::collections::HashMap;
 use std::ops::Range;
 
-use crate::place::HOME;
+use protocol::place::{HOME, PlaceRef};
 
-/// The depth of a station. The plant has depth 0.
-pub const STATION: usize = 2;
 /// The depth of a single meter, below a home.
 const METER: usize = HOME + 1;
-
-/// A name for each level from the top, and an empty one for a level that a meter lacks.
-pub type Path<'a> = [&'a str; HOME];
 
 /// The plant, a place or one meter.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
@@ -51,14 +46,14 @@ pub struct PlaceTree {
 
 impl PlaceTree {
     /// `meters` are ids with their paths.
-    pub fn new<'a>(meters: impl Iterator<Item = (u64, Path<'a>)>) -> Self {
+    pub fn new<'a>(meters: impl Iterator<Item = (u64, PlaceRef<'a>)>) -> Self {
         // Numbers in place of names take a quarter of the memory.
         let mut numbers = HashMap::from([("", 0_u32)]);
         let mut number = |name| {
             let next = numbers.len() as u32;
             *numbers.entry(name).or_insert(next)
         };
-        let mut rows = Vec::from_iter(meters.map(|(id, path)| (path.map(&mut number), id)));
+        let mut rows = Vec::from_iter(meters.map(|(id, path)| (path.0.map(&mut number), id)));
         let mut names = Vec::from_iter(numbers);
         names.sort_unstable();
         let mut ranks = Vec::from_iter(names.iter().map(|(_, number)| *number).zip(0_u32..));
@@ -98,9 +93,9 @@ impl PlaceTree {
     }
 
     /// The place with this path, if it has a meter. `path_of` gives the path of a meter by its id.
-    pub fn find<'a>(&self, path: &Path<'_>, path_of: impl Fn(u64) -> Path<'a>) -> Option<Scope> {
-        let depth = path.iter().rposition(|name| !name.is_empty()).map_or(0, |last| last + 1);
-        let compare = |id: &u64| -> Ordering { path_of(*id).iter().take(depth).cmp(path.iter().take(depth)) };
+    pub fn find<'a>(&self, path: &PlaceRef<'_>, path_of: impl Fn(u64) -> PlaceRef<'a>) -> Option<Scope> {
+        let depth = path.depth();
+        let compare = |id: &u64| -> Ordering { path_of(*id).0.iter().take(depth).cmp(path.0.iter().take(depth)) };
         let position = self.ids.binary_search_by(compare).ok()?;
         Some(self.around(position as u32, depth))
     }

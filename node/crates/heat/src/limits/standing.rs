@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use protocol::place::STATION;
 use roaring::RoaringBitmap;
 
 use super::breach::Breach;
 use super::limit::Verdict;
-use super::places::{PlaceTree, STATION, Scope};
+use super::places::{PlaceTree, Scope};
 use crate::HOUR;
 
 /// An alarm waits at most so long for the place around it to fail too, or to recover, ms.

@@ -3,6 +3,7 @@
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use protocol::labels::PLACES;
+use protocol::place::{PlacePath, PlaceRef};
 
 use super::*;
 use crate::present::PresentValues;
@@ -28,7 +29,7 @@ fn reading(supply: Option<i64>, flow: Option<i64>) -> Reading {
 
 /// The start, opening and end of each alarm of one meter.
 fn alarms(limit: &Limit, readings: &[(u64, Reading)]) -> Vec<(u64, u64, Option<u64>)> {
-    let tree = PlaceTree::new([(1, Path::default())].into_iter());
+    let tree = PlaceTree::new([(1, PlaceRef::default())].into_iter());
     let judged = readings.iter().map(|(at, reading)| Judged { at: *at, meter: 0, verdict: limit.judge(reading) });
     let episodes = replay(&tree, Standing::new([0].into()), limit.duration_ms, judged.collect());
     episodes.into_iter().map(|episode| (episode.cause.since, episode.cause.opened_at, episode.ended_at)).collect()
@@ -106,7 +107,7 @@ proptest! {
     fn every_meter_with_an_alarm_is_in_exactly_one_cause(
         meters in prop::collection::vec((prop::array::uniform6(prop::sample::select(vec!["", "a", "a", "b"])), 0..4_u8), 0..40),
     ) {
-        let tree = PlaceTree::new(meters.iter().zip(1..).map(|((path, _), id)| (id, *path)));
+        let tree = PlaceTree::new(meters.iter().zip(1..).map(|((path, _), id)| (id, PlacePath(*path))));
         let mut standing = Standing::new(tree.plant().meters.collect());
         for ((_, state), id) in meters.iter().zip(1..) {
             let verdict = [Verdict::Breaks(1), Verdict::Breaks(1), Verdict::Clears, Verdict::Unknown][usize::from(*state)];
@@ -116,11 +117,11 @@ proptest! {
         for position in tree.plant().meters.filter(|position| standing.is_open(*position)) {
             prop_assert_eq!(causes.iter().filter(|cause| cause.scope.meters.contains(&position)).count(), 1);
         }
-        let path_of = |id: u64| meters[id as usize - 1].0;
+        let path_of = |id: u64| PlacePath(meters[id as usize - 1].0);
         for cause in causes.iter().filter(|cause| !cause.scope.is_meter()) {
             prop_assert!(cause.breaking >= 2 && cause.breaking * 2 > cause.counted);
             let mut path = path_of(tree.id(cause.scope.meters.start));
-            path[cause.scope.depth..].fill("");
+            path.0[cause.scope.depth..].fill("");
             prop_assert_eq!(tree.find(&path, path_of), Some(cause.scope.clone()));
         }
     }
@@ -146,7 +147,7 @@ fn grouped(buildings: &[&str]) -> Vec<String> {
         let names = Vec::from_iter(place.split('/'));
         meters.extend(states.chars().map(|state| ([names[0], names[1], "", names[2], "", ""], state)));
     }
-    let tree = PlaceTree::new(meters.iter().zip(0..).map(|((path, _), id)| (id, *path)));
+    let tree = PlaceTree::new(meters.iter().zip(0..).map(|((path, _), id)| (id, PlacePath(*path))));
     let meter = |position| meters[tree.id(position) as usize];
     let mut standing = Standing::new(tree.plant().meters.filter(|position| meter(*position).1 != '-').collect());
     for position in tree.plant().meters {
@@ -184,7 +185,8 @@ fn a_place_is_judged_by_the_meters_that_can_tell() {
 
 #[test]
 fn a_failure_that_spreads_through_a_station_is_one_alarm() {
-    let tree = PlaceTree::new((0..9).map(|id| (id, ["", "S1", "", ["A", "B", "C"][id as usize / 3], "", ""])));
+    let tree =
+        PlaceTree::new((0..9).map(|id| (id, PlacePath(["", "S1", "", ["A", "B", "C"][id as usize / 3], "", ""]))));
     // The cold water reaches each building a reading later than the one before.
     let judged = |step: u64, meter: u32| {
         let is_cold = (u64::from(meter / 3)..8).contains(&step);

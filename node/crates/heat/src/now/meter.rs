@@ -1,6 +1,6 @@
 //! What the last readings of one meter say about the present.
 
-use protocol::meter::{Quality, ValveState, booked_at, true_at};
+use protocol::meter::{Quality, ValueUse, ValveState, booked_at, true_at};
 
 use super::values::{Value, Values};
 use crate::present::{PresentValues, Quantity};
@@ -15,8 +15,7 @@ const SPAN_MIN: u64 = 5 * MINUTE;
 /// Registers further apart than this say less about the present than the last two, however close those are.
 const SPAN_RECENT: u64 = 75 * MINUTE;
 /// The registers of a reading with one of these flags may be wrong.
-const DOUBTED: Quality =
-    Quality::METER_ERROR.with(Quality::IMPLAUSIBLE).with(Quality::AMBIGUOUS_ENERGY).with(Quality::AMBIGUOUS_VOLUME);
+const DOUBTED: Quality = ValueUse::PresentRate.spoiled_by();
 
 /// How often a meter is read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use protocol::place::{BUILDING, PlaceRef};
+
 use super::window::Window;
 use crate::finding::Kind;
 use crate::physics::KELVIN;
-use crate::place::{BUILDING, trimmed};
 use crate::statistics::mean;
 use crate::summary::DaySummary;
 
@@ -31,25 +32,22 @@ pub(super) struct Building<'a> {
 
 /// Those that have a room sensor.
 pub(super) fn buildings<'a>(windows: &'a [Window<'a>]) -> Vec<Building<'a>> {
-    let building_of = |window: &Window<'a>| {
-        let place = trimmed(window.meter.place);
-        place.get(..BUILDING).unwrap_or(place)
-    };
+    let building_of = |window: &Window<'a>| window.meter.place.top(BUILDING);
     let sensors = windows.iter().filter(|window| window.meter.is_room_sensor());
     let mut all =
         BTreeMap::from_iter(sensors.map(|sensor| (building_of(sensor), BTreeMap::<_, PlaceDevices<'_>>::new())));
     for (number, window) in windows.iter().enumerate() {
-        let Some(within) = all.get_mut(building_of(window)) else { continue };
-        let devices = within.entry(trimmed(window.meter.place)).or_default();
+        let Some(within) = all.get_mut(&building_of(window)) else { continue };
+        let devices = within.entry(window.meter.place).or_default();
         if window.meter.has_energy() {
             devices.meters.push((number, window));
         } else if window.meter.is_room_sensor() {
             devices.sensors.push((number, window));
         }
     }
-    let building = |(place, mut within): (&'a [String], BTreeMap<&'a [String], _>)| Building {
-        is_named: place.get(BUILDING - 1).is_some_and(|name| !name.is_empty()),
-        own: within.remove(place).unwrap_or_default(),
+    let building = |(place, mut within): (PlaceRef<'a>, BTreeMap<PlaceRef<'a>, _>)| Building {
+        is_named: place.has_building(),
+        own: within.remove(&place).unwrap_or_default(),
         homes: within.into_values().collect(),
     };
     all.into_iter().map(building).collect()

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use protocol::place::{BUILDING, PlaceRef};
+
 use super::loss::Loss;
 use super::window::Window;
 use crate::finding::Kind;
-use crate::place::{BUILDING, above, trimmed};
 
 /// The numbers of the meters at one place, and of the next ones below it. Neither is empty.
 #[derive(Default)]
@@ -17,15 +18,15 @@ pub(super) struct Circuit {
 
 /// Of buildings and units. The meters below a place above buildings may be judged in several batches.
 pub(super) fn circuits(windows: &[Window<'_>]) -> Vec<Circuit> {
-    let mut places = BTreeMap::<&[String], Circuit>::new();
+    let mut places = BTreeMap::<PlaceRef<'_>, Circuit>::new();
     let counts = |window: &Window<'_>| window.meter.has_energy() || window.open(Kind::Imbalance).is_some();
     let meters = || windows.iter().enumerate().filter(|(_, window)| counts(window));
-    for (meter, window) in meters().filter(|(_, window)| trimmed(window.meter.place).len() >= BUILDING) {
-        places.entry(trimmed(window.meter.place)).or_default().mains.push(meter);
+    for (meter, window) in meters().filter(|(_, window)| window.meter.place.depth() >= BUILDING) {
+        places.entry(window.meter.place).or_default().mains.push(meter);
     }
     for (meter, window) in meters() {
-        let main = above(window.meter.place).find(|place| places.contains_key(place));
-        if let Some(circuit) = main.and_then(|main| places.get_mut(main)) {
+        let main = window.meter.place.above().find(|place| places.contains_key(place));
+        if let Some(circuit) = main.and_then(|main| places.get_mut(&main)) {
             circuit.homes.push(meter);
         }
     }

@@ -42,7 +42,6 @@ use self::window::Window;
 use crate::finding::{Finding, Indication, Kind};
 use crate::input::{Meter, Period};
 use crate::neighbours::neighbours;
-use crate::place::{above, trimmed};
 
 /// For each of `meters`, the findings that hold after the period. An open finding that is not among them has closed.
 ///
@@ -50,8 +49,8 @@ use crate::place::{above, trimmed};
 pub fn findings(period: &Period<'_>, meters: &[Meter<'_>]) -> Vec<Vec<Finding>> {
     let neighbours = neighbours(meters);
     let outer: HashSet<_> =
-        meters.iter().filter(|meter| meter.has_energy()).flat_map(|meter| above(meter.place)).collect();
-    let is_main = |meter: &Meter<'_>| outer.contains(trimmed(meter.place));
+        meters.iter().filter(|meter| meter.has_energy()).flat_map(|meter| meter.place.above()).collect();
+    let is_main = |meter: &Meter<'_>| outer.contains(&meter.place);
     let windows: Vec<Window<'_>> = meters
         .iter()
         .zip(&neighbours)

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use billing::{Household, HouseholdEntry, Place, Tenancy, UsualArea};
+use billing::{EnteredAreas, Household, HouseholdEntry, Place, Tenancy};
 use jiff::civil::Date;
 use lists::billing_import::flats::typed_area;
 use lists::billing_import::households::means_vacant;
@@ -52,16 +52,12 @@ pub(super) fn entries(
     entries
 }
 
-/// Warns of each new floor area that is far from those of the building's other flats.
+/// Warns of each new floor area that may be a typing error.
 fn warn_of_unusual_areas(entries: &[(u32, HouseholdEntry)], known: &Known<'_>, faults: &mut Faults) {
-    let stored = known.households.iter().filter_map(|(place, stored)| Some((place, stored.area_on(known.today)?)));
-    let entered = entries.iter().filter_map(|(_, entry)| Some((&entry.place, entry.area?)));
-    let areas: HashMap<_, _> = stored.chain(entered).filter(|(place, _)| place.is_home()).collect();
-    let Some(usual) = UsualArea::of(areas.into_values()) else { return };
+    let areas = EnteredAreas::new(known.households, entries.iter().map(|(_, entry)| entry), known.today);
     for (row, entry) in entries {
-        if let Some(area) = entry.area.filter(|area| usual.is_far_from(*area)) {
-            let flat = number(&entry.place);
-            faults.warn(*row, "area", coded!(error::FlatAreaUnusual { flat, area, usual: usual.0 }));
+        if let Some((area, usual)) = entry.area.zip(areas.usual_instead_of(entry)) {
+            faults.warn(*row, "area", coded!(error::FlatAreaUnusual { flat: number(&entry.place), area, usual }));
         }
     }
 }

@@ -3,17 +3,19 @@
 //! Every meter needs a line. Those that are read by hand are disabled meters of a line that only listens, so nothing connects to
 //! them and no reading is due.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use billing::Place;
+use jiff::civil::Date;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
-use protocol::meter::{Address, Dialect};
+use protocol::meter::{Address, Dialect, MeterId};
 use raft_store::state::level::FeatureLevel;
 use raft_store::state::registry::{Line, LineSpec, LineUpdate, Meter, MeterUpdate, PLACES, READ_BY_HAND, Registry};
 use raft_store::state::{Entry, LogPosition, State, UnixMillis, apply};
 
+use super::emptied::SeenMeter;
 use super::rows::{Faults, Known, Row, has_meter};
 use crate::fields;
 use crate::plan::{Listed, Plan};
@@ -22,6 +24,8 @@ use crate::plan::{Listed, Plan};
 const HAND_LINE: &str = "by-hand";
 /// A shorter number is more likely a mistake than a serial number.
 const SERIAL_DIGITS_MIN: usize = 4;
+/// The highest number of a secondary address.
+const SERIAL_MAX: u32 = 99_999_999;
 
 /// What a table changes in the replicated state.
 #[derive(Debug, Default)]
@@ -31,6 +35,19 @@ pub struct MeterChanges {
     pub updates: Vec<MeterUpdate>,
     /// The row of each update.
     pub rows: Vec<u32>,
+    /// The meters that leave a place, each with its new one.
+    pub moves: Vec<(String, Place)>,
+}
+
+/// What a request says of the meters of a building.
+pub(super) struct Table<'a> {
+    pub building: &'a Place,
+    pub main_meter: &'a str,
+    pub rows: &'a [Row<'a>],
+    /// The day of the moves; `None`: today.
+    pub from: Option<Date>,
+    /// The meters that its sender has seen in it. Those that it no longer names leave the building.
+    pub seen: &'a [SeenMeter],
 }
 
 impl MeterChanges {
@@ -53,13 +70,9 @@ struct Named<'a> {
     is_by_hand: bool,
 }
 
-pub(super) fn changes(
-    building: &Place,
-    main_meter: &str,
-    rows: &[Row<'_>],
-    known: &Known<'_>,
-    faults: &mut Faults,
-) -> MeterChanges {
+pub(super) fn changes(table: &Table<'_>, known: &Known<'_>, faults: &mut Faults) -> MeterChanges {
+    let Table { building, main_meter, rows, from, seen } = *table;
+    let registry = &known.state.registry;
     let main = Named { row: 0, place: building, text: main_meter.trim(), is_by_hand: false };
     let of_flats = rows.iter().filter(|row| has_meter(row.flat)).map(|row| Named {
         row: row.number,
@@ -71,6 +84,7 @@ pub(super) fn changes(
     let mut finder = Finder::new(building, &named, known);
     let mut places = HashMap::<String, &Place>::new();
     let mut specs = Vec::new();
+    let mut moves = Vec::new();
     for meter in &named {
         let column = MeterChanges::column(meter.row);
         let Some(spec) = faults.check(meter.row, column, finder.spec(meter)) else { continue };
@@ -78,13 +92,54 @@ pub(super) fn changes(
             faults.error(meter.row, column, coded!(error::FlatMeterTwice { meter: spec.name, path: other.path() }));
             continue;
         }
-        if let Some(former) = former_place(&known.state.registry, &spec.name, meter.place) {
-            faults.warn(meter.row, column, coded!(error::FlatMeterMoves { meter: spec.name, path: former.path() }));
+        if let Some(former) = former_place(registry, &spec.name, meter.place) {
+            let warning = match from {
+                Some(day) => coded!(error::FlatMeterMovesOn { meter: spec.name, path: former.path(), day }),
+                None => coded!(error::FlatMeterMoves { meter: spec.name, path: former.path() }),
+            };
+            faults.warn(meter.row, column, warning);
+            moves.push((meter.row, spec.name.clone(), meter.place.clone()));
         }
         specs.push((meter.row, spec));
     }
-    warn_of_unlisted(rows, &places, &known.state.registry, faults);
-    plan(specs, finder.new_line, known, faults)
+    let mut listed: HashSet<String> = places.into_keys().collect();
+    let rows_with_meters: HashSet<u32> = named.iter().map(|meter| meter.row).collect();
+    for SeenMeter { name, row } in seen.iter().filter(|_| faults.errors.is_empty()).collect::<Vec<_>>() {
+        let Some(meter) = registry.meter_named(name).filter(|_| !listed.contains(name)) else { continue };
+        match without_place(registry, meter) {
+            Ok(spec) => {
+                let path = registry.place_of(meter).path();
+                let warning = coded!(error::FlatMeterLeaves { meter: name, path, day: from.unwrap_or(known.today) });
+                faults.warn(*row, MeterChanges::column(*row), warning);
+                listed.insert(name.clone());
+                specs.push((*row, spec));
+                moves.push((*row, name.clone(), Place::default()));
+            }
+            // A flat that gets another meter may have both, which a warning says.
+            Err(_) if *row > 0 && rows_with_meters.contains(row) => {}
+            Err(fault) => faults.error(*row, MeterChanges::column(*row), fault),
+        }
+    }
+    if let Some(day) = from.filter(|day| *day > known.today) {
+        for (row, meter, _) in &moves {
+            faults.error(*row, MeterChanges::column(*row), coded!(error::FlatMeterMovesLater { meter, day }));
+        }
+    }
+    warn_of_unlisted(rows, &listed, registry, faults);
+    let moves = moves.into_iter().map(|(_, meter, place)| (meter, place)).collect();
+    MeterChanges { moves, ..plan(specs, finder.new_line, known, faults) }
+}
+
+/// Returns the row of an import that takes `meter` out of its building.
+fn without_place(registry: &Registry, meter: &Meter) -> Result<api::MeterSpec, Message> {
+    let mut spec = registry.meter_spec(&meter.name).as_ref().map(api::MeterSpec::show).unwrap_or_default();
+    let inherited = registry.line_spec(&spec.line).map(|line| Place::of(&line.labels)).unwrap_or_default();
+    // It would count as the main meter of that place.
+    if inherited.depth() > 0 {
+        return Err(coded!(error::FlatMeterCannotLeave { meter: spec.name, line: spec.line }));
+    }
+    spec.labels.retain(|label, _| !PLACES.contains(&label.as_str()));
+    Ok(spec)
 }
 
 /// Checks the rows as an import of meters does.
@@ -128,11 +183,10 @@ fn former_place(registry: &Registry, name: &str, place: &Place) -> Option<Place>
 }
 
 /// Somebody who gives a flat another meter may expect the former one to leave it.
-fn warn_of_unlisted(rows: &[Row<'_>], listed: &HashMap<String, &Place>, registry: &Registry, faults: &mut Faults) {
+fn warn_of_unlisted(rows: &[Row<'_>], listed: &HashSet<String>, registry: &Registry, faults: &mut Faults) {
     let flats: HashMap<_, _> = rows.iter().rev().map(|row| (&row.place, row.number)).collect();
     let building = rows.first().and_then(|row| row.place.label("building"));
-    let is_unlisted =
-        |meter: &&Meter| registry.label(meter, "building") == building && !listed.contains_key(&meter.name);
+    let is_unlisted = |meter: &&Meter| registry.label(meter, "building") == building && !listed.contains(&meter.name);
     for meter in registry.all_meters().filter(is_unlisted) {
         let place = Place::of(registry.labels(meter));
         if let Some(row) = flats.get(&place) {
@@ -150,21 +204,30 @@ struct Finder<'a> {
     hand_line: Option<&'a Line>,
     may_add_line: bool,
     new_line: Option<LineSpec>,
-    /// Those given to new meters of the hand line.
-    new_addresses: Vec<Address>,
+    /// The addresses given to new meters of the hand line.
+    new_addresses: HashSet<Address>,
+    /// No lower number is free on the hand line.
+    next_number: u32,
 }
 
 impl<'a> Finder<'a> {
     fn new(building: &Place, named: &[Named<'_>], known: &Known<'a>) -> Self {
         let registry = &known.state.registry;
-        let unknown = named.iter().filter(|meter| registry.meter_named(meter.text).is_none());
-        let numbers = unknown.filter(|meter| meter.text.len() >= SERIAL_DIGITS_MIN);
-        let mut by_serial: HashMap<_, Vec<_>> = numbers.map(|meter| (serial_key(meter.text), Vec::new())).collect();
+        let serials = serials_among(named.iter().map(|meter| meter.text), registry);
+        let mut by_serial: HashMap<_, Vec<_>> = serials.into_iter().map(|serial| (serial, Vec::new())).collect();
         if !by_serial.is_empty() {
             for meter in registry.all_meters() {
                 if let Some(found) = serial_number(meter).and_then(|serial| by_serial.get_mut(&serial_key(&serial))) {
                     found.push(meter);
                 }
+            }
+        }
+        for (id, serial) in known.serials {
+            let Some((meter, found)) = registry.meter(MeterId(*id)).zip(by_serial.get_mut(&serial_key(serial))) else {
+                continue;
+            };
+            if !found.contains(&meter) {
+                found.push(meter);
             }
         }
         Self {
@@ -173,7 +236,8 @@ impl<'a> Finder<'a> {
             hand_line: registry.lines.values().find(|line| is_hand_line(&line.spec, building)),
             may_add_line: !known.has_area,
             new_line: None,
-            new_addresses: Vec::new(),
+            new_addresses: HashSet::new(),
+            next_number: 1,
         }
     }
 
@@ -242,19 +306,31 @@ impl<'a> Finder<'a> {
 
     /// The secondary address of the serial number `name`, or else of the lowest free number.
     fn free_address(&mut self, name: &str) -> String {
-        let registry = &self.state.registry;
-        let line = self.hand_line;
-        let is_free = |address: &Address| {
-            !self.new_addresses.contains(address)
-                && line.is_none_or(|line| registry.meter_at(line.id, *address).is_none())
-        };
-        let numbers = name.parse::<u32>().into_iter().chain(1..);
-        let mut addresses =
-            numbers.filter_map(|number| Address::parse(Dialect::Mbus, &format!("{number:08}FFFFFFFF")).ok());
-        let address = addresses.find(is_free);
+        let mut address = name.parse().ok().and_then(|serial| self.address_if_free(serial));
+        while address.is_none() && self.next_number <= SERIAL_MAX {
+            address = self.address_if_free(self.next_number);
+            self.next_number += 1;
+        }
         self.new_addresses.extend(address);
         address.map(|address| address.to_string()).unwrap_or_default()
     }
+
+    fn address_if_free(&self, number: u32) -> Option<Address> {
+        let address = Address::parse(Dialect::Mbus, &format!("{number:08}FFFFFFFF")).ok()?;
+        let is_registered = self.hand_line.is_some_and(|line| self.state.registry.meter_at(line.id, address).is_some());
+        (!is_registered && !self.new_addresses.contains(&address)).then_some(address)
+    }
+}
+
+/// Returns the texts of `request` that name no meter and may be serial numbers, without leading zeros and in capitals.
+pub fn serials_to_look_up(request: &api::SetBuildingRequest, registry: &Registry) -> Vec<String> {
+    let texts = request.flats.iter().map(|flat| &flat.meter).chain([&request.main_meter]);
+    serials_among(texts.map(|text| text.trim()), registry)
+}
+
+fn serials_among<'t>(texts: impl Iterator<Item = &'t str>, registry: &Registry) -> Vec<String> {
+    let unknown = texts.filter(|text| text.len() >= SERIAL_DIGITS_MIN && registry.meter_named(text).is_none());
+    unknown.map(serial_key).collect()
 }
 
 /// Whether it is for meters that are read by hand, and is not at another place than `building`.

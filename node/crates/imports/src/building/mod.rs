@@ -1,5 +1,6 @@
 //! A building as one table, with a row for each flat: what it has now, and what saving it would change.
 
+mod emptied;
 mod homes;
 mod meters;
 mod rows;
@@ -10,8 +11,8 @@ mod tests;
 use std::collections::HashMap;
 
 use billing::{BUILDING, HouseholdEntry, Place};
-pub use meters::MeterChanges;
-use protocol::api::admin::SetBuildingRequest;
+pub use meters::{MeterChanges, serials_to_look_up};
+use protocol::api::admin::{GetBuildingReply, SetBuildingRequest};
 use protocol::coded;
 use protocol::codes::Message;
 pub use rows::{Faults, Known};
@@ -31,7 +32,7 @@ pub fn building(labels: &HashMap<String, String>) -> Result<Place, Message> {
     if given.label("building").is_none_or(|name| name.trim().is_empty()) {
         return Err(coded!(error::BillingFieldMissing { field: "building" }));
     }
-    let place = Place::parse(labels)?;
+    let place = billing::parse_place(labels)?;
     super::fields::labels(place.labels())?;
     if let Some((label, _)) = place.levels().last().filter(|_| place.depth() > BUILDING) {
         return Err(coded!(error::BuildingPlaceTooNarrow { label }));
@@ -40,14 +41,22 @@ pub fn building(labels: &HashMap<String, String>) -> Result<Place, Message> {
 }
 
 impl BuildingPlan {
-    /// The error is about the request as a whole.
-    pub fn new(building: &Place, request: &SetBuildingRequest, known: &Known<'_>) -> Result<Self, Message> {
+    /// Works out what `request` changes. With the table that its sender has `seen`, an emptied cell counts as a change. The error is
+    /// about the request as a whole.
+    pub fn new(
+        building: &Place,
+        request: &SetBuildingRequest,
+        seen: Option<&GetBuildingReply>,
+        known: &Known<'_>,
+    ) -> Result<Self, Message> {
         lists::billing_import::flats::check_length(request.flats.len())?;
         let from = billing::optional_day("from", &request.from)?;
         let mut faults = Faults::default();
         let rows = rows::rows(building, &request.flats, &mut faults);
         let entries = homes::entries(&rows, from, known, &mut faults);
-        let meters = meters::changes(building, &request.main_meter, &rows, known, &mut faults);
+        let cells = seen.map(|seen| emptied::check(seen, &rows, &mut faults)).unwrap_or_default();
+        let table = meters::Table { building, main_meter: &request.main_meter, rows: &rows, from, seen: &cells };
+        let meters = meters::changes(&table, known, &mut faults);
         Ok(Self { entries, meters, faults })
     }
 }

@@ -23,6 +23,8 @@ pub struct Known<'a> {
     pub today: Date,
     /// The caller has an area, and so cannot add a line.
     pub has_area: bool,
+    /// The serial numbers of the table that only the database knows, each with its meter.
+    pub serials: &'a [(u64, String)],
 }
 
 /// By the row of the request, which is 0 for its other fields, and the field.

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use billing::{BUILDING, Place};
 use jiff::civil::Date;
 use protocol::api::admin::{Flat, GetBuildingReply};
+use protocol::etag;
 use raft_store::state::registry::Meter;
 
 use super::homes::present;
@@ -37,8 +38,11 @@ pub fn shown(building: Option<&Place>, line: &str, known: &Known<'_>) -> GetBuil
     free.retain(|meter| meter.name != main_meter && line.is_none_or(|line| meter.line == line));
     let mut homes = Vec::from_iter(homes);
     homes.sort_by_cached_key(|(place, _)| place.sort_key());
+    let flats = Vec::from_iter(homes.iter().flat_map(|(place, meters)| rows(place, meters, known)));
+    let is_empty = flats.is_empty() && main_meter.is_empty();
     GetBuildingReply {
-        flats: homes.iter().flat_map(|(place, meters)| rows(place, meters, known)).collect(),
+        etag: if is_empty { etag::ABSENT.to_owned() } else { etag::of(&(&flats, &main_meter)) },
+        flats,
         main_meter,
         free_meters: free.iter().take(FREE_METERS_MAX).map(|meter| meter.name.clone()).collect(),
     }

@@ -56,6 +56,7 @@ impl Plant {
 
     fn with_known<T>(&self, work: impl FnOnce(&Known<'_>) -> T) -> T {
         work(&Known {
+            serials: &[],
             state: &self.state,
             catalogue: &Catalogue::builtin(),
             households: &billing::households(self.entries.clone()),
@@ -66,7 +67,7 @@ impl Plant {
 
     fn plan(&self, flats: Vec<Flat>, from: &str) -> BuildingPlan {
         let request = SetBuildingRequest { flats, from: from.to_owned(), ..SetBuildingRequest::default() };
-        self.with_known(|known| BuildingPlan::new(&elm(), &request, known)).expect("a sound request")
+        self.with_known(|known| BuildingPlan::new(&elm(), &request, None, known)).expect("a sound request")
     }
 
     fn check(&self, rows: &[&str], from: &str) -> BuildingPlan {
@@ -169,4 +170,13 @@ fn no_meter_is_read_by_hand_while_an_earlier_release_would_bill_it_as_out_of_ser
     let mut plant = Plant::new();
     plant.state.level = FeatureLevel::PRICE_LISTS;
     assert_eq!(told(&plant.check(&["1||||7|hand"], "").faults.errors), ["1 meter feature-level-too-low"]);
+}
+
+#[test]
+fn new_meters_that_are_read_by_hand_get_the_lowest_free_addresses_unless_their_names_are_serial_numbers() {
+    let mut plant = Plant::new();
+    plant.save(&["1|50|||2|hand"], "");
+    let plan = plant.check(&["2|50|||kitchen|hand", "3|50|||4|hand", "4|50|||bath|hand", "5|50|||attic|hand"], "");
+    let numbers = plan.meters.updates.iter().map(|update| update.after.address.to_string()[..8].to_owned());
+    assert_eq!(Vec::from_iter(numbers), ["00000001", "00000004", "00000003", "00000005"]);
 }

@@ -3,7 +3,7 @@
 use billing::{Counter, Days};
 use jiff::civil::Date;
 use mysql_async::Row;
-use protocol::meter::Quality;
+use protocol::meter::{Quality, ValueUse};
 use sql::connection::{DatabaseError, NamedRow, OnDuplicate, Session, Table, cell, day_cell, day_value};
 use sql::row;
 
@@ -13,7 +13,7 @@ use crate::rollup::counter_days::{self, Register};
 const MONTHS: Table = Table { name: "counter_month", on_duplicate: OnDuplicate::Replace { key_columns: 3 } };
 const HOUR_MS: u64 = 3_600_000;
 /// Flags for which validation needs the days themselves.
-const DOUBTS: Quality = Quality::METER_ERROR.with(Quality::UNIT_CHANGED).with(Quality::AMBIGUOUS_ENERGY);
+const DOUBTS: Quality = ValueUse::MonthByEnds.spoiled_by();
 
 /// The first and the last day of a month on which a register was read.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -14,8 +14,7 @@ use crate::read::places::places;
 // Of several changes on one day, the first has the labels of the day before.
 const HISTORY: Table = Table { name: "meter_history", on_duplicate: OnDuplicate::Keep };
 
-/// Comes before the meters get their `next` labels. If that then fails, the history only repeats the present. Returns what has to be
-/// analysed again once they are.
+/// Keeps the labels that meters have before they get their `next` ones. Returns what has to be analysed again.
 pub(super) async fn keep_former_labels(
     session: &mut Session,
     next: &BTreeMap<u64, Labels>,

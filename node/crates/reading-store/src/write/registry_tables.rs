@@ -3,7 +3,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use billing::{Labels, Place};
+use billing::Labels;
+use jiff::civil::Date;
 use mysql_async::Value;
 use raft_store::state::command::{Phase, Start};
 use raft_store::state::command_replay::DetachedCommand;
@@ -15,6 +16,7 @@ use sql::row;
 
 use super::meter_history::keep_former_labels;
 use crate::heat_requests::{Request, request};
+use crate::meter_sets::list;
 
 /// The columns that come from the labels of a line or a meter.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -102,7 +104,7 @@ pub struct RegistryChanges {
     pub lines_gone: BTreeSet<u64>,
     pub meters_gone: BTreeSet<u64>,
     /// The plant's day, from which changed labels hold. `None`: the former ones are not kept.
-    pub today: Option<jiff::civil::Date>,
+    pub today: Option<Date>,
 }
 
 const LINES: Table = Table { name: "line", on_duplicate: OnDuplicate::Replace { key_columns: 1 } };
@@ -126,30 +128,24 @@ pub async fn update_registry(session: &mut Session, changes: &RegistryChanges) -
         session.end_transaction(written).await?;
     }
     for meters in changes.meters.chunks(TRANSACTION_ROWS) {
-        let requests = match changes.today {
-            Some(today) => {
-                keep_former_labels(session, &meters.iter().map(|meter| (meter.id, labels(meter))).collect(), today)
-                    .await?
-            }
-            None => Vec::new(),
-        };
-        commit_meters(session, meters, requests).await?;
+        session.begin().await?;
+        let written = write_meters(session, meters, changes.today).await;
+        session.end_transaction(written).await?;
     }
     Ok(())
 }
 
-async fn commit_meters(
-    session: &mut Session,
-    meters: &[MeterRow],
-    requests: Vec<Request>,
-) -> Result<(), DatabaseError> {
-    session.begin().await?;
-    let written = async {
-        METERS.insert(session, meters.iter().map(MeterRow::values).collect()).await?;
-        request(session, requests).await
-    };
-    let written = written.await;
-    session.end_transaction(written).await
+/// Writes `meters` in the open transaction. With `today`, it keeps the labels that they had until then.
+async fn write_meters(session: &mut Session, meters: &[MeterRow], today: Option<Date>) -> Result<(), DatabaseError> {
+    let mut requests = Vec::new();
+    if let Some(today) = today {
+        let next: BTreeMap<_, _> = meters.iter().map(|meter| (meter.id, labels(meter))).collect();
+        // A rename that has not committed yet holds these rows. Before its end, their new labels would look like a move.
+        session.execute(&format!("SELECT 1 FROM meter WHERE meter_id IN ({}) FOR UPDATE", list(next.keys()))).await?;
+        requests = keep_former_labels(session, &next, today).await?;
+    }
+    METERS.insert(session, meters.iter().map(MeterRow::values).collect()).await?;
+    request(session, requests).await
 }
 
 /// What was removed stays in the tables: its readings keep its name and place.
@@ -303,6 +299,6 @@ impl CommandRow {
 fn labels(meter: &MeterRow) -> Labels {
     let others = meter.labels.others.as_deref().and_then(|json| serde_json::from_str(json).ok());
     let mut labels: Labels = others.unwrap_or_default();
-    labels.extend(Place(meter.labels.places.clone()).labels());
+    labels.extend(protocol::place::PlacePath(meter.labels.places.clone()).labels());
     labels
 }

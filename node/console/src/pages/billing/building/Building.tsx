@@ -3,23 +3,28 @@ import "./building.css";
 import { useEffect, useId, useRef, useState } from "preact/hooks";
 import { useAnswer } from "../../../api/answer";
 import { api } from "../../../api/client";
+import { isOutdated } from "../../../api/failure";
 import type { RowError } from "../../../api/generated/admin_pb";
 import { Billing, type GetBuildingReply } from "../../../api/generated/billing_pb";
+import { ifMatch } from "../../../api/ifMatch";
 import { whyNot } from "../../../api/rights";
 import { noted } from "../../../api/session";
 import { at } from "../../../browser/places";
+import { useUnsaved } from "../../../browser/unsaved";
 import { capital } from "../../../codes/problems";
 import { rowText } from "../../../codes/rows";
 import { Blank, Trouble } from "../../../parts/Blank";
 import { Input } from "../../../parts/Field";
 import { Head } from "../../../parts/Head";
 import { trimmed } from "../../../parts/PlacePicker";
-import { LEVELS, levelName, placesAround, placesOf, placeText } from "../../../parts/placeNames";
+import { LEVELS, levelName, placeName, placesAround, placesOf, placeText } from "../../../parts/placeNames";
+import { RenamePlace } from "../../../parts/RenamePlace";
 import { ValueInput } from "../../../parts/ValueInput";
 import { SamePerson } from "../setup/SamePerson";
 import { FlatTable } from "./FlatTable";
 import { localised, paste } from "./paste";
-import { COLUMNS, type Column, EMPTY, padded, type Row, withValues } from "./rows";
+import { rebased } from "./rebase";
+import { COLUMNS, type Column, EMPTY, isSameFlat, padded, type Row, withValues } from "./rows";
 import { w } from "./words";
 
 type Labels = Readonly<Record<string, string>>;
@@ -45,7 +50,7 @@ export function Building({ selector, line }: { selector: string; line: string })
   return (
     <>
       <Head title={value?.place.building ? w.flatsOf(placeText(value.place)) : w.enter} answer={w.about} acts={[SET]} />
-      {value ? <BuildingForm {...value} onSaved={setSaved} /> : failure && <Trouble failure={failure} again={again} />}
+      {value ? <BuildingForm key={placeText(value.place)} {...value} onSaved={setSaved} /> : failure && <Trouble failure={failure} again={again} />}
     </>
   );
 }
@@ -86,14 +91,22 @@ interface Said {
   notes?: string[];
 }
 
-function firstForm(place: Labels, { flats, mainMeter, freeMeters }: GetBuildingReply): Form {
-  const rows = flats.map((flat) => ({ ...withValues(EMPTY, localised(flat)), isStored: true }));
+const rowsOf = ({ flats }: GetBuildingReply): Row[] => flats.map((flat) => ({ ...withValues(EMPTY, localised(flat)), isStored: true }));
+
+function firstForm(place: Labels, stored: GetBuildingReply): Form {
+  const { mainMeter, freeMeters } = stored;
+  const rows = rowsOf(stored);
   const least = rows.length > 0 ? 0 : Math.min(Math.max(freeMeters.length, ROWS_LEAST), ROWS_MOST);
   return { place, mainMeter, from: "", rows: padded(rows, least) };
 }
 
 function BuildingForm({ place, stored, onSaved }: { place: Labels; stored: GetBuildingReply; onSaved: (place: Labels) => void }) {
   const [form, setForm] = useState(() => firstForm(place, stored));
+  // The table that the form's changes are changes of.
+  const [seen, setSeen] = useState(stored);
+  const [renumbered, renumber] = useState<Row>();
+  const [isChanged, setChanged] = useState(false);
+  useUnsaved(isChanged);
   const [said, setSaid] = useState<Said>({});
   const [isBusy, setBusy] = useState(false);
   const [wantsUnits, setWantsUnits] = useState(false);
@@ -105,13 +118,32 @@ function BuildingForm({ place, stored, onSaved }: { place: Labels; stored: GetBu
   const { errors = [], warnings = [], notes = [], failure } = said;
   useEffect(() => element.current?.querySelector<HTMLElement>("[aria-invalid=true]")?.focus(), [said]);
 
-  const change = (part: Partial<Form>) => setForm((form) => ({ ...form, ...part }));
+  const edit = (next: (form: Form) => Form) => {
+    setForm(next);
+    setChanged(true);
+  };
+  const change = (part: Partial<Form>) => edit((form) => ({ ...form, ...part }));
   const changeRow = (index: number, part: Partial<Row>) =>
-    setForm((form) => ({ ...form, rows: padded(form.rows.map((row, other) => (other === index ? { ...row, ...part } : row))) }));
+    edit((form) => ({ ...form, rows: padded(form.rows.map((row, other) => (other === index ? { ...row, ...part } : row))) }));
+  /** Loads the building again, and repeats the user's changes in it. `moved` gives each row the number that its flat has now. */
+  const catchUp = async (moved: (row: Row) => Row = (row) => row) => {
+    const present = await api.billing.getBuilding({ place: trimmed(form.place) });
+    const { rows, conflicts } = rebased(rowsOf(seen).map(moved), form.rows.map(moved), rowsOf(present));
+    const hasOwnMain = form.mainMeter !== seen.mainMeter;
+    setForm({ ...form, rows: padded(rows), mainMeter: hasOwnMain ? form.mainMeter : present.mainMeter });
+    setSeen(present);
+    const ofMain = hasOwnMain && ![seen.mainMeter, form.mainMeter].includes(present.mainMeter) ? [w.conflict(w.mainMeter, present.mainMeter)] : [];
+    return [...ofMain, ...conflicts.map(({ flat, column, theirs }) => w.conflict(`${placeName("household", flat)}, ${w[column]}`, theirs))];
+  };
+  const refused = async (error: unknown) => {
+    const found = noted(error);
+    setSaid(isOutdated(found) ? { notes: [w.changedMeanwhile, ...(await catchUp())] } : { failure: found.text });
+  };
   const attempt = (work: () => Promise<void>) => {
     if (isBusy) return;
     setBusy(true);
     work()
+      .catch(refused)
       .catch((error: unknown) => setSaid({ failure: noted(error).text }))
       .finally(() => setBusy(false));
   };
@@ -126,13 +158,15 @@ function BuildingForm({ place, stored, onSaved }: { place: Labels; stored: GetBu
   const save = async () => {
     const flats = form.rows.map(({ isStored, ...flat }) => flat);
     const request = { place: trimmed(form.place), mainMeter: form.mainMeter, from: form.from, flats, samePersonAccounts };
-    const checked = await api.billing.setBuilding({ ...request, dryRun: true });
+    const checked = await api.billing.setBuilding({ ...request, dryRun: true }, ifMatch(seen.etag));
     const isUnseen = (warning: RowError) => !warnings.some((seen) => seen.message === warning.message);
     if (checked.errors.length > 0 || checked.warnings.some(isUnseen)) return setSaid(checked);
-    const reply = await api.billing.setBuilding(request);
+    const reply = await api.billing.setBuilding(request, ifMatch(seen.etag));
     if (reply.errors.length > 0) return setSaid(reply);
     onSaved(request.place);
   };
+  const renamed = (flat: Row, { unit = "", household = "" }: Labels) =>
+    attempt(async () => setSaid({ notes: await catchUp((row) => (isSameFlat(row, flat) ? { ...row, unit, household } : row)) }));
   const refusal = whyNot(SET);
   const submit = (event: Event) => {
     event.preventDefault();
@@ -144,6 +178,7 @@ function BuildingForm({ place, stored, onSaved }: { place: Labels; stored: GetBu
   const ofBuilding = [...errors, ...warnings].filter(({ row }) => row === 0).map((fault) => capital(rowText(fault)));
   const verdict = errors.length > 0 ? w.notSaved(errors.length) : warnings.length > 0 ? w.warned : undefined;
   return (
+    <>
     <form class="flats-form" ref={element} onSubmit={submit}>
       <div class="flats-fields">
         {!place.building &&
@@ -161,7 +196,7 @@ function BuildingForm({ place, stored, onSaved }: { place: Labels; stored: GetBu
         <ValueInput label={w.optional(w.from)} kind="day" name="from" value={form.from} onValue={(from) => change({ from })} />
       </div>
       <p class="small dim ask">{w.howTo}</p>
-      <FlatTable rows={form.rows} columns={columns} errors={errors} warnings={warnings} meters={meters} onRow={changeRow} onPaste={pasteAt} />
+      <FlatTable rows={form.rows} columns={columns} errors={errors} warnings={warnings} meters={meters} onRow={changeRow} onRenumber={renumber} onPaste={pasteAt} />
       <datalist id={meters}>
         {free.map((name) => (
           <option key={name} value={name} />
@@ -191,5 +226,13 @@ function BuildingForm({ place, stored, onSaved }: { place: Labels; stored: GetBu
         </div>
       </div>
     </form>
+    {renumbered && (
+      <RenamePlace
+        place={trimmed({ ...form.place, unit: renumbered.unit, household: renumbered.household })}
+        onRenamed={(place) => renamed(renumbered, place)}
+        onClose={() => renumber(undefined)}
+      />
+    )}
+    </>
   );
 }

@@ -1,5 +1,7 @@
 // A row for each flat, with what the cluster has against it below its cells.
 import type { RowError } from "../../../api/generated/admin_pb";
+import { Billing } from "../../../api/generated/billing_pb";
+import { whyNot } from "../../../api/rights";
 import { capital } from "../../../codes/problems";
 import { rowText } from "../../../codes/rows";
 import type { Column, Row } from "./rows";
@@ -13,6 +15,7 @@ interface Props {
   /** The id of the list of meters to choose from. */
   meters: string;
   onRow: (index: number, change: Partial<Row>) => void;
+  onRenumber: (row: Row) => void;
   /** Of more than one cell. */
   onPaste: (text: string, index: number, column: Column) => void;
 }
@@ -45,7 +48,7 @@ function goDown(event: KeyboardEvent) {
   field.closest("tbody")?.nextElementSibling?.querySelector<HTMLInputElement>(`[name=${field.name}]`)?.focus();
 }
 
-function FlatRow({ row, index, columns, meters, onRow, onPaste, ...all }: Props & { row: Row; index: number }) {
+function FlatRow({ row, index, columns, meters, onRow, onRenumber, onPaste, ...all }: Props & { row: Row; index: number }) {
   const errors = all.errors.filter((error) => error.row === index + 1);
   const faults = [...errors, ...all.warnings.filter((warning) => warning.row === index + 1)];
   const faultsId = `flat-faults-${index}`;
@@ -75,6 +78,11 @@ function FlatRow({ row, index, columns, meters, onRow, onPaste, ...all }: Props 
               onKeyDown={goDown}
               onPaste={(event) => paste(event, column)}
             />
+            {row.isStored && column === "household" && !whyNot(Billing.method.renamePlace) && (
+              <button type="button" class="btn bare renumber" aria-label={w.renumber(row.household)} title={w.renumber(row.household)} onClick={() => onRenumber(row)}>
+                ✎
+              </button>
+            )}
           </td>
         ))}
         <td class="by-hand" data-label={w.byHand}>

@@ -6,7 +6,7 @@ export type Column = (typeof COLUMNS)[number];
 
 export interface Row extends Record<Column, string> {
   byHand: boolean;
-  /** The cluster has this flat. Another number would be another flat. */
+  /** The cluster has this flat. Its number changes only by a rename. */
   isStored?: boolean;
 }
 
@@ -52,7 +52,7 @@ export function pastedAt(rows: readonly Row[], first: number, columns: readonly 
   return next;
 }
 
-const isSameFlat = (one: Given, other: Given): boolean => one.unit === other.unit && one.household === other.household;
+export const isSameFlat = (one: Given, other: Given): boolean => one.unit === other.unit && one.household === other.household;
 
 /** Rows that came with headings: each goes to the row of its flat, or else to the first empty one. */
 export function merged(rows: readonly Row[], flats: readonly Given[]): Row[] {

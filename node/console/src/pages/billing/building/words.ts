@@ -61,6 +61,17 @@ export const w = words({
     "尚未保存。请查看提示，确认无误后再次保存。",
     "Noch wurde nichts gespeichert. Lesen Sie die Hinweise, und speichern Sie erneut, wenn alles so gemeint ist.",
   ],
+  changedMeanwhile: [
+    "Nothing was saved yet, because somebody else has changed this building. The table now has their changes and yours: check it, and save again.",
+    "尚未保存：其他人修改了该楼栋。表格现已包含他们和您的修改，请核对后再次保存。",
+    "Noch wurde nichts gespeichert, denn jemand anderes hat dieses Gebäude geändert. Die Tabelle enthält nun dessen Änderungen und Ihre: Prüfen Sie sie, und speichern Sie erneut.",
+  ],
+  conflict: (cell: string, theirs: string) => [
+    `${cell}: they have entered "${theirs}", which your value would replace.`,
+    `${cell}：对方填写的是“${theirs}”，保存后将被您的值覆盖。`,
+    `${cell}: Dort wurde „${theirs}“ eingetragen; Ihr Wert würde das ersetzen.`,
+  ],
+  renumber: (flat: string) => [`Correct the number of flat ${flat}`, `更正 ${flat} 室的房号`, `Nummer der Wohnung ${flat} berichtigen`],
   saved: (place: string) => [`${place} is saved`, `${place} 已保存`, `${place} ist gespeichert`],
   savedText: [
     "Today says what is left to do before a bill.",

@@ -2,6 +2,7 @@
 import { useState } from "preact/hooks";
 import { api, because } from "../../../api/client";
 import { type Account, Delivery } from "../../../api/generated/delivery_pb";
+import { useIfMatch } from "../../../api/ifMatch";
 import { noted } from "../../../api/session";
 import { when } from "../../../format/time";
 import { LANGUAGES } from "../../../language/words";
@@ -44,9 +45,10 @@ export function AccountActs({ known, look, onChange }: { known: Account; look?: 
   );
 }
 
-function Change({ known: { account, name, address, email, language }, onClose }: Props) {
+function Change({ known: { account, name, address, email, language, etag }, onClose }: Props) {
   const [form, field] = useForm({ address, email, language });
-  const save = (reason: string) => api.delivery.setAccount({ account, ...form }, because(reason));
+  const unchanged = useIfMatch(etag);
+  const save = (reason: string) => api.delivery.setAccount({ account, ...form }, unchanged(reason));
   return (
     <Ask title={w.contactTitle} sub={`${account} ${name}`} leave={billing.cancel} act={setup.save} onAct={save} onClose={onClose}>
       <Input label={w.email} hint={w.emailHint} class="ask" {...field("email")} />

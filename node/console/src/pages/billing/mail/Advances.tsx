@@ -1,7 +1,8 @@
 import { useState } from "preact/hooks";
 import { current, useAnswer } from "../../../api/answer";
-import { api, because } from "../../../api/client";
+import { api } from "../../../api/client";
 import { type Advance, Billing } from "../../../api/generated/billing_pb";
+import { ABSENT, ifMatch } from "../../../api/ifMatch";
 import { dayText } from "../../../format/calendar";
 import { price } from "../../../format/number";
 import { words } from "../../../language/words";
@@ -123,7 +124,9 @@ function SetAdvance({ given, onClose }: { given: Partial<Advance>; onClose: () =
   const save = (reason: string) => {
     const place = given.place ?? homes.find(({ path }) => path === form.home)?.place;
     const advance = { account: form.account.trim(), place, day: form.day, amount: form.amount, currency: form.currency.trim() };
-    return api.billing.setAdvance({ ...advance, months: Number(form.months) }, because(reason));
+    // A new series may replace only the advance that the form has shown for its first day.
+    const shown = day ? given : replaced.find((other) => other.day === form.day);
+    return api.billing.setAdvance({ ...advance, months: Number(form.months) }, ifMatch(shown?.etag ?? ABSENT, reason));
   };
   return (
     <Ask title={w.advanceTitle} sub={w.advanceText} leave={billing.cancel} act={setup.save} onAct={save} onClose={onClose}>

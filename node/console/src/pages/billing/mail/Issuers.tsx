@@ -2,6 +2,7 @@ import { useState } from "preact/hooks";
 import { useAnswer } from "../../../api/answer";
 import { api, because } from "../../../api/client";
 import { Delivery, type Issuer } from "../../../api/generated/delivery_pb";
+import { useIfMatch } from "../../../api/ifMatch";
 import { LANGUAGES } from "../../../language/words";
 import { Act } from "../../../parts/Act";
 import { Answered } from "../../../parts/Answered";
@@ -67,7 +68,7 @@ export function Issuers() {
           {({ issuers }) => (issuers.length > 0 ? <List columns={columns}>{sortedBy(issuers, KEYS).map(row)}</List> : <p class="dim">{w.noIssuers}</p>)}
         </Answered>
       </section>
-      {open && !removed && <SetIssuer known={open.known} all={answer.value?.issuers ?? []} onClose={close} />}
+      {open && !removed && <SetIssuer known={open.known} onClose={close} />}
       {removed && (
         <Ask
           title={w.removeIssuer(removed)}
@@ -83,7 +84,7 @@ export function Issuers() {
   );
 }
 
-function SetIssuer({ known, all, onClose }: { known?: Issuer; all: readonly Issuer[]; onClose: () => void }) {
+function SetIssuer({ known, onClose }: { known?: Issuer; onClose: () => void }) {
   const { name = "", selector = "", address = "", contact = "", note = "", creditNote = "", dueDays = 0, language = "" } = known ?? {};
   const [form, field] = useForm({ name, selector, address, contact, note, creditNote, dueDays: String(dueDays || ""), language: language || "en" });
   const [logo, setLogo] = useState(known?.logo ?? new Uint8Array());
@@ -94,11 +95,10 @@ function SetIssuer({ known, all, onClose }: { known?: Issuer; all: readonly Issu
     onValue: (text: string) => setTranslated((all) => ({ ...all, [kind]: { ...all[kind], [code]: text } })),
   });
   const isTranslatable = (code: string) => code !== form.language || code in translated.notes || code in translated.creditNotes;
+  const unchanged = useIfMatch(known?.etag);
   const save = async (reason: string) => {
-    // The cluster would replace the other one.
-    if (!known && all.some((other) => other.name === form.name.trim())) throw new Error(w.issuerTaken);
     if (!/^\d{0,9}$/.test(form.dueDays.trim())) throw new Error(w.dueDaysWrong);
-    await api.delivery.setIssuer({ ...form, ...translated, selector: form.selector.trim(), dueDays: Number(form.dueDays), logo }, because(reason));
+    await api.delivery.setIssuer({ ...form, ...translated, selector: form.selector.trim(), dueDays: Number(form.dueDays), logo }, unchanged(reason));
   };
   return (
     <Ask title={known?.name ?? w.issuerTitle} leave={billing.cancel} act={setup.save} onAct={save} onClose={onClose}>

@@ -207,11 +207,6 @@ export const w = words({
   addIssuer: ["Add an issuer…", "添加出账单位…", "Neuer Aussteller…"],
   issuerTitle: ["Add an issuer", "添加出账单位", "Aussteller anlegen"],
   issuer: ["Issuer", "出账单位", "Aussteller"],
-  issuerTaken: [
-    "An issuer has this name already. Change that one.",
-    "已有同名的出账单位，请修改该单位。",
-    "Einen Aussteller dieses Namens gibt es schon. Ändern Sie diesen.",
-  ],
   removeIssuer: (name: string) => [`Remove the issuer ${name}?`, `删除出账单位 ${name}？`, `Aussteller ${name} entfernen?`],
   contact: ["Telephone, e-mail, tax number", "电话、邮箱、税号", "Telefon, E-Mail, Steuernummer"],
   creditNote: ["In its place, where money is paid back", "退款时改用的说明", "Stattdessen bei einem Guthaben"],

@@ -1,9 +1,10 @@
 // The devices of a building with what a clerk knows of them: room, rating factor and due date.
 import { useState } from "preact/hooks";
 import { current, useAnswer } from "../../../api/answer";
-import { api, because } from "../../../api/client";
+import { api } from "../../../api/client";
 import type { Meter } from "../../../api/generated/admin_pb";
 import { Billing } from "../../../api/generated/billing_pb";
+import { useIfMatch } from "../../../api/ifMatch";
 import { asked, changed, go } from "../../../browser/address";
 import { at } from "../../../browser/places";
 import { yearlyText } from "../../../format/calendar";
@@ -92,9 +93,10 @@ function DeviceTable({ meters, onOpen }: { meters: readonly Meter[]; onOpen: (me
 function SetDevice({ meter, onClose }: { meter: Meter; onClose: () => void }) {
   const { room = "", rating_factor = "", due_date = "" } = meter.labels;
   const [{ from, ...typed }, field] = useForm({ room, rating_factor, due_date, from: "" });
+  const unchanged = useIfMatch(meter.etag);
   const save = (reason: string) => {
     const labels = Object.fromEntries(Object.entries(typed).map(([label, value]) => [label, value.trim()]));
-    return api.billing.assignMeter({ meter: `#${meter.id}`, from, labels, alsoFromToday: true }, because(reason));
+    return api.billing.assignMeter({ meter: `#${meter.id}`, from, labels, alsoFromToday: true }, unchanged(reason));
   };
   return (
     <Ask title={meter.spec?.name ?? ""} sub={w.deviceText} leave={billing.cancel} act={w.save} needsReason onAct={save} onClose={onClose}>

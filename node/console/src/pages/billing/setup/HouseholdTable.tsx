@@ -1,8 +1,9 @@
 // Homes with their tenancies, and all that can be done with them.
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { api, because } from "../../../api/client";
+import { api } from "../../../api/client";
 import { Billing, type Household, type Tenancy } from "../../../api/generated/billing_pb";
+import { useIfMatch } from "../../../api/ifMatch";
 import { at } from "../../../browser/places";
 import { dayText } from "../../../format/calendar";
 import { period } from "../../../format/days";
@@ -98,6 +99,7 @@ export function HouseholdTable({ households, isSortable, more, onChange }: Props
 
 function Remove({ what, household: { place, path, tenancies }, from, onClose }: Open & { onClose: () => void }) {
   const isWhole = what === "remove";
+  const unchanged = useIfMatch(household.etag);
   return (
     <Ask
       title={isWhole ? w.removeHomeTitle(pathText({ place, path })) : w.cancelTitle(pathText({ place, path }), dayText(from ?? ""))}
@@ -106,7 +108,7 @@ function Remove({ what, household: { place, path, tenancies }, from, onClose }: 
       leave={w.keep}
       act={isWhole ? w.removeAct : w.takeBackAct}
       isRisky
-      onAct={(reason) => api.billing.setHousehold({ place, from, cancel: !isWhole, remove: isWhole }, because(reason))}
+      onAct={(reason) => api.billing.setHousehold({ place, from, cancel: !isWhole, remove: isWhole }, unchanged(reason))}
       onClose={onClose}
     />
   );

@@ -1,7 +1,8 @@
 // A tariff as the text of its price list. The cluster tries it on some homes before it is saved.
 import { useEffect, useState } from "preact/hooks";
-import { api, because } from "../../../api/client";
+import { api } from "../../../api/client";
 import type { Tariff, TariffTrial } from "../../../api/generated/billing_pb";
+import { ABSENT, ifMatch } from "../../../api/ifMatch";
 import { remarksText } from "../../../codes/bills";
 import { period } from "../../../format/days";
 import { decimal } from "../../../format/number";
@@ -65,7 +66,9 @@ export function PriceList({ known, onClose }: { known?: Tariff; onClose: () => v
     return STAY;
   };
   const tariff = trial?.tariff;
-  const save = tariff && ((reason: string) => api.billing.setTariff(tariff, because(reason)));
+  // With another name or first day, it is a further tariff.
+  const replaced = known?.name === tariff?.name && known?.from === tariff?.from ? known : undefined;
+  const save = tariff && ((reason: string) => api.billing.setTariff(tariff, ifMatch(replaced?.etag ?? ABSENT, reason)));
   return (
     <Ask title={w.title} sub={w.sub} leave={billing.cancel} act={save ? w.save : w.tryIt} onAct={save ?? tryIt} onClose={onClose}>
       <Field label={w.file} class="ask">

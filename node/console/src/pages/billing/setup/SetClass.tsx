@@ -1,6 +1,7 @@
 // Gives a home another class from a day on, as when its heating is suspended or resumed.
-import { api, because } from "../../../api/client";
+import { api } from "../../../api/client";
 import type { Household } from "../../../api/generated/billing_pb";
+import { useIfMatch } from "../../../api/ifMatch";
 import { words } from "../../../language/words";
 import { Ask } from "../../../parts/Ask";
 import { useForm } from "../../../parts/Field";
@@ -19,8 +20,9 @@ export const classWords = words({
 
 export function SetClass({ household, onClose }: { household: Household; onClose: () => void }) {
   const [form, field] = useForm({ from: "", class: "" });
+  const unchanged = useIfMatch(household.etag);
   const save = async (reason: string) => {
-    await api.billing.setHousehold({ place: household.place, from: form.from, facts: { class: form.class.trim() } }, because(reason));
+    await api.billing.setHousehold({ place: household.place, from: form.from, facts: { class: form.class.trim() } }, unchanged(reason));
   };
   return (
     <Ask title={classWords.change} sub={pathText(household)} leave={billing.cancel} act={w.save} onAct={save} onClose={onClose}>

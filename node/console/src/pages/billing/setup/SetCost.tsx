@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
-import { api, because } from "../../../api/client";
+import { api } from "../../../api/client";
 import type { Cost } from "../../../api/generated/billing_pb";
+import { useIfMatch } from "../../../api/ifMatch";
 import { partName, sharedByName } from "../../../codes/bills";
 import { COST_KINDS } from "../../../codes/generated/words";
 import { dayAfter, dayBefore } from "../../../format/days";
@@ -13,7 +14,6 @@ import { ValueInput } from "../../../parts/ValueInput";
 import { w as billing } from "../words";
 import { costKindName, previewName, w } from "./words";
 
-const LEVELS = ["region", "station", "community", "building"] as const;
 const PARTS = ["joint", "heating", "hot-water"];
 const KEYS = ["", "home", "device"];
 
@@ -47,16 +47,13 @@ export function SetCost({ known, last, onSaved, onClose }: Props) {
   const [stated, detail] = useForm({ quantity, unit, kwhPerUnit, co2Kg, co2Cost, labour, taxes });
   const isStock = form.kind === "stock";
   const [picked, pick] = useState<Cost["place"]>(last?.place ?? {});
+  const unchanged = useIfMatch(known?.etag);
   const save = async (reason: string) => {
     const place: Cost["place"] = known?.place ?? trimmed(picked);
     if (!place.building) throw new Error(w.pickBuilding);
     const [name, amount, currency] = [form.name.trim(), form.amount.trim(), form.currency.trim()];
-    const isSame = (other: Cost) => other.name === name && other.from === form.from && LEVELS.every((level) => other.place[level] === place[level]);
-    const search = LEVELS.flatMap((level) => place[level] ?? []).join(" / ");
-    // The cluster would replace the other one.
-    if (!known && (await api.billing.listCosts({ search, limit: 1000 })).costs.some(isSame)) throw new Error(w.costTaken);
     const cost = { place, name, from: form.from, to: dayAfter(form.last), part: form.part, kind: form.kind, amount, currency, ...stated };
-    onSaved(await api.billing.setCost({ ...cost, sharedBy: form.sharedBy }, because(reason)));
+    onSaved(await api.billing.setCost({ ...cost, sharedBy: form.sharedBy }, unchanged(reason)));
   };
   return (
     <Ask title={known ? pathText(known) : w.costTitle} sub={w.costText} leave={billing.cancel} act={w.save} onAct={save} onClose={onClose}>

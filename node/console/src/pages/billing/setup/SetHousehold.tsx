@@ -1,6 +1,7 @@
-import { useState } from "preact/hooks";
-import { api, because } from "../../../api/client";
+import { useRef, useState } from "preact/hooks";
+import { api } from "../../../api/client";
 import type { Advance, Household } from "../../../api/generated/billing_pb";
+import { ABSENT, ifMatch } from "../../../api/ifMatch";
 import { dayText } from "../../../format/calendar";
 import { dayBefore } from "../../../format/days";
 import { price } from "../../../format/number";
@@ -27,6 +28,16 @@ const stray = words({
   keep: ["Keep them", "保留", "Behalten"],
   remove: ["Remove them", "删除", "Entfernen"],
 });
+
+const unusual = words({
+  consent: ["The floor area is right", "面积无误", "Die Fläche ist richtig"],
+});
+
+/** The refusals that the clerk has overruled. */
+interface Confirmed {
+  samePerson?: boolean;
+  area?: boolean;
+}
 
 type Value = "account" | "name" | "area";
 
@@ -57,21 +68,24 @@ export function SetHousehold({ household, from, onClose }: Props) {
   const storedFacts = Object.fromEntries((household?.facts ?? []).filter((fact) => fact.from <= day).map((fact) => [fact.name, fact.value]));
   const isBuilding = !("household" in (household?.place ?? trimmed(picked)));
   const [strayAdvances, setStrayAdvances] = useState<readonly Advance[]>([]);
-  const save = (samePerson: boolean) => async (reason: string) => {
+  const etag = useRef(household?.etag ?? ABSENT);
+  // The cluster looks at the area first, so a refusal of the holder comes after the area was accepted.
+  const save = ({ samePerson = false, area = samePerson }: Confirmed) => async (reason: string) => {
     const place = household?.place ?? trimmed(picked);
     if (Object.keys(place).length === 0) throw new Error(w.pickPlace);
     if (Object.keys({ ...typed, ...facts }).length === 0) throw new Error(w.nothingChanged);
     // The picker has said so if no meter is there.
     const removeAdvances = strayAdvances.length > 0;
-    const request = { place, newBuilding: true, from: day, facts, ...typed, area: typed.area?.trim(), removeAdvances, samePerson };
-    const saved = await api.billing.setHousehold(request, because(reason));
+    const request = { place, newBuilding: true, from: day, facts, ...typed, area: typed.area?.trim(), removeAdvances, samePerson, checkArea: !area };
+    const saved = await api.billing.setHousehold(request, ifMatch(etag.current, reason));
+    etag.current = saved.etag;
     if (removeAdvances || saved.strayAdvances.length === 0) return undefined;
     setStrayAdvances(saved.strayAdvances);
     return STAY;
   };
   if (strayAdvances.length > 0) {
     const listed = strayAdvances.map(({ account, day, amount, currency }): Fact => [`${account}, ${dayText(day)}`, `${price(amount)} ${currency}`]);
-    return <Ask title={stray.title} sub={stray.text} facts={listed} leave={stray.keep} act={stray.remove} onAct={save(false)} onClose={onClose} />;
+    return <Ask title={stray.title} sub={stray.text} facts={listed} leave={stray.keep} act={stray.remove} onAct={save({ area: true })} onClose={onClose} />;
   }
   // On the first day of an entry, that entry is replaced.
   const isReplaced = Boolean(day) && present?.from === day;
@@ -86,8 +100,11 @@ export function SetHousehold({ household, from, onClose }: Props) {
       facts={isMove ? moveFacts : undefined}
       leave={billing.cancel}
       act={w.save}
-      onAct={save(false)}
-      anyway={HOLDER_REFUSALS.map((after) => ({ after, consent: ({ account = "" }) => holder.consent(account), act: holder.save, onAct: save(true) }))}
+      onAct={save({})}
+      anyway={[
+        { after: "flat-area-unusual", consent: () => unusual.consent, act: holder.save, onAct: save({ area: true }) },
+        ...HOLDER_REFUSALS.map((after) => ({ after, consent: ({ account = "" }) => holder.consent(account), act: holder.save, onAct: save({ samePerson: true }) })),
+      ]}
       onClose={onClose}
     >
       {!household && <PathPicker label={billing.home} class="ask" value={picked} onValue={pick} />}

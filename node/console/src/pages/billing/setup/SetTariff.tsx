@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
-import { api, because } from "../../../api/client";
+import { api } from "../../../api/client";
 import { type Tariff, TariffSchema } from "../../../api/generated/billing_pb";
+import { useIfMatch } from "../../../api/ifMatch";
 import { message } from "../../../api/numbers";
 import { named } from "../../../codes/bills";
 import { dayAfter, dayBefore } from "../../../format/days";
@@ -37,7 +38,8 @@ interface Props {
 
 export function SetTariff({ known, isFollowed, all, presets, onClose }: Props) {
   const isNew = !known || isFollowed;
-  const { $typeName, $unknown, homes, changes, chargePrices, to, preset, rules, information, isTaxIncluded, ...first } =
+  const unchanged = useIfMatch(isNew ? undefined : known.etag);
+  const { $typeName, $unknown, homes, etag, changes, chargePrices, to, preset, rules, information, isTaxIncluded, ...first } =
     known ?? message(TariffSchema, { currency: all[0]?.currency });
   const allocation = first.allocation || (PRESETS.includes(preset) ? preset : "");
   const terms = first.selector.split(",");
@@ -77,11 +79,9 @@ export function SetTariff({ known, isFollowed, all, presets, onClose }: Props) {
   const save = async (reason: string) => {
     const tariff = Object.fromEntries(Object.entries(form).map(([name, text]) => [name, text.trim()])) as typeof form;
     tariff.selector = [tariff.selector, homeClass.trim() && CLASS_TERM + homeClass.trim()].filter(Boolean).join(",");
-    // The cluster would replace the other one.
-    if (isNew && all.some(({ name, from }) => name === tariff.name && from === tariff.from)) throw new Error(w.taken);
     // A preset that shares no costs has no field here.
     const taxed = { ...tariff, information, preset: PRESETS.includes(preset) ? "" : preset, isTaxIncluded: Boolean(included && tariff.taxPercent) };
-    await api.billing.setTariff({ ...taxed, ...(isShared && sharing()), currency: tariff.currency.toUpperCase(), to: dayAfter(last) }, because(reason));
+    await api.billing.setTariff({ ...taxed, ...(isShared && sharing()), currency: tariff.currency.toUpperCase(), to: dayAfter(last) }, unchanged(reason));
   };
   const options = (values: string[], name: (value: string) => string) => values.map((value) => [value, name(value)] as const);
   const usual = (name: string) => presets.find(({ preset }) => preset === form.allocation)?.rules[name] ?? "";

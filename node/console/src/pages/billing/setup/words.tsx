@@ -223,11 +223,6 @@ export const w = words({
     "表单中为现行数值。请填写起始日，并修改有变化的项。",
     "Das Formular enthält die bisherigen Werte. Geben Sie den ersten Tag an, und ändern Sie, was neu ist.",
   ],
-  taken: [
-    "There is a tariff with this name and first day: change that one.",
-    "已有同名且起始日相同的价格：请修改该价格。",
-    "Einen Tarif mit diesem Namen und ersten Tag gibt es schon: Ändern Sie diesen.",
-  ],
   removeTitle: (name: string) => [`Remove tariff ${name}?`, `删除价格 ${name}？`, `Tarif ${name} entfernen?`],
   removeText: [
     "Issued runs do not change. Drafts have to be calculated again.",
@@ -308,11 +303,6 @@ export const w = words({
   costSums: ["Sums by calendar year, divided by days", "按自然年合计（按天数划分）", "Summen je Kalenderjahr, tageweise geteilt"],
   year: ["Year", "年份", "Jahr"],
   yearBefore: ["Year before", "上一年", "Vorjahr"],
-  costTaken: [
-    "The building has a cost with this name and first day: change that one.",
-    "该楼栋已有同名且起始日相同的费用：请修改该费用。",
-    "Das Gebäude hat schon Kosten mit diesem Namen und ersten Tag: Ändern Sie diese.",
-  ],
   part: ["It is for", "用途", "Entfällt auf"],
   removeCostTitle: (name: string, path: string) => [`Remove ${name} of ${path}?`, `删除 ${path} 的 ${name}？`, `${name} von ${path} entfernen?`],
 

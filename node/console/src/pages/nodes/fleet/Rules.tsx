@@ -2,6 +2,7 @@
 import { useState } from "preact/hooks";
 import { api, because } from "../../../api/client";
 import type { FleetReply } from "../../../api/generated/admin_pb";
+import { useIfMatch } from "../../../api/ifMatch";
 import { Ask } from "../../../parts/Ask";
 import { Amount } from "./Amount";
 import { loadPercent } from "./machines";
@@ -27,6 +28,7 @@ export function RulesDialog({ fleet, onClose, onDone }: Props & { fleet: FleetRe
     linesAtOnce: LINES_AT_ONCE,
   };
   const [rules, change] = useState({ min, max, targetPercent, linesAtOnce });
+  const unchanged = useIfMatch(fleet.etag);
   const amount = (label: string, name: keyof typeof rules, least: number, most?: number) => (
     <Amount label={label} value={rules[name]} min={least} max={most} onChange={(value) => change({ ...rules, [name]: value })} />
   );
@@ -43,7 +45,7 @@ export function RulesDialog({ fleet, onClose, onDone }: Props & { fleet: FleetRe
       ]}
       leave={w.leave}
       act={w.rulesAct}
-      onAct={(reason) => api.fleet.setRules({ rules }, because(reason)).then(onDone)}
+      onAct={(reason) => api.fleet.setRules({ rules }, unchanged(reason)).then(onDone)}
       onClose={onClose}
     >
       <div class="fields ask">

@@ -5,12 +5,14 @@ use heat::now::{Reading, Tally};
 use heat_store::HeatStore;
 use protocol::api::admin as api;
 use protocol::meter::MeterId;
+use protocol::place::PlaceRef;
 use raft_store::state::State;
+use raft_store::state::registry::MeterPlaces;
 use reading_store::DatabaseError;
 
 use crate::now::aggregation::{Aggregator, Subtotal};
 use crate::now::last_readings::Surveyed;
-use crate::now::meters::{Paces, Path, Paths};
+use crate::now::meters::Paces;
 use crate::now::units::thousandths;
 
 /// A building as one of its homes sees it.
@@ -49,11 +51,11 @@ impl Building {
         now: u64,
     ) -> Result<Self, DatabaseError> {
         let registry = &state.registry;
-        let mut paths = Paths::new(registry);
+        let mut paths = MeterPlaces::new(registry);
         let mut paces = Paces::new(state, now);
         let mut building = Self { home: home.clone(), ..Self::default() };
-        let mut aggregator = Aggregator::new(|path: &Path<'_>, _: &Path<'_>, tally: &Tally| {
-            let place = path.place();
+        let mut aggregator = Aggregator::new(|path: &PlaceRef<'_>, _: &PlaceRef<'_>, tally: &Tally| {
+            let place = path.owned();
             if place == *home {
                 building.tally = *tally;
             } else if place.is_home() && tally.room.is_known() {
@@ -65,7 +67,7 @@ impl Building {
             let mut tally = it.tally(registry, &path, now);
             tally.values = it.last.map_or(tally.values, |last| last.values_alone(tally.values, it.pace));
             aggregator.add(path, Subtotal { tally, sources: Vec::new() });
-            let place = path.place();
+            let place = path.owned();
             if place == *home || home.is_within(&place) {
                 building.devices.push(Device {
                     id: it.meter.id.0,

@@ -5,15 +5,13 @@ use heat::now::{Tally, supply};
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
+use protocol::place::STATION;
 use raft_store::state::alarms::Trouble;
 
 use super::place_name::level_and_name;
 use crate::now::Survey;
 use crate::now::alarms::place_of;
 use crate::now::units::thousandths;
-
-/// The number of levels down to a station.
-const STATION: usize = 2;
 
 /// The water that reaches a place now.
 #[derive(Debug, Default)]

@@ -6,7 +6,7 @@ use base::change_limits::ChangeLimits;
 use base::clock::cluster_now;
 use base::config::{self, Config};
 use protocol::api::admin::ExportRow;
-use protocol::meter::Quality;
+use protocol::meter::{Quality, ValueUse};
 use reading_store::feed::home_assistant::{self as tables, MeterReadings};
 use reading_store::{CLOCK_TOLERANCE_MS, DatabaseError, Session, SessionPurpose};
 
@@ -15,11 +15,7 @@ use crate::Feed;
 use crate::rows::MeterNames;
 
 /// Readings with these flags are never shown.
-const UNFIT: Quality = Quality::OUT_OF_RANGE
-    .with(Quality::IMPLAUSIBLE)
-    .with(Quality::AMBIGUOUS_ENERGY)
-    .with(Quality::AMBIGUOUS_VOLUME)
-    .with(Quality::BACKFILLED);
+const UNFIT: Quality = ValueUse::RunningTotal.spoiled_by();
 /// A meter's first totals are counted from so long before its newest reading, which may be false.
 const FIRST_SPAN_MS: u64 = 3 * 86_400_000;
 const READINGS_AT_ONCE: usize = 2_000;
