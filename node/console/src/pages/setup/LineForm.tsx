@@ -2,6 +2,7 @@
 import { useState } from "preact/hooks";
 import { api } from "../../api/client";
 import { type LineSpec, Lines } from "../../api/generated/admin_pb";
+import { ABSENT, ifMatch } from "../../api/ifMatch";
 import { status } from "../../api/status";
 import { go } from "../../browser/address";
 import { at } from "../../browser/places";
@@ -22,12 +23,13 @@ const EXAMPLES: Readonly<Record<string, string>> = { serial: "/dev/ttyUSB0", "mo
 interface Props {
   /** Without it, a new line. */
   spec?: LineSpec;
+  etag?: string;
   draft: Draft;
   change: Change;
   onSaved?: () => void;
 }
 
-export function LineForm({ spec, draft, change, onSaved }: Props) {
+export function LineForm({ spec, etag = ABSENT, draft, change, onSaved }: Props) {
   const saved = fieldsOf(spec ?? { name: `line-${(status.value?.lines?.total ?? 0) + 1}` });
   const fields = { ...saved, ...draft.fields };
   const field = (name: keyof LineFields): Bound => ({
@@ -42,7 +44,7 @@ export function LineForm({ spec, draft, change, onSaved }: Props) {
   const isChanged = !spec || JSON.stringify(line) !== JSON.stringify(specOf(saved));
   const scan = async () => {
     if (isChanged) {
-      const send = (options: object) => api.lines.import({ lines: [line], options: { columns: COLUMNS, ...options } });
+      const send = (options: object) => api.lines.import({ lines: [line], options: { columns: COLUMNS, ...options } }, ifMatch(etag));
       const apply = await check({ name: line.name, isNew: !spec, send });
       await apply();
       onSaved?.();

@@ -54,16 +54,16 @@ function NewLine() {
 function SavedLine({ name }: { name: string }) {
   const { value, failure, again } = useAnswer((options) => api.lines.get({ name }, options), [name]);
   if (!value?.spec) return failure ? <Trouble failure={failure} again={again} /> : null;
-  return <Steps spec={value.spec} onSaved={again} />;
+  return <Steps spec={value.spec} etag={value.etag} onSaved={again} />;
 }
 
-function Steps({ spec, onSaved }: { spec: LineSpec; onSaved: () => void }) {
+function Steps({ spec, etag, onSaved }: { spec: LineSpec; etag: string; onSaved: () => void }) {
   const [draft, change] = useDraft(spec.name);
   const scan = useScan(spec.name, draft, change);
   if (asked<string>("step", "") === "values") return <FirstValues spec={spec} added={draft.added} />;
   return (
     <>
-      <LineForm spec={spec} draft={draft} change={change} onSaved={onSaved} />
+      <LineForm spec={spec} etag={etag} draft={draft} change={change} onSaved={onSaved} />
       <ScanState scan={scan} isWanted={draft.scan > 0} found={draft.found.filter((row) => !row.fault).length} onStop={() => change(() => ({ scan: 0 }))} />
       <h2 class="h2">{w.metersTitle}</h2>
       <Naming spec={spec} draft={draft} change={change} />
