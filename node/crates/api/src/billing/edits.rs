@@ -10,6 +10,7 @@ use protocol::codes::{Message, remark};
 use raft_store::state::UnixMillis;
 use raft_store::state::access::Role;
 use reading_store::MeterPlace;
+use reading_store::rollup::counter_days::Register;
 use tonic::Status;
 
 use super::exchange_serial;
@@ -22,8 +23,9 @@ use crate::sorting::order;
 const EARLIEST_MS: u64 = 31_536_000_000;
 /// A time that names no reading exactly means the first one within so many ms: people do not type seconds.
 const MINUTE_MS: u64 = 60_000;
+const DAY_MS: u64 = 86_400_000;
 /// The last value of a meter is looked for so far back: some are read once a month.
-const LAST_VALUE_WITHIN_MS: u64 = 35 * 86_400_000;
+const LAST_VALUE_WITHIN_MS: u64 = 35 * DAY_MS;
 
 #[derive(Debug, Clone, Copy)]
 enum Kind {
@@ -69,31 +71,29 @@ impl Admin {
             _ => Vec::new(),
         };
         warnings.extend(replaced.map(billing::remark));
-        if request.only_if_plausible && !warnings.is_empty() {
-            store.session.roll_back().await.map_err(failed)?;
-            warnings.extend(self.last_value(&mut store, id, counter, &request).await?);
-            return Ok(api::EditReadingsReply { edit: None, warnings });
+        if request.only_if_plausible {
+            let span = (request.at.saturating_sub(LAST_VALUE_WITHIN_MS), request.at);
+            let last = store.readings(counter, &[id], span).await.map_err(failed)?.pop();
+            if warnings.is_empty() && last.as_ref().is_some_and(|last| goes_back(&change, last)) {
+                let day = self.zone().day_of(UnixMillis(request.at));
+                warnings.push(billing::remark(coded!(remark::ManualReadingUnfit { day })));
+            }
+            if !warnings.is_empty() {
+                store.session.roll_back().await.map_err(failed)?;
+                let unit = Unit::named(&request.unit, counter).map_err(Message::invalid_argument)?;
+                warnings.extend(last.map(|last| self.last_value_remark(&last, unit)));
+                return Ok(api::EditReadingsReply { edit: None, warnings });
+            }
         }
         warnings.extend(unrecorded);
         self.record_and_commit(&mut store, act).await?;
         Ok(api::EditReadingsReply { edit: Some(edit), warnings })
     }
 
-    /// Returns a remark with the last value that the meter sent before the time of `request`, to compare the entered one with.
-    async fn last_value(
-        &self,
-        store: &mut BillingStore,
-        meter: u64,
-        counter: Counter,
-        request: &api::EditReadingsRequest,
-    ) -> Result<Option<api::BillRemark>, Status> {
-        let unit = Unit::named(&request.unit, counter).map_err(Message::invalid_argument)?;
-        let span = (request.at.saturating_sub(LAST_VALUE_WITHIN_MS), request.at);
-        let last = store.readings(counter, &[meter], span).await.map_err(failed)?.pop();
-        let remark = last.map(|last| {
-            coded!(remark::LastRegisterValue { value: shown(last.value, unit), time: self.local_time(last.at) })
-        });
-        Ok(remark.map(billing::remark))
+    /// Returns a remark with the `last` value that the meter sent, to compare an entered one with.
+    fn last_value_remark(&self, last: &Register, unit: Unit) -> api::BillRemark {
+        let value = shown(last.value, unit);
+        billing::remark(coded!(remark::LastRegisterValue { value, time: self.local_time(last.at) }))
     }
 
     /// Returns a remark for each further register of energy whose values an exchange of `recorded` at this time still lacks.
@@ -311,6 +311,20 @@ impl Admin {
             self.billing_store().await?.edits(meters.as_deref(), before, (order, page)).await.map_err(failed)?;
         Ok(api::ListEditsReply { edits })
     }
+}
+
+/// Whether `change` enters less than the `last` value that the same device sent within a day before. Validation takes about one reading
+/// a day, and so cannot tell that of a meter on its first day.
+fn goes_back(change: &Change, last: &Register) -> bool {
+    let is_of_new_device =
+        |old: i64, new: i64| last.value >= new && last.value.abs_diff(new) < last.value.abs_diff(old);
+    let (at, value) = match *change {
+        Change::Reading { at, value } => (at, value),
+        Change::Exchange { at, last: old, first } if !is_of_new_device(old, first) => (at, old),
+        _ => return false,
+    };
+    // A display may show fewer decimals than the meter sends.
+    at.abs_diff(last.at) <= DAY_MS && value < last.value - last.value / 100
 }
 
 /// Returns a remark if `change` takes the place of another value that was entered for the same time.
