@@ -176,7 +176,7 @@ async fn households_are_sorted_matched_with_meters_and_removed(office: &Office) 
         Vec::from_iter(reply.households.iter().map(|it| it.path.replace("Elm / 1 / ", ""))).join(", ")
     };
     let home = "household set community=Elm building=1 household";
-    office.admin.run(&format!("{home}=5004 --account A-2"));
+    office.admin.run(&format!("{home}=5004 --account A-2 --same-person"));
     office.admin.run(&format!("{home}=5004 --account A-8 --from 2025-06-01"));
     office.admin.run(&format!("{home}=2 --account '' --from 2025-12-01"));
     assert_eq!([listed("", "-account").await, listed("", "area").await], ["5004, 1, 9, 10, 2", "10, 2, 9, 1, 5004"]);
