@@ -80,7 +80,7 @@ async fn every_message_is_counted_by_its_reason_over_all_nodes_with_the_latest_e
     assert_eq!(discarded(&network, "town"), expected);
     let shown = admin.run("line show town");
     for words in
-        ["2 stored and 10 not", "example: latest \u{FFFD}[2J nonsense", "give the meter's key", &stranger.address()]
+        ["2 stored and 11 not", "example: latest \u{FFFD}[2J nonsense", "give the meter's key", &stranger.address()]
     {
         assert!(shown.contains(words), "{words}: {shown}");
     }

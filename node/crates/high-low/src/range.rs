@@ -16,7 +16,7 @@ const BESIDE_BUILDINGS: (f64, f64) = (6.0, 6.0);
 /// The same for the periods before a discontinuity, and for a row that is largely estimated.
 const STRICT: (f64, f64) = (1.2, 1.2);
 /// The same for the first days of a new device.
-const EXCHANGED: (f64, f64) = (1.25, 1.25);
+const EXCHANGED: (f64, f64) = (1.3, 1.3);
 /// A range is so much wider if the home's size is unknown, the water agrees, or it is that of another tenant.
 const SIZE_UNKNOWN: f64 = 1.6;
 const WATER_AGREES: f64 = 2.0;
