@@ -150,7 +150,7 @@ fn row(id: u64, slot: i64, at: i64, reply: &Reply, identity: &str) -> Result<Str
     let [slot, second] = [slot * MICROS_PER_SECOND, at].map(|wall| Civil::of(Stamp { mono: 0, wall }));
     let (line, ms) = (id / u64::from(METERS_IN_A_BUILDING), at / 1_000 % 1_000);
     let mut row = format!("({id},'{slot}',1,'{second}.{ms:03}',{},{line},1,0,1,1,'{identity}',x'", line % 3 + 1);
-    reply.bytes.iter().try_for_each(|byte| write!(row, "{byte:02x}"))?;
+    data_encoding::HEXLOWER.encode_append(&reply.bytes, &mut row);
     write!(row, "','{second}'")?;
     let it: &Values = reply.values.as_ref().context("an answer without values")?;
     let temperatures = [it.supply_milli_celsius, it.return_milli_celsius, it.difference_millikelvin];

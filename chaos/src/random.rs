@@ -22,7 +22,7 @@ pub fn secret_bytes<const N: usize>() -> Result<[u8; N]> {
 
 /// 16 such bytes in hexadecimal digits: a password, or a key that is never used twice.
 pub fn secret() -> Result<String> {
-    Ok(secret_bytes::<16>()?.iter().map(|byte| format!("{byte:02x}")).collect())
+    Ok(data_encoding::HEXLOWER.encode(&secret_bytes::<16>()?))
 }
 
 /// A number from 0 to below 1, made of random bits.

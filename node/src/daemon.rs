@@ -43,6 +43,7 @@ use cluster::heartbeat_sender::{HeartbeatEnd, HeartbeatSender};
 use cluster::heartbeat_table::keep_leadership_lease;
 use cluster::peers::Peers;
 use cluster::raft_transport::RaftTransport;
+use cluster::upgrade::OlderNode;
 use cluster::{Cluster, FencingReason, Leadership};
 use control::backup;
 use control::leader::Leader;
@@ -122,6 +123,8 @@ pub enum DaemonError {
          (docs/operate/recovery.md)"
     )]
     LostEntries { node: NodeId, entries: u64, data_dir: String },
+    #[error(transparent)]
+    OlderNode(#[from] OlderNode),
     #[error("{part} failed: {reason}")]
     Failed { part: &'static str, reason: String },
 }
@@ -228,7 +231,7 @@ impl Node {
     async fn start(mut config: Config, urgent: Handle) -> Result<Self, DaemonError> {
         let address = config.node.listen;
         reading_store::check(&config.mysql)?;
-        let profiles = profiles::load_at_start(config.node.profiles.as_deref())?;
+        let profiles = profiles::load(config.node.profiles.as_deref())?;
         let openid = OpenId::new(&config.access.openid).map_err(DaemonError::OpenId)?;
         let identity = Identity::load(&config.node.data_dir)?;
         let credentials = Credentials::load(&config.node.data_dir)?;
@@ -318,16 +321,16 @@ impl Node {
             urgent.spawn(keep_leadership_lease(cluster.clone(), stop.clone())),
             urgent.spawn(heartbeats),
             tokio::spawn(cluster.clone().follow_members(stop.clone())),
-            spawn_until(&stop, backup::recovery_key::run(cluster.clone(), Arc::clone(&config))),
-            spawn_until(&stop, backup::automatic::run(cluster.clone(), Arc::clone(&config), metrics.clone())),
-            spawn_until(&stop, control::valve_rules::replicate(cluster.clone(), Arc::clone(&config))),
-            spawn_until(&stop, control::spool_losses::replicate(cluster.clone(), shared.spool.tally())),
-            spawn_until(&stop, control::journal::run(cluster.clone(), Arc::clone(&config))),
+            spawn_until(&stop, once_upgraded(cluster.clone(), backup::recovery_key::run(cluster.clone(), Arc::clone(&config)))),
+            spawn_until(&stop, once_upgraded(cluster.clone(), backup::automatic::run(cluster.clone(), Arc::clone(&config), metrics.clone()))),
+            spawn_until(&stop, once_upgraded(cluster.clone(), control::valve_rules::replicate(cluster.clone(), Arc::clone(&config)))),
+            spawn_until(&stop, once_upgraded(cluster.clone(), control::spool_losses::replicate(cluster.clone(), shared.spool.tally()))),
+            spawn_until(&stop, once_upgraded(cluster.clone(), control::journal::run(cluster.clone(), Arc::clone(&config)))),
             spawn_until(&stop, self_check::run(cluster.clone(), Arc::clone(&config), metrics.clone())),
             spawn_until(&stop, quorum_alarm::run(cluster.clone(), Arc::clone(&config), metrics.clone())),
             tokio::spawn(cluster.refusals().clone().record(cluster.clone(), stop.clone())),
             tokio::spawn(keep_certificate(cluster.clone(), credentials, stop.clone())),
-            spawn_until(&stop, shared.intake.clone().share_formats(cluster.clone())),
+            spawn_until(&stop, once_upgraded(cluster.clone(), shared.intake.clone().share_formats(cluster.clone()))),
             tokio::spawn(presence.run(stop.clone())),
         ];
         background
@@ -342,7 +345,7 @@ impl Node {
             Leader { cluster, leader_status, config, metrics, status, intake, flushes: shared.flushes.clone() };
         Self {
             leader: start_part(|stop| leader.run(stop)),
-            polling: start_part(|stop| polling(shared.clone()).run(stop)),
+            polling: start_part(|stop| poll(shared.clone(), stop)),
             server,
             background,
             stop_background: stop,
@@ -360,6 +363,7 @@ impl Node {
             () = stop.cancelled() => return Ok(()),
             () = self.removed.cancelled() => return expelled(FencingReason::Removed),
             () = cluster.superseded().cancelled() => return expelled(FencingReason::Superseded),
+            older = cluster.older_node() => return Err(older.into()),
             why = cluster.keep_in_touch() => return expelled(why),
             reason = consensus.wait_for_failure() => {
                 let dir = config.node.data_dir.display();
@@ -410,6 +414,17 @@ fn start_part<F: Future<Output = ()> + Send + 'static>(run: impl FnOnce(Cancella
 fn spawn_until(stop: &CancellationToken, task: impl Future<Output = ()> + Send + 'static) -> JoinHandle<()> {
     let task = stop.clone().run_until_cancelled_owned(task);
     tokio::spawn(async { task.await.unwrap_or_default() })
+}
+
+async fn once_upgraded(cluster: Cluster, task: impl Future<Output = ()>) {
+    cluster.upgraded().await;
+    task.await;
+}
+
+async fn poll(shared: Shared, stop: CancellationToken) {
+    if stop.run_until_cancelled(shared.cluster.upgraded()).await.is_some() {
+        polling(shared).run(stop).await;
+    }
 }
 
 fn polling(shared: Shared) -> Polling {

@@ -4,10 +4,13 @@ use crate::harness::{Node, complaint, eventually, run};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn one_node_holds_the_level_and_the_old_formats_until_it_lets_go() {
-    const HOLD: &str = "[node]\nmax_feature_level = 2";
+    const HOLD: &str = "[node]\nmax_feature_level = 8";
     let dir = tempfile::tempdir().expect("a scratch directory");
     let (mut first, mut second) = (Node::new(dir.path(), "n1", ""), Node::new(dir.path(), "n2", ""));
     let free = std::fs::read_to_string(&first.config).expect("its settings");
+    std::fs::write(&first.config, free.replace("[node]", &HOLD.replace('8', "7"))).expect("written");
+    let checked = run(&["config", "check", &first.config.display().to_string()]);
+    assert!(complaint(&checked).contains("node.max_feature_level = 7: has to be at least 8"), "{checked:?}");
     std::fs::write(&first.config, free.replace("[node]", HOLD)).expect("written");
     first.init();
     first.start();
@@ -21,7 +24,7 @@ async fn one_node_holds_the_level_and_the_old_formats_until_it_lets_go() {
     assert!(held.await.problems.iter().any(|problem| problem.code == "feature-level-held"));
     first.stop();
     let stored = raft_store::offline::read(&first.data_dir.join("raft")).expect("its state");
-    assert_eq!(stored.state.level.0, 2);
+    assert_eq!(stored.state.level.0, 8);
 
     std::fs::write(&first.config, free).expect("written");
     first.start();

@@ -73,8 +73,6 @@ fn grpc(out: &std::path::Path) -> Result<(), Box<dyn std::error::Error>> {
     config
         .service_generator(Box::new(services::Services))
         .bytes([".hearth.peer.v1.NumberedRecord.record"])
-        // Released with these traits, which prost derives only for messages without a list of messages.
-        .type_attribute(".hearth.admin.v1.ExportRow", "#[derive(Eq, Hash)]")
         .include_file("hearth.rs");
     json::derive(&mut config);
     config.compile_fds(files)?;

@@ -55,7 +55,7 @@ mod json {
     use serde::{Serialize, Serializer};
 
     pub fn hex<S: Serializer>(bytes: &[u8], serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.serialize_str(&bytes.iter().map(|byte| format!("{byte:02x}")).collect::<String>())
+        serializer.serialize_str(&data_encoding::HEXLOWER.encode(bytes))
     }
 
     /// The name of an enum's value in lower case. A value of a later release is written like none.

@@ -181,5 +181,5 @@ fn words(answer: &Answer) -> String {
 }
 
 fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02X}")).collect()
+    data_encoding::HEXUPPER.encode(bytes)
 }

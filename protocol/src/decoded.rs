@@ -27,15 +27,6 @@ impl From<Decoded> for Values {
     }
 }
 
-/// Programs written against release 0.3.0 read `extras` and `due` here.
-impl std::ops::Deref for Values {
-    type Target = Reading;
-
-    fn deref(&self) -> &Reading {
-        &self.decoded.reading
-    }
-}
-
 impl Values {
     /// Every value by the name of its quantity.
     pub fn named(&self) -> impl Iterator<Item = (&'static str, i64)> {

@@ -7,7 +7,8 @@ use crate::gather::Gathering;
 use crate::main_register;
 use crate::meter::{Measurement, Quality, Quantity, Reading};
 use crate::target::Target;
-use crate::wmbus::{Extra, Values};
+use crate::meter::Extra;
+use crate::decoded::Values;
 
 /// The values of a message so far. The first valid one of a quantity stays.
 #[derive(Debug, Default)]

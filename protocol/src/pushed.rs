@@ -12,7 +12,8 @@ use crate::heard::{self, Content};
 use crate::mbus::container;
 use crate::meter::Dialect;
 use crate::profile::Catalogue;
-use crate::wmbus::{Access, Framing, Key, Message, Refusal, Sender, Telegram, Values};
+use crate::decoded::Values;
+use crate::wmbus::{Access, Framing, Key, Message, Refusal, Sender, Telegram};
 use crate::{MissReason, lorawan, stored};
 
 /// Why a message gives no values.

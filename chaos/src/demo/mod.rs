@@ -36,7 +36,6 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, anyhow, bail, ensure};
-use humantime_serde::re::humantime::parse_duration;
 
 use crate::field::generate::Numbers;
 use crate::judge::Report;
@@ -60,7 +59,7 @@ pub struct Args {
     #[arg(long, value_name = "FILE")]
     script: Option<PathBuf>,
     /// Let it run this long (30s, 5m) instead of showing the live screen
-    #[arg(long, value_name = "DURATION", value_parser = parse_duration, conflicts_with = "script", default_value_if("tutorial", "true", "2h"))]
+    #[arg(long, value_name = "DURATION", value_parser = script::parse_duration, conflicts_with = "script", default_value_if("tutorial", "true", "2h"))]
     exit_after: Option<Duration>,
     /// Keep all data in this directory, which must be empty or absent
     #[arg(long, value_name = "DIR", default_value_if("tutorial", "true", "/tmp/town"))]

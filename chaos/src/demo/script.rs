@@ -8,7 +8,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, bail, ensure};
-use humantime_serde::re::humantime::parse_duration;
 use protocol::api::admin::{NodeHealth, NodeRole};
 use protocol::meter::Action;
 use tokio::time::sleep;
@@ -262,6 +261,11 @@ async fn every_line_polled(demo: &mut Demo) -> Result<()> {
     }
     let names: Vec<&str> = silent.into_iter().collect();
     bail!("{} lines without a stored reading within {POLLING_LIMIT:?}: {}", names.len(), names.join(", "))
+}
+
+/// Reads a duration such as `90s` or `2h`.
+pub(super) fn parse_duration(text: &str) -> Result<Duration, jiff::Error> {
+    jiff::fmt::friendly::SpanParser::new().parse_unsigned_duration(text)
 }
 
 #[cfg(test)]

@@ -228,9 +228,5 @@ async fn sleep_until(moment: Stamp) {
 
 /// Bytes as the ledger has them.
 pub fn hex(bytes: &[u8]) -> String {
-    use std::fmt::Write;
-    bytes.iter().fold(String::with_capacity(bytes.len() * 2), |mut text, byte| {
-        let _ = write!(text, "{byte:02X}");
-        text
-    })
+    data_encoding::HEXUPPER.encode(bytes)
 }

@@ -35,13 +35,16 @@ use security::caller::{Caller, KnownUser, Who};
 use security::tls::port::Connection;
 use security::token::Token;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
-use tokio::time::{Instant, sleep_until};
+use tokio::time::{Instant, sleep_until, timeout};
 use tonic::Status;
 
 use super::{Shared, browser_login};
 
 /// How often it is checked whether a caller whose answer still goes on is still let in.
 const CHECK_EVERY: Duration = Duration::from_millis(500);
+
+/// How long a request waits for the data of an old release to be brought up.
+const UPGRADE_WAIT: Duration = Duration::from_secs(5);
 
 /// Tokens that this node does not know are looked up by so many requests at once; the others are refused.
 const UNKNOWN_TOKENS: usize = 32;
@@ -80,6 +83,9 @@ pub(super) async fn check(State(gate): State<Gate>, mut request: Request, next: 
     if let Err(status) = caller.check_or(needed, further) {
         let call = Message::uncoded(request.uri().path().trim_start_matches('/'));
         gate.cluster.refusals().note(&caller, &call, &Message::from(&status));
+        return refuse(status);
+    }
+    if let Err(status) = gate.await_upgrade(&caller).await {
         return refuse(status);
     }
     request.extensions_mut().insert(caller.clone());
@@ -126,6 +132,7 @@ fn reason(headers: &HeaderMap) -> String {
 fn refuse_browser(status: &Status) -> Response {
     let code = match status.code() {
         tonic::Code::Unauthenticated => StatusCode::UNAUTHORIZED,
+        tonic::Code::Unavailable => StatusCode::SERVICE_UNAVAILABLE,
         tonic::Code::Internal => StatusCode::INTERNAL_SERVER_ERROR,
         _ => StatusCode::FORBIDDEN,
     };
@@ -206,6 +213,14 @@ impl Gate {
             return Err(coded!(error::ClusterBeingCreated).unavailable());
         }
         known_user(&newest.state, &token).map(|user| Who::User(user.into())).ok_or_else(refused)
+    }
+
+    /// Holds a request while the data of an old release is brought up. Nodes pass, since they do that; so does all on an empty node.
+    async fn await_upgrade(&self, caller: &Caller) -> Result<(), Status> {
+        if matches!(caller.who, Who::Node(_)) || self.cluster.is_upgraded() || self.cluster.state().state.access.authorities.is_empty() {
+            return Ok(());
+        }
+        timeout(UPGRADE_WAIT, self.cluster.upgraded()).await.map_err(|_| coded!(error::DataNotUpgraded).unavailable())
     }
 
     fn is_let_in(&self, caller: &Caller) -> bool {

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::backoff::Backoff;
 use alarms::notify::{Channel, Notice};
 use base::clock::cluster_now;
 use base::config::Config;
@@ -90,11 +91,10 @@ async fn send(channel: Channel, mut notices: broadcast::Receiver<Notice>, retry_
             Err(RecvError::Lagged(_)) => continue,
             Err(RecvError::Closed) => return,
         };
-        let mut pause = CHECK_EVERY;
+        let mut backoff = Backoff::new(CHECK_EVERY, retry_max);
         while let Err(error) = channel.send(&notice).await {
             tracing::warn!(channel = channel.name(), error, "an alarm of this node was not delivered: retrying");
-            sleep(pause).await;
-            pause = (pause * 2).min(retry_max);
+            sleep(backoff.next_pause()).await;
         }
     }
 }

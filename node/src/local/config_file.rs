@@ -103,18 +103,9 @@ pub(super) fn machine_name() -> String {
 
 /// With the cluster of the node's data directory.
 pub(super) fn load_of_member(path: &Path) -> Result<Config, Failure> {
-    let mut config = load(path)?;
+    let mut config = Config::load(path)?;
     config.mysql.cluster =
         base::identity::Identity::load(&config.node.data_dir).map_err(anyhow::Error::from)?.cluster();
-    Ok(config)
-}
-
-/// Reads a configuration file, and warns of its deprecated settings.
-pub(super) fn load(file: &Path) -> anyhow::Result<Config> {
-    let config = Config::load(file)?;
-    for warning in &config.deprecated {
-        eprintln!("warning: {warning}");
-    }
     Ok(config)
 }
 
@@ -143,7 +134,7 @@ fn text(file: &Path, changed: &[ChangedSetting], unusual: &[String]) -> String {
 
 /// What can be used, and is mostly not meant so.
 pub(super) fn unusual(file: &Path, config: &Config) -> Vec<String> {
-    let mut found = config.deprecated.clone();
+    let mut found = Vec::new();
     if config.node.listen.ip().is_loopback() && !config.mysql.builtin {
         found.push(format!(
             "node.listen = {} can be reached only from this machine: write the address of this server, so that other nodes can join",

@@ -50,7 +50,7 @@ struct Keys {
 }
 
 pub async fn run(args: &Args) -> Result<()> {
-    let config = config_file::load(&args.config)?;
+    let config = Config::load(&args.config)?;
     if args.database_only {
         let mut database = Database::open(&config.mysql).await?;
         convert_database(&mut database).await?;

@@ -54,16 +54,13 @@ pub struct Join {
     /// Join token from `hearth token create --for node`. Pass it in the variable to hide it from other users
     #[arg(long, env = TOKEN_VARIABLE, hide_env_values = true)]
     token: String,
-    /// Deprecated: refuse any cluster but this one
-    #[arg(long, hide = true, value_name = "ID")]
-    cluster_id: Option<String>,
 }
 
 pub fn join(args: &Join) -> anyhow::Result<()> {
     let own = if args.take_settings { Some(own_settings(args)?) } else { None };
     let mut config = match &own {
         Some(node) => toml::Table::from_iter([("node".to_owned(), node.clone().into())]).try_into::<Config>()?,
-        None => config_file::load(&args.config)?,
+        None => Config::load(&args.config)?,
     };
     if config.node.data_dir.as_os_str().is_empty() {
         config.node.data_dir = data_dir_beside(&args.config);
@@ -79,13 +76,6 @@ pub fn join(args: &Join) -> anyhow::Result<()> {
     let token = JoinToken::parse(&args.token)?;
     if !std::env::var(TOKEN_VARIABLE).is_ok_and(|variable| variable == args.token) {
         client::secret::warn_of_argument("the token", &format!("pass it in {TOKEN_VARIABLE}"));
-    }
-    if let Some(wanted) = &args.cluster_id {
-        eprintln!("warning: --cluster-id is deprecated: the token names the cluster");
-        let named = token::cluster_id(token.cluster);
-        if !wanted.is_empty() && *wanted != named {
-            bail!("--cluster-id {wanted}: the token is for cluster {named}: use a token of the cluster that you mean");
-        }
     }
     let (key, request) = authority::request()?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;

@@ -43,7 +43,7 @@ pub struct Args {
 }
 
 pub async fn run(args: &Args, reason: &str, out: Out) -> Result<(), Failure> {
-    let config = config_file::load(&args.config)?;
+    let config = Config::load(&args.config)?;
     if args.from_database {
         let _database = super::builtin::ensure_running(&config)?;
         return from_database(args, &config, reason, out).await;

@@ -15,8 +15,7 @@ use raft_store::state::record::Act;
 use reading_store::dump::Contents;
 use serde_json::json;
 
-pub const FORMER_MEMBERS: &str = "keep former members off until they join again. Those of release 0.1.1 do not stop by themselves: \
-    the database refuses them, but a quorum of them polls meters and sends commands (docs/operate/recovery.md)";
+pub const FORMER_MEMBERS: &str = "keep former members off until they join again (docs/operate/recovery.md)";
 
 #[derive(Debug, clap::Args)]
 pub struct Approval {

@@ -35,9 +35,6 @@ pub struct Args {
     /// Start although this node has lost log entries that it had acknowledged; all other voters have to run until it has caught up
     #[arg(long)]
     accept_lost_entries: bool,
-    /// Deprecated, and without effect
-    #[arg(long, hide = true)]
-    accept_unauthenticated_access: bool,
 }
 
 pub fn run(args: &Args) -> Result<(), Failure> {
@@ -47,9 +44,6 @@ pub fn run(args: &Args) -> Result<(), Failure> {
     }
     config.node.accepts_lost_entries = args.accept_lost_entries;
     start_log(log_filter::DEFAULT);
-    if args.accept_unauthenticated_access {
-        tracing::warn!("--accept-unauthenticated-access is deprecated and has no effect: every client has to log in");
-    }
     // Only for `hearth up` to see: a second node is refused by the locks of the log and of the spool.
     let _lock = lock_identity(&config.node.data_dir);
     let revocation = super::printed_password::revoke_once_running(config.clone());
@@ -82,9 +76,6 @@ pub(super) fn run_node(
         eprintln!(
             "This is a debug build: it is slower than the optimised hearth of `make dist`, which opens the same data."
         );
-    }
-    for warning in &config.deprecated {
-        tracing::warn!("{warning}");
     }
     // Dropped last: the node drains its spool into it.
     let database = Arc::new(Mutex::new(builtin::start_for_node(&config)?));

@@ -114,7 +114,7 @@ pub async fn init(args: &Init) -> anyhow::Result<()> {
             args.config.display()
         );
     }
-    let config = config_file::load(&args.config)?;
+    let config = Config::load(&args.config)?;
     let data_dir = &config.node.data_dir;
     let (identity, founding, token) = create_cluster(&config, &args.access, &args.cluster_name)?;
     hand_over(data_dir)?;

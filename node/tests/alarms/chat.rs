@@ -9,7 +9,7 @@ use axum::routing::post;
 use axum::{Json, Router};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use ring::hmac;
+use aws_lc_rs::hmac;
 
 use super::refusals::{problem, silence_a_line, tried};
 use super::*;

@@ -183,38 +183,6 @@ async fn two_people_with_one_name_are_two_users_and_a_new_name_makes_no_new_user
 }
 
 #[tokio::test]
-async fn a_login_from_before_feature_level_4_never_gets_the_rights_of_a_namesake() {
-    let dir = tempfile::tempdir().expect("a scratch directory");
-    let Some(provider) = Provider::start(dir.path()) else { return };
-    provider.set_people(&two_called_li());
-    let mut node = Node::new(dir.path(), "n1", &provider.settings());
-    let free = std::fs::read_to_string(&node.config).expect("its settings");
-    std::fs::write(&node.config, free.replace("[node]", "[node]\nmax_feature_level = 3")).expect("written");
-    node.init();
-    node.start();
-    node.ready().await;
-    let operator = log_in(&node, &provider, "1").await.expect("logged in");
-    let admin = log_in(&node, &provider, "2").await.expect("logged in");
-    assert_eq!(
-        (rights(&node, &operator).await, rights(&node, &admin).await),
-        (Err(Code::Unauthenticated), user("openid:li", "admin"))
-    );
-    let operator = log_in(&node, &provider, "1").await.expect("logged in");
-
-    node.stop();
-    std::fs::write(&node.config, free).expect("written");
-    node.start();
-    eventually("the level rises", || async { node.status(false).await.filter(|status| status.feature_level >= 4) })
-        .await;
-    assert_eq!(rights(&node, &operator).await, user("openid:li", "operator"), "the upgrade ends no login");
-    let admin = log_in(&node, &provider, "2").await.expect("logged in");
-    assert_eq!(
-        (rights(&node, &operator).await, rights(&node, &admin).await),
-        (Err(Code::Unauthenticated), user("openid:li", "admin"))
-    );
-}
-
-#[tokio::test]
 async fn a_provider_that_has_the_device_flow_only_for_public_clients_is_asked_without_the_secret() {
     let dir = tempfile::tempdir().expect("a scratch directory");
     let Some(provider) = Provider::start(dir.path()) else { return };

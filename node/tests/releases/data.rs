@@ -13,6 +13,8 @@ use crate::server::{Kind, Server};
 /// The logs name these ports of 127.0.0.1: three of nodes, one of a line, three for units.
 const PORTS: [u16; 7] = [19_741, 19_742, 19_743, 19_750, 19_751, 19_752, 19_753];
 const DATABASE: &str = "mysql://root@127.0.0.1:19740/hearth";
+/// The files of release 0.1.0 end with this line, which CHANGELOG.md says to remove.
+const REMOVED_SETTING: &str = "pulls_ahead = 10\n";
 const COLUMNS: &str =
     "SELECT table_name, column_name, column_type FROM information_schema.columns WHERE table_schema = 'hearth'";
 /// Internal tables that a migration has dropped.
@@ -39,7 +41,7 @@ const LIVE: &[&str] =
 async fn what_a_release_stored_opens_whole() {
     for release in RELEASES {
         let mut site = Site::of(release);
-        site.start("");
+        site.start();
         site.assert_whole().await;
         site.assert_metrics_kept().await;
         site.fixture.succeeds("login li --password-file password");
@@ -47,9 +49,20 @@ async fn what_a_release_stored_opens_whole() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn old_data_is_at_the_present_level_by_the_first_answer_although_a_member_stays_away() {
+    let mut site = Site::of("d6fe9fb");
+    site.start_first(2);
+    site.answer("meter list").await;
+    let status: Value = serde_json::from_slice(&site.fixture.run("status -o json").stdout).expect("JSON");
+    assert_eq!(status["feature_level"], raft_store::state::level::FeatureLevel::NEWEST.0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn format_1_is_named_as_old_and_opens_whole_after_its_conversion() {
     let mut site = Site::of(FORMAT_1);
     let old = &site.fixture;
+    fs::write(old.path("stale.toml"), old.text("n1.toml") + REMOVED_SETTING).expect("written");
+    old.fails("convert --config stale.toml", "unknown field `pulls_ahead`");
     for command in ["serve", "init", "doctor", "join --peer 127.0.0.1:19742 --token none"] {
         old.fails(&format!("{command} --config n1.toml"), "hearth convert");
     }
@@ -65,14 +78,12 @@ async fn format_1_is_named_as_old_and_opens_whole_after_its_conversion() {
     old.fails("convert --config n2.toml --keys n1.toml", "not a file that --new-keys wrote");
     old.succeeds("convert --config n2.toml --keys keys");
     old.succeeds("convert --config n3.toml --keys keys");
-    site.start("--accept-unauthenticated-access");
+    site.start();
     site.assert_whole().await;
 
-    let log = fs::read_to_string(site.nodes[0].log()).expect("a log");
-    assert!(log.contains("access is deprecated") && log.contains("mysql.pulls_ahead is deprecated"), "{log}");
     assert!(site.nodes[0].request("GET", "/metrics", "", "").await.starts_with("HTTP/1.1 401"));
-    assert!(site.answer("node list --wide").await.contains("127.0.0.1:19743"));
-    let labelled = site.answer("meter list --label station=S1 --label building=7").await;
+    assert!(site.answer("node list -o wide").await.contains("127.0.0.1:19743"));
+    let labelled = site.answer("meter list --for station=S1,building=7").await;
     assert!(labelled.contains("by-line") && !labelled.contains("by-policy"), "{labelled}");
 }
 
@@ -85,7 +96,7 @@ async fn a_node_that_meets_a_database_of_format_1_names_the_command_and_goes_on_
         site.fixture.succeeds(&format!("convert --config without.toml {keys} keys"));
     }
     site.fixture.fails("doctor --config n1.toml", "hearth convert");
-    site.start("");
+    site.start();
     let is_named = || String::from_utf8_lossy(&site.fixture.run("status").stdout).contains("hearth convert");
     eventually("the status names the command", async || is_named().then_some(())).await;
     site.fixture.succeeds("convert --config n2.toml");
@@ -112,7 +123,7 @@ async fn restore_automatic_backup(mut site: Site) {
     fs::rename(backups.last().expect("a backup").path(), site.fixture.path("old.backup")).expect("moved");
     fs::remove_dir_all(site.fixture.path("n1")).expect("removed");
     site.fixture.succeeds("backup restore old.backup --config n1.toml --yes");
-    site.start_first(1, "");
+    site.start_first(1);
     let has_meters = async || site.answer("meter list -o csv").await.lines().count() > 10;
     eventually("the meters are adopted", async || has_meters().await.then_some(())).await;
     let is_told = || String::from_utf8_lossy(&site.fixture.run("status -o json").stdout).contains("cluster-restored");
@@ -131,7 +142,7 @@ async fn restore_dump_and_backup(mut site: Site) {
     site.fixture.succeeds(restore_dump);
     let tariffs = "SELECT DISTINCT name FROM tariff_entry";
     assert_eq!(site.sql(tariffs), "");
-    site.start("");
+    site.start();
     eventually("the journal puts the tariff back", async || (site.sql(tariffs) == "late\n").then_some(())).await;
     site.assert_whole().await;
 
@@ -139,7 +150,7 @@ async fn restore_dump_and_backup(mut site: Site) {
     site.fixture.succeeds(restore_dump);
     fs::remove_dir_all(site.fixture.path("n1")).expect("removed");
     site.fixture.succeeds("backup restore plant.backup --config n1.toml --yes");
-    site.start_first(1, "");
+    site.start_first(1);
     let names = |list: &str| -> Vec<Value> {
         let list: Value = serde_json::from_str(list).expect("JSON");
         list["meters"].as_array().expect("a list").iter().map(|meter| json!([meter["id"], meter["name"]])).collect()
@@ -173,7 +184,8 @@ impl Site {
         }
         server.sql(&format!("source {}", fixture.path("dump.sql").display())).expect("the dump is loaded");
         for name in ["n1.toml", "n2.toml", "n3.toml"] {
-            fs::write(fixture.path(name), fixture.text(name).replace(DATABASE, &server.url())).expect("written");
+            let settings = fixture.text(name).replace(DATABASE, &server.url()).replace(REMOVED_SETTING, "");
+            fs::write(fixture.path(name), settings).expect("written");
         }
         let stored = server.sql("SELECT slot FROM reading").expect("readings").lines().count();
         assert!(stored > 0 && stored + 3 < fixture.text("readings.csv").lines().count(), "the rest is in the spools");
@@ -188,16 +200,16 @@ impl Site {
         Self { nodes: Vec::new(), server, fixture, columns, _turn: turn }
     }
 
-    fn start(&mut self, flags: &str) {
-        self.start_first(3, flags);
+    fn start(&mut self) {
+        self.start_first(3);
     }
 
-    fn start_first(&mut self, nodes: usize, flags: &str) {
+    fn start_first(&mut self, nodes: usize) {
         for (name, port) in ["n1", "n2", "n3"].into_iter().zip(PORTS).take(nodes) {
             // The harness keeps the log, and ends the process.
             let mut node = Node::new(&self.fixture.path("logs"), name, "");
             (node.port, node.data_dir) = (port, self.fixture.path(name));
-            node.spawn(&mut self.fixture.hearth(&format!("serve --config {name}.toml {flags}")));
+            node.spawn(&mut self.fixture.hearth(&format!("serve --config {name}.toml")));
             self.nodes.push(node);
         }
     }

@@ -26,8 +26,8 @@ impl Fixture {
         Self { release, dir }
     }
 
-    pub fn all() -> impl Iterator<Item = Self> {
-        RELEASES.iter().copied().chain([FORMAT_1]).map(Self::of)
+    pub fn of_last_release() -> Self {
+        Self::of(RELEASES.last().expect("a release"))
     }
 
     pub fn path(&self, name: impl AsRef<Path>) -> PathBuf {

@@ -1,58 +1,18 @@
-//! The API, the command line, the JSON keys and the settings, each as a set of facts that may only grow.
+//! The API, the command line, the JSON keys and the settings of the last release, each as a set of facts that may only grow.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use prost::Message as _;
 use prost_types::{DescriptorProto, EnumDescriptorProto, FileDescriptorSet};
 use serde_json::Value;
 
-use super::fixture::{FORMAT_1, Fixture, RELEASES};
-use crate::harness::complaint;
+use super::fixture::Fixture;
 
 #[test]
 fn every_call_field_and_enum_value_is_unchanged() {
-    for fixture in Fixture::all() {
-        let mut then = api(&std::fs::read(fixture.path("descriptors.bin")).expect("descriptors"));
-        // Nodes of format 1 never talk to later ones, but their spools hold these records.
-        let is_promised = |fact: &str| {
-            ["hearth.admin.", ".SpoolRecord.", ".SpooledReading.", ".SpooledMiss."]
-                .iter()
-                .any(|part| fact.split(' ').next().is_some_and(|name| name.contains(part)))
-        };
-        then.retain(|fact| fixture.release != FORMAT_1 || is_promised(fact));
-        fixture.assert_kept("API", &then, &api(protocol::api::DESCRIPTORS));
-    }
-}
-
-/// A column is named after its field, and would otherwise stand between the older ones.
-#[test]
-fn every_field_that_an_answer_has_gained_is_appended_in_csv() {
-    let fields = |descriptors: &[u8]| -> BTreeMap<String, BTreeSet<String>> {
-        let files = FileDescriptorSet::decode(descriptors).expect("descriptors").file.into_iter();
-        let messages = files.filter(|file| file.package() == "hearth.admin.v1").flat_map(|file| file.message_type);
-        // The command line prints none of these, or has its own list of their columns.
-        let printed = messages.filter(|it| {
-            !it.name().ends_with("Request")
-                && !["ScanReport", "ListPart", "ExportPart", "ExportRow"].contains(&it.name())
-        });
-        printed
-            .map(|it| (it.name().to_owned(), it.field.iter().map(|field| field.name().to_owned()).collect()))
-            .collect()
-    };
-    // Messages that are younger than the first of these releases have their columns from the second.
-    for release in ["efceca59", "f77a23fc"] {
-        let released = fields(&std::fs::read(Fixture::of(release).path("descriptors.bin")).expect("descriptors"));
-        assert!(released.len() > 100);
-        for (message, now) in fields(protocol::api::DESCRIPTORS) {
-            let Some(then) = released.get(&message).filter(|fields| !fields.is_empty()) else { continue };
-            let appended = client::csv::ADDED_FIELDS
-                .into_iter()
-                .filter(|(older, added)| then.contains(*older) && now.contains(*added));
-            let mut appended: BTreeSet<_> = appended.map(|(_, added)| added.to_owned()).collect();
-            appended.retain(|field| release == "efceca59" || !then.contains(field));
-            assert_eq!(appended, &now - then, "{message}: append its new fields, and no other, to ADDED_FIELDS");
-        }
-    }
+    let fixture = Fixture::of_last_release();
+    let then = api(&std::fs::read(fixture.path("descriptors.bin")).expect("descriptors"));
+    fixture.assert_kept("API", &then, &api(protocol::api::DESCRIPTORS));
 }
 
 fn api(descriptors: &[u8]) -> BTreeSet<String> {
@@ -90,46 +50,17 @@ fn types(scope: &str, messages: &[DescriptorProto], enums: &[EnumDescriptorProto
 
 #[test]
 fn every_verb_and_flag_is_still_accepted() {
-    for fixture in Fixture::all() {
-        let (mut then, mut now) = (BTreeSet::new(), BTreeSet::new());
-        for (command, old) in fixture.files("help") {
-            let verb = command.trim_start_matches("hearth");
-            let new = fixture.succeeds(&format!("{verb} -h"));
-            let (old_flags, mut new_flags) = (flags(&old), flags(&new));
-            // The help does not list deprecated flags and aliases.
-            let is_accepted = |flag: &&String| {
-                !flag.contains(':')
-                    && !complaint(&fixture.run(&format!("{verb} {flag} -h"))).contains("unexpected argument")
-            };
-            let hidden: Vec<_> = old_flags.difference(&new_flags).filter(is_accepted).cloned().collect();
-            new_flags.extend(hidden);
-            then.extend(old_flags.iter().map(|flag| format!("{command} {flag}")));
-            now.extend(new_flags.iter().map(|flag| format!("{command} {flag}")));
-            let needs_token = usize::from(fixture.release == FORMAT_1 && command == "hearth join");
-            // A silence has to name its scope, as CHANGELOG.md says. The manual's examples always did.
-            let needs_scope = usize::from(command == "hearth alarm silence");
-            assert!(
-                required(&new) <= required(&old) + needs_token + needs_scope,
-                "{command} requires more than in {}",
-                fixture.release
-            );
-        }
-        // docs/operate/upgrade.md names the first two. The third was empty, and the demo never used the global options.
-        then.retain(|fact| {
-            fixture.release != FORMAT_1
-                || ![
-                    "--at default",
-                    "--interval default",
-                    "--cluster-id default",
-                    "demo --at env",
-                    "demo --output default",
-                    "demo --output possible",
-                ]
-                .iter()
-                .any(|gone| fact.contains(gone))
-        });
-        fixture.assert_kept("command line", &then, &now);
+    let fixture = Fixture::of_last_release();
+    let (mut then, mut now) = (BTreeSet::new(), BTreeSet::new());
+    for (command, old) in fixture.files("help") {
+        let new = fixture.succeeds(&format!("{} -h", command.trim_start_matches("hearth")));
+        then.extend(flags(&old).iter().map(|flag| format!("{command} {flag}")));
+        now.extend(flags(&new).iter().map(|flag| format!("{command} {flag}")));
+        // A silence has to name its scope, as CHANGELOG.md says. The manual's examples always did.
+        let needs_scope = usize::from(command == "hearth alarm silence");
+        assert!(required(&new) <= required(&old) + needs_scope, "{command} requires more than in the last release");
     }
+    fixture.assert_kept("command line", &then, &now);
 }
 
 /// Each flag as it can be typed, and its default, environment variable and possible values; the same of arguments, by position.
@@ -174,9 +105,8 @@ fn every_json_key_keeps_its_place_and_type() {
         facts
     };
     let now = keys(include_str!("../../crates/client/src/golden/answers.json"));
-    for fixture in Fixture::all() {
+    let fixture = Fixture::of_last_release();
         fixture.assert_kept("JSON keys", &keys(&fixture.text("answers.json")), &now);
-    }
 }
 
 fn json_keys(path: &str, value: &Value, facts: &mut BTreeSet<String>) {
@@ -211,11 +141,10 @@ fn every_setting_keeps_its_name_and_default() {
         };
         settings(template).into_iter().map(name_if_changed).collect()
     };
-    for fixture in RELEASES.iter().copied().map(Fixture::of) {
+    let fixture = Fixture::of_last_release();
         fixture.succeeds("config check settings.toml");
         let now = fixture.succeeds("config init - --name a --data-dir /data");
         fixture.assert_kept("settings", &compared(&fixture.text("settings.toml")), &compared(&now));
-    }
 }
 
 /// The lines `#key = default` of a file from `hearth config init`, each with its section.
@@ -231,11 +160,3 @@ fn settings(template: &str) -> BTreeSet<String> {
     facts
 }
 
-#[test]
-fn every_setting_of_format_1_is_accepted_and_the_removed_ones_with_a_warning() {
-    let fixture = Fixture::of(FORMAT_1);
-    std::fs::write(fixture.path("all.toml"), include_str!("fixtures/4dc8e1c-settings.toml")).expect("written");
-    let output = fixture.run("init --config all.toml");
-    assert!(output.status.success(), "{}", complaint(&output));
-    assert_eq!(complaint(&output).matches("is deprecated").count(), 113);
-}

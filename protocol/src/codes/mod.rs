@@ -99,13 +99,6 @@ pub struct Advice {
     pub remedy_de: &'static str,
 }
 
-impl Advice {
-    /// The Chinese text of the finding. Programs written against release 0.2.0 call this.
-    pub fn chinese(&self, parameters: &Parameters) -> String {
-        render(self.zh, parameters)
-    }
-}
-
 impl Definition {
     /// The one that fits these parameters.
     pub fn translation(&self, parameters: &Parameters) -> Option<&'static Translation> {

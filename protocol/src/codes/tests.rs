@@ -178,10 +178,3 @@ fn a_faulty_entry_stops_the_build_with_its_file_its_code_and_the_remedy() {
     assert!(read("rows.toml", "").is_err_and(|said| said.contains("subjects.toml")));
 }
 
-#[test]
-fn the_advice_of_a_finding_gives_its_chinese_text() {
-    let Message { code, parameters, .. } = coded!(finding::ValveLeak { meter: "m.1", water: "0.25" });
-    let advice = finding::ALL.iter().find(|known| known.code == code).and_then(|known| known.advice.as_ref());
-    let text = advice.expect("advice").chinese(&parameters);
-    assert!(["m.1", "0.25", "阀"].iter().all(|part| text.contains(part)), "{text}");
-}

@@ -174,11 +174,7 @@ impl Pattern {
         if is_text {
             return Some(id.iter().map(|byte| char::from(byte.to_ascii_uppercase())).collect());
         }
-        Some(id.iter().fold(String::with_capacity(2 * length), |mut text, byte| {
-            // Writing into a String cannot fail.
-            let _ = write!(text, "{byte:02X}");
-            text
-        }))
+        Some(data_encoding::HEXUPPER.encode(id))
     }
 }
 

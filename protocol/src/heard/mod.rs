@@ -141,7 +141,7 @@ impl Heard {
         let frame_at = |start| cjt188::frame::parse(bytes.get(start..)?).ok().map(|(frame, _)| frame);
         let frame =
             (0..bytes.len()).filter_map(frame_at).find(cjt188::frame::Frame::is_from_meter).ok_or_else(|| {
-                let digits: String = bytes.iter().map(|byte| format!("{byte:02X}")).collect();
+                let digits: String = data_encoding::HEXUPPER.encode(bytes);
                 Refusal::no_frame(name, &digits)
             })?;
         let (sender, content) = (Sender::Meter(Address::Cjt188(frame.address)), Content::Cjt188(frame));

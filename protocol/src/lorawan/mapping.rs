@@ -12,7 +12,7 @@ use crate::offsets::condition::with_error_word;
 use crate::offsets::field::target;
 use crate::scale::Scale;
 use crate::target::Target;
-use crate::wmbus::Values;
+use crate::decoded::Values;
 
 /// The longest path, bytes.
 const MOST_PATH: usize = 128;

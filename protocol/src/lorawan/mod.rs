@@ -33,7 +33,7 @@ pub use refusal::Refusal;
 pub use uplink::{Context, Uplink};
 pub use valve::Valve;
 
-use crate::wmbus::Values;
+use crate::decoded::Values;
 
 /// The longest payload of any region and data rate, bytes.
 pub const MOST_PAYLOAD: usize = 242;

@@ -59,7 +59,7 @@ impl Action {
         match self {
             Self::ValvePercent(percent) => percent.to_string(),
             Self::SetAddress(address) => address.to_string(),
-            Self::Raw(bytes) => bytes.iter().map(|byte| format!("{byte:02X}")).collect(),
+            Self::Raw(bytes) => data_encoding::HEXUPPER.encode(bytes),
             Self::ReadNow | Self::ValveOpen | Self::ValveClose | Self::SetClock | Self::ApplicationReset => {
                 String::new()
             }

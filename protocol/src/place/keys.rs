@@ -29,7 +29,7 @@ impl Place {
     /// Returns the key of the statement of an account.
     pub fn statement_key(&self, account: &str) -> String {
         let digest = digest(self.names().chain([account]));
-        digest.iter().take(8).map(|byte| format!("{byte:02x}")).collect()
+        data_encoding::HEXLOWER.encode(digest.split_at(8).0)
     }
 
     /// Returns bytes that sort flat 9 before flat 10, and differ for different places.

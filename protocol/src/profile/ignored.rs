@@ -1,6 +1,4 @@
-//! Keys that have no effect, although their file can be read.
-//!
-//! Releases up to 0.4.0 accepted them. So a node still starts with such a file, and all else refuses it.
+//! Finds the keys of a profile that would have no effect, although their file can be read.
 
 use super::file::{About, Model};
 use crate::meter::Action;

@@ -93,6 +93,11 @@ const fn generic(dialect: Dialect) -> Option<&'static str> {
     }
 }
 
+/// Refuses the first of the `keys` that would have no effect in the profile at `path`.
+fn refuse_ignored(keys: Vec<String>, path: &str, text: &str) -> Result<(), ProfileFault> {
+    keys.into_iter().next().map_or(Ok(()), |key| Err(file::at_key(path, text, key)))
+}
+
 impl Catalogue {
     /// The built-in profiles.
     pub fn builtin() -> Self {
@@ -101,16 +106,7 @@ impl Catalogue {
 
     /// The built-in profiles and those of a user, given by path and text.
     pub fn with<'a>(files: impl IntoIterator<Item = (&'a str, &'a str)>) -> Result<Self, ProfileFault> {
-        let (catalogue, ignored) = Self::despite_ignored_keys(files)?;
-        ignored.into_iter().next().map_or(Ok(catalogue), Err)
-    }
-
-    /// The same, but keys without effect that earlier releases accepted are only listed.
-    pub fn despite_ignored_keys<'a>(
-        files: impl IntoIterator<Item = (&'a str, &'a str)>,
-    ) -> Result<(Self, Vec<ProfileFault>), ProfileFault> {
         let mut entries = BUILTIN.0.entries.clone();
-        let mut ignored = Vec::new();
         let (mut of_lorawan, mut replaced, mut paths) = (BTreeMap::new(), Vec::new(), BTreeMap::new());
         for (nth, (path, text)) in files.into_iter().enumerate() {
             if nth >= MOST_FILES {
@@ -123,12 +119,12 @@ impl Catalogue {
                     let text = format!("\"{name}\" is a built-in profile of wired meters: rename this one");
                     return Err(ProfileFault::new(path, None, text));
                 }
-                ignored.extend(entry.profile.ignored_keys().into_iter().map(|key| file::at_key(path, text, key)));
+                refuse_ignored(entry.profile.ignored_keys(), path, text)?;
                 of_lorawan.insert(name.clone(), entry);
                 (name.clone(), BUILTIN.lorawan(&name).is_some())
             } else {
                 let (about, model) = file::read(path, text)?;
-                ignored.extend(ignored::keys(&about, &model).into_iter().map(|key| file::at_key(path, text, key)));
+                refuse_ignored(ignored::keys(&about, &model), path, text)?;
                 let name = about.name.clone();
                 let entry = Entry { about, model, path: Some(path.to_owned()), text: text.to_owned() };
                 (name.clone(), entries.insert(name, entry).is_some())
@@ -142,7 +138,7 @@ impl Catalogue {
         if let Some((path, text)) = entries.values().find_map(changed_dialect) {
             return Err(ProfileFault::new(path, None, text));
         }
-        Ok((Self::of(entries, of_lorawan, replaced), ignored))
+        Ok(Self::of(entries, of_lorawan, replaced))
     }
 
     fn of(entries: BTreeMap<String, Entry>, lorawan: BTreeMap<String, LorawanEntry>, replaced: Vec<String>) -> Self {

@@ -165,7 +165,7 @@ fn value(value: &Value) -> Json {
         Value::Number(amount) => Json::Number(amount.exact()),
         Value::Time(point) => Json::text(point.to_string()),
         Value::Text(text) => Json::text(text.to_string()),
-        Value::Bytes(octets) => Json::text(octets.iter().map(|byte| format!("{byte:02X}")).collect::<String>()),
+        Value::Bytes(octets) => Json::text(data_encoding::HEXUPPER.encode(octets)),
         Value::Invalid | Value::Nothing => Json::Null,
     }
 }

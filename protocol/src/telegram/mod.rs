@@ -85,7 +85,7 @@ pub fn reply(frame: &Frame, rules: Rules<'_>, formats: &mut Formats) -> Result<T
 }
 
 pub fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02X}")).collect()
+    data_encoding::HEXUPPER.encode(bytes)
 }
 
 #[cfg(test)]

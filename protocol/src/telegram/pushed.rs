@@ -10,7 +10,8 @@ use crate::mbus::container;
 use crate::mbus::frame::Frame;
 use crate::meter::Dialect;
 use crate::profile::Catalogue;
-use crate::wmbus::{Framing, Key, Values};
+use crate::decoded::Values;
+use crate::wmbus::{Framing, Key};
 
 /// What is told, and the values unless there are none to expect.
 pub type Outcome = Result<(Told, Option<Values>), Fault>;

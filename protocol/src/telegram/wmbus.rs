@@ -7,7 +7,9 @@ use crate::choice::Choice;
 use crate::mbus::compact::Formats;
 use crate::mbus::frame::ci;
 use crate::mbus::profile::Profile;
-use crate::wmbus::{Access, DueDate, Framing, Key, Message, Refusal, Sender, Telegram, Values};
+use crate::meter::DueDate;
+use crate::decoded::Values;
+use crate::wmbus::{Access, Framing, Key, Message, Refusal, Sender, Telegram};
 
 /// What the telegram in `bytes` says, and its values unless it is a format frame. The format that it tells is learned.
 /// Telegrams that a receiver has decrypted are accepted, and shown as such.

@@ -34,6 +34,3 @@ pub use refusal::Refusal;
 pub use security::{Protection, Security};
 pub use sender::Sender;
 pub use telegram::{Access, Telegram};
-
-pub use crate::decoded::Values;
-pub use crate::meter::{DueDate, Extra, ExtraQuantity};

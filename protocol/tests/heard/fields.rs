@@ -4,7 +4,7 @@ use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use protocol::heard::{Content, values_of_fields};
 use protocol::meter::{ExtraQuantity, Quality};
-use protocol::wmbus::Values;
+use protocol::decoded::Values;
 
 use super::{WMBUSMETERS, hear};
 

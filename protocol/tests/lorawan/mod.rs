@@ -11,7 +11,7 @@ mod uplinks;
 
 use protocol::lorawan::Refusal;
 use protocol::profile::Catalogue;
-use protocol::wmbus::Values;
+use protocol::decoded::Values;
 
 use crate::common::bytes;
 

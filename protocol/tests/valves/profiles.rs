@@ -101,13 +101,13 @@ fn a_key_that_cannot_be_honoured_is_refused() {
         (&haitong, "[read]", "months = { settles = 'ends', first = 'latest' }\n[read]", "[months]"),
     ] {
         let text = text.replacen(from, to, 1);
-        let fault = Catalogue::despite_ignored_keys([("own.toml", text.as_str())]).expect_err(to).to_string();
+        let fault = Catalogue::with([("own.toml", text.as_str())]).expect_err(to).to_string();
         assert!(fault.contains(why), "{to}: {fault}");
     }
 }
 
 #[test]
-fn a_key_that_a_release_ignored_is_refused_and_its_file_can_still_be_loaded() {
+fn a_key_without_effect_is_refused() {
     let slot = "layout = 'D'\nslot = [{ field = 'energy', coding = 'bcd' }]\nvalve_di";
     for (name, from, to, why) in [
         ("cjt188-generic", "read_di = [0x1F", "read_di = [0x2D", "line 9: read_di = [0x2D, 0x90]"),
@@ -124,8 +124,6 @@ fn a_key_that_a_release_ignored_is_refused_and_its_file_can_still_be_loaded() {
         let text = Vec::from_iter(released.lines().filter(|line| !is_replaced(line))).join("\n").replacen(from, to, 1);
         let fault = Catalogue::with([("own.toml", text.as_str())]).expect_err(to);
         assert!(fault.to_string().contains(why), "{to}: {fault}");
-        let (_, ignored) = Catalogue::despite_ignored_keys([("own.toml", text.as_str())]).expect("it is loaded");
-        assert_eq!(ignored.first(), Some(&fault));
     }
 }
 
@@ -133,13 +131,6 @@ fn a_key_that_a_release_ignored_is_refused_and_its_file_can_still_be_loaded() {
 fn no_builtin_profile_has_an_ignored_key() {
     let builtin = Catalogue::builtin();
     Catalogue::with(builtin.summaries().map(|profile| (profile.name, profile.text))).expect("sound");
-}
-
-#[test]
-fn a_released_profile_with_an_ignored_identifier_reads_its_meters_as_before() {
-    let text = builtin_text("cjt188-generic").replace("read_di = [0x1F", "read_di = [0x2D");
-    let (catalogue, _) = Catalogue::despite_ignored_keys([("own.toml", text.as_str())]).expect("it is loaded");
-    assert_eq!(protocol::check::check(&catalogue, catalogue.named("cjt188-generic").expect("there")), [vec![]]);
 }
 
 proptest! {

@@ -9,7 +9,8 @@ mod values;
 use protocol::mbus::compact::Formats;
 use protocol::mbus::header::manufacturer;
 use protocol::profile::Catalogue;
-use protocol::wmbus::{Access, Framing, Key, Message, Refusal, Telegram, Values};
+use protocol::decoded::Values;
+use protocol::wmbus::{Access, Framing, Key, Message, Refusal, Telegram};
 
 use crate::common::bytes;
 

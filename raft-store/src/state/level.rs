@@ -21,51 +21,23 @@ impl FeatureLevel {
     /// State version 5. Nodes of this level do not report one.
     pub const LOWEST: Self = Self(2);
     /// State version 6: recovery, database checkpoints, ids of cloud servers.
-    pub const RECOVERY: Self = Self(3);
+    pub const V3: Self = Self(3);
     /// State version 7: `rfc2217://` and `udp://` lines, reserved and wildcard meter addresses, OpenID identities.
-    pub const FIELD_DEVICES: Self = Self(4);
+    pub const V4: Self = Self(4);
     /// State version 8: the rules for closing valves.
-    pub const VALVE_RULES: Self = Self(5);
+    pub const V5: Self = Self(5);
     /// State version 9: the inventory, codes in the audit log, lines with two stop bits, meters that push, and the role clerk.
-    pub const INVENTORY: Self = Self(6);
-    /// Meters behind optical heads, and further options of lines that listen.
-    pub const OPTICAL_HEADS: Self = Self(7);
-    /// State version 10: what is in doubt after a restore. Copies of the journal.
-    pub const RESTORES: Self = Self::OPTICAL_HEADS;
-    /// Statements that carry a difference of an earlier run, and costs with a kind.
-    pub const CARRIED_CHARGES: Self = Self::OPTICAL_HEADS;
-    /// State version 11: outlets. Every writer of readings adds them to the feed.
-    pub const FEED: Self = Self::OPTICAL_HEADS;
-    /// Named charges, facts of homes and buildings, fuel with quantities, and imported temperatures.
-    pub const PRICE_LISTS: Self = Self::OPTICAL_HEADS;
-    /// State version 12: what the spools have lost.
-    pub const SPOOL_LOSSES: Self = Self(8);
-    /// Cursors of the feed with marks.
-    pub const FEED_MARKS: Self = Self::SPOOL_LOSSES;
-    /// Changes of billing data that a restored cluster adopts from its database.
-    pub const ADOPTED_CHANGES: Self = Self::SPOOL_LOSSES;
-    /// State version 12: alarm rules, and reminders of alarms.
-    pub const ALARM_RULES: Self = Self::SPOOL_LOSSES;
-    /// The flags of equal records that differ have their names in SQL.
-    pub const AMBIGUOUS_VALUES: Self = Self::SPOOL_LOSSES;
-    /// Bills take a meter that is read by hand to be in service.
-    pub const READ_BY_HAND: Self = Self::SPOOL_LOSSES;
-    /// An issuer's logo, due date and note for credits.
-    pub const LETTERHEADS: Self = Self::SPOOL_LOSSES;
-    /// Runs that leave out issued days or carry a charge for a whole term, and homes with their own area for hot water.
-    pub const FINAL_BILLS: Self = Self::SPOOL_LOSSES;
-    /// Classes of homes; tariffs with zones, rebates, prices per day or for hot water; costs per home or device.
-    pub const CLASSES: Self = Self::SPOOL_LOSSES;
-    /// Outlets with headers, a client certificate, or a user without a password.
-    pub const OUTLET_LOGINS: Self = Self::SPOOL_LOSSES;
-    /// State version 12: the commands that are written again after a rollback of the database.
-    pub const COMMAND_REPLAY: Self = Self::SPOOL_LOSSES;
-    /// State version 13, and the entries that change what it adds.
-    pub const SAFE_DEFAULTS: Self = Self(9);
-    /// A valve command replaces the older ones of its meter, and paused commands expire.
-    pub const VALVE_REPLACEMENT: Self = Self::SAFE_DEFAULTS;
+    pub const V6: Self = Self(6);
+    /// State versions 10 and 11: optical heads, further options of lines that listen, what is in doubt after a restore, and outlets.
+    pub const V7: Self = Self(7);
+    /// State version 12: alarm rules and reminders, the losses of spools, and the commands that are written again after a rollback.
+    pub const V8: Self = Self(8);
+    /// State version 13: a valve command replaces older ones, paused commands expire, the recovery key, and conditional saves.
+    pub const V9: Self = Self(9);
+    /// The level of the last release. A node serves nothing below it, so only this crate knows lower ones: old logs have to replay.
+    pub const LAST_RELEASE: Self = Self::V8;
     /// The highest level that this release reads.
-    pub const NEWEST: Self = Self::SAFE_DEFAULTS;
+    pub const NEWEST: Self = Self::V9;
 
     /// The level of a node that reports `number`, which is 0 if it reports none.
     pub fn reported(number: u32) -> Self {

@@ -144,7 +144,7 @@ mod tests {
 
     fn data(layout: Layout, clock: Civil) -> String {
         let data = add_offset(layout, current(layout, Measures::Heat, &values(), clock));
-        data.iter().map(|byte| format!("{byte:02X}")).collect()
+        data_encoding::HEXUPPER.encode(&data)
     }
 
     #[test]

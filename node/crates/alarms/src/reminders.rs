@@ -18,7 +18,7 @@ impl Reminders {
     /// The reminders that are due. There are none if `every` is zero.
     pub fn due(&mut self, state: &State, every: Duration, now: UnixMillis) -> Vec<AlarmChange> {
         let known = std::mem::take(&mut self.sent_at);
-        if every.is_zero() || state.level < FeatureLevel::ALARM_RULES || state.alarms.channels.is_empty() {
+        if every.is_zero() || state.alarms.channels.is_empty() {
             return Vec::new();
         }
         let mut changes = Vec::new();

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::backoff::Backoff;
 use base::clock::cluster_now;
 use base::config::Config;
 use cluster::{Applied, Cluster};
@@ -52,7 +53,8 @@ impl Sender {
     /// Until it is dropped.
     pub(super) async fn run(mut self) {
         let mut applied = self.cluster.applied();
-        let (mut pause, mut next_at) = (RETRY_MIN, Instant::now());
+        let mut backoff = Backoff::new(RETRY_MIN, self.config.alarms.retry_max);
+        let mut next_at = Instant::now();
         loop {
             let state = applied.borrow_and_update().clone();
             let Some(next) = next(&state.state.alarms, &self.channel, self.accepted) else {
@@ -77,8 +79,7 @@ impl Sender {
                 Err(error) => {
                     tracing::warn!(channel, receiver, error, "alarms are not told: it is tried again");
                     self.report(&newest, &error);
-                    sleep(pause).await;
-                    pause = (pause * 2).min(self.config.alarms.retry_max);
+                    sleep(backoff.next_pause()).await;
                     continue;
                 }
             }
@@ -92,7 +93,8 @@ impl Sender {
                     "the numbers of alarm events have a gap: the receiver was away for too long, a reminder was replaced, or the cluster was restored"
                 );
             }
-            (pause, next_at) = (RETRY_MIN, Instant::now() + self.channel.pause());
+            backoff.reset();
+            next_at = Instant::now() + self.channel.pause();
             self.sent(next.upto).await;
         }
     }

@@ -92,7 +92,7 @@ impl Selection {
     ) -> Result<Self, DatabaseError> {
         let lowest = depth_of(selected);
         let places = store.heat_places(Places::Selected(lowest, &MeterCondition::all_of(selected))).await?;
-        if (depth, lowest) == (UNIT, UNIT) && places.len() > 1 && store.has_rooms().await? {
+        if (depth, lowest) == (UNIT, UNIT) && places.len() > 1 {
             return Self::of_units(store, places, page).await;
         }
         if (depth, lowest) == (HOME, HOME) {

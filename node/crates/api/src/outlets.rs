@@ -95,13 +95,7 @@ async fn checked(
 ) -> Result<OutletSettings, Status> {
     run_blocking(move || {
         let selector = selector(&state, given.selector.as_deref().unwrap_or_default())?;
-        let settings =
-            settings::changed(before.as_ref(), given, selector, &state.registry).map_err(Message::invalid_argument)?;
-        let what = "an outlet with headers, a client certificate, or a user without a password";
-        if settings::has_later_login(&settings) {
-            state.level.require(FeatureLevel::OUTLET_LOGINS, what).map_err(|refused| cluster_error(refused.into()))?;
-        }
-        Ok(settings)
+        settings::changed(before.as_ref(), given, selector, &state.registry).map_err(Message::invalid_argument)
     })
     .await
 }

@@ -59,7 +59,6 @@ mod common;
 mod console;
 mod database_move;
 mod database_url;
-mod deprecated;
 mod dialin;
 mod endpoints;
 mod lines;
@@ -107,9 +106,6 @@ pub struct Config {
     /// The file that they were read from.
     #[serde(skip)]
     pub file: PathBuf,
-    /// A warning for each deprecated setting in that file.
-    #[serde(skip)]
-    pub deprecated: Vec<String>,
     pub node: Node,
     pub mysql: Mysql,
     pub spool: Spool,
@@ -197,7 +193,7 @@ impl Config {
             Ok(text) => text,
             Err(source) => return Err(ConfigError::Unreadable { path, source }),
         };
-        let mut config = match deprecated::parse(&text) {
+        let mut config = match toml::from_str::<Self>(&text) {
             Ok(config) => config,
             Err(error) => {
                 let remedy = error.span().and_then(|span| look_alike(&text, span.start)).unwrap_or_default();
@@ -246,7 +242,7 @@ impl Config {
 
     /// The highest feature level that this node accepts.
     pub fn feature_level(&self) -> FeatureLevel {
-        self.node.max_feature_level.map_or(FeatureLevel::NEWEST, FeatureLevel::reported).min(FeatureLevel::NEWEST)
+        self.node.max_feature_level.map_or(FeatureLevel::NEWEST, FeatureLevel).min(FeatureLevel::NEWEST)
     }
 
     /// Where programs on this machine reach the node, `host:port`.

@@ -1,6 +1,5 @@
 //! The profiles of meter models that this node knows: the built-in ones, and the `.toml` files of one folder (setting
-//! `node.profiles`, or `--profiles DIR`). A file that is not understood stops the start. One with a key that earlier releases
-//! accepted and ignored does not.
+//! `node.profiles`, or `--profiles DIR`). A file that is not understood stops the start.
 
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
@@ -22,33 +21,18 @@ pub enum ProfilesError {
 
 /// The built-in profiles, and those in `folder`.
 pub fn load(folder: Option<&Path>) -> Result<Catalogue, ProfilesError> {
-    let (catalogue, ignored) = load_despite_ignored_keys(folder)?;
-    ignored.into_iter().next().map_or(Ok(catalogue), |fault| Err(fault.into()))
-}
-
-/// The same for a node, which has to start after an upgrade: it warns of the keys that have no effect.
-pub fn load_at_start(folder: Option<&Path>) -> Result<Catalogue, ProfilesError> {
-    let (catalogue, ignored) = load_despite_ignored_keys(folder)?;
-    for fault in ignored {
-        tracing::warn!(%fault, "a key of a profile has no effect, and `hearth profile check` refuses it");
-    }
-    Ok(catalogue)
-}
-
-fn load_despite_ignored_keys(folder: Option<&Path>) -> Result<(Catalogue, Vec<ProfileFault>), ProfilesError> {
-    let Some(folder) = folder else { return Ok((Catalogue::builtin(), Vec::new())) };
+    let Some(folder) = folder else { return Ok(Catalogue::builtin()) };
     let mut texts = Vec::new();
     for path in files(folder)? {
         texts.push((path.display().to_string(), read(&path)?));
     }
-    let (catalogue, ignored) =
-        Catalogue::despite_ignored_keys(texts.iter().map(|(path, text)| (path.as_str(), text.as_str())))?;
+    let catalogue = Catalogue::with(texts.iter().map(|(path, text)| (path.as_str(), text.as_str())))?;
     tracing::info!(folder = %folder.display(), profiles = texts.len(), "profiles read");
     for name in catalogue.replaced() {
         let path = catalogue.named(name).and_then(|entry| entry.path.as_deref()).unwrap_or_default();
         tracing::warn!(profile = name, path, "this file replaces the built-in profile of the same name");
     }
-    Ok((catalogue, ignored))
+    Ok(catalogue)
 }
 
 /// The text of a profile file. Of a file that is too long only so much is read that it is refused.
@@ -93,13 +77,12 @@ mod tests {
     }
 
     #[test]
-    fn a_key_that_a_release_ignored_is_refused_but_does_not_keep_a_node_from_starting() {
+    fn a_key_without_effect_is_refused_with_its_line() {
         let dir = tempfile::tempdir().expect("a scratch directory");
         let text =
             TEXT.replace("'mbus'", "'cjt188'\nmeter_type = 0x20\nread_di = [0x2D, 0x90]\nvalve_di = [0xA0, 0x17]");
         std::fs::write(dir.path().join("users.toml"), text).expect("written");
         assert!(load(Some(dir.path())).expect_err("refused").to_string().contains("line 4: read_di"));
-        assert!(load_at_start(Some(dir.path())).expect("loaded").named("users").is_some());
     }
 
     #[test]

@@ -14,7 +14,7 @@ pub fn decimal_cell(row: &Row, name: &str) -> Option<Option<billing::Decimal>> {
 
 /// Keys as literals for `IN`.
 pub fn key_list<K: AsRef<[u8]>>(keys: impl IntoIterator<Item = K>) -> String {
-    let literal = |key: K| format!("x'{}'", key.as_ref().iter().map(|byte| format!("{byte:02x}")).collect::<String>());
+    let literal = |key: K| format!("x'{}'", data_encoding::HEXLOWER.encode(key.as_ref()));
     let keys: Vec<_> = keys.into_iter().map(literal).collect();
     if keys.is_empty() { "NULL".to_owned() } else { keys.join(",") }
 }
@@ -37,10 +37,3 @@ pub fn containing(columns: &str, text: &str) -> (String, Value) {
     }
 }
 
-/// For a table that waits for the migration which adds that column.
-pub fn without_last_column(rows: &mut [NamedRow]) {
-    for (columns, values) in rows {
-        *columns = columns.split_last().map_or(&[], |(_, others)| others);
-        values.pop();
-    }
-}

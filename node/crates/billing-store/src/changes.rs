@@ -8,7 +8,7 @@ use mysql_async::Row;
 use sql::connection::{DatabaseError, cell, only};
 
 use crate::cells::message_cell;
-use crate::store::{BillingStore, PRICE_LIST_MIGRATION};
+use crate::store::BillingStore;
 use crate::weather::COUNTING_MEASURED_DAYS;
 use reading_store::PlantZone;
 
@@ -41,12 +41,10 @@ impl BillingStore {
     ) -> Result<Vec<(PlaceKey, String)>, DatabaseError> {
         let to = run.period.to;
         let of_household = format!("(from_day IS NULL OR from_day < '{to}')");
-        let has_details = self.has_migration(PRICE_LIST_MIGRATION).await?;
         let (table, name, concerns) = match kind {
             BuildingEntry::Household => ("household_entry", super::households::path(), of_household),
             BuildingEntry::Tenancy => {
-                let has_facts = if has_details { " OR facts IS NOT NULL" } else { "" };
-                let changes_amounts = format!("(account IS NOT NULL OR area_m2 IS NOT NULL OR cancels{has_facts})");
+                let changes_amounts = "(account IS NOT NULL OR area_m2 IS NOT NULL OR cancels OR facts IS NOT NULL)";
                 ("household_entry", super::households::path(), format!("{of_household} AND {changes_amounts}"))
             }
             // The entry that it replaces may have had other days.
@@ -59,7 +57,6 @@ impl BillingStore {
                     "EXISTS (SELECT 1 FROM cost_entry s WHERE s.building_key = h.building_key AND s.kind = 'stock')";
                 let is_stored =
                     format!(" OR details IS NOT NULL AND from_day < '{to}' + INTERVAL 1 MONTH AND {has_stock}");
-                let is_stored = if has_details { is_stored.as_str() } else { "" };
                 ("cost_entry", "name".to_owned(), format!("(from_day < '{to}' AND {meets}{is_stored})"))
             }
             BuildingEntry::Advance => ("advance_entry", "account".to_owned(), format!("day < '{to}'")),

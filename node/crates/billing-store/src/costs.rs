@@ -7,8 +7,8 @@ use sql::connection::{DatabaseError, OnDuplicate, Table, cell, day_cell, day_val
 use sql::row;
 
 use super::households::place;
-use crate::cells::{containing, decimal_cell, key_list, message_cell, without_last_column};
-use crate::store::{Author, BillingStore, PRICE_LIST_MIGRATION};
+use crate::cells::{containing, decimal_cell, key_list, message_cell};
+use crate::store::{Author, BillingStore};
 use reading_store::MeterCondition;
 use reading_store::Page;
 use reading_store::{Columns, Order};
@@ -16,7 +16,6 @@ use reading_store::{Columns, Order};
 const ENTRIES: Table = Table { name: "cost_entry", on_duplicate: OnDuplicate::Keep };
 /// The table has no `kind` and no `details` before their migrations.
 const COLUMNS: &str = "m.*";
-const KIND_MIGRATION: u32 = 29;
 const IN_EFFECT: &str = "cost_entry m WHERE NOT removes AND NOT EXISTS (SELECT 1 FROM cost_entry n \
     WHERE n.building_key = m.building_key AND n.name = m.name AND n.from_day = m.from_day AND n.entry_id > m.entry_id)";
 const ORDER: &str = "sort_key, from_day DESC, name";
@@ -58,15 +57,7 @@ impl BillingStore {
                 kind: kind.name(), details: (!details.is_empty()).then(|| details.message().encode_to_vec()),
             }
         };
-        let mut rows: Vec<_> = costs.iter().map(row).collect();
-        if costs.iter().all(|cost| cost.details.is_empty()) && !self.has_migration(PRICE_LIST_MIGRATION).await? {
-            without_last_column(&mut rows);
-            let is_told = costs.iter().all(|cost| cost.kind == CostKind::told_by(&cost.name));
-            if is_told && !self.has_migration(KIND_MIGRATION).await? {
-                without_last_column(&mut rows);
-            }
-        }
-        ENTRIES.insert(&mut self.session, rows).await
+        ENTRIES.insert(&mut self.session, costs.iter().map(row).collect()).await
     }
 
     pub async fn costs_of(&mut self, buildings: &[PlaceKey]) -> Result<Vec<Cost>, DatabaseError> {

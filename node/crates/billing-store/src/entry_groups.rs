@@ -21,8 +21,6 @@ use reading_store::Page;
 
 /// So many groups are looked up by their keys.
 const FEW_KEYS: usize = 2_000;
-/// It waits for its feature level during an upgrade.
-const INDEX_MIGRATION: u32 = 18;
 
 /// SQL about the entries `m`.
 #[derive(Debug)]
@@ -96,9 +94,7 @@ impl BillingStore {
         let few = found.as_ref().filter(|found| found.hashes.len() <= FEW_KEYS);
         let few = few.map_or(String::new(), |found| format!("AND {key} IN ({})", key_list(&found.first)));
         let having = having.map_or(String::new(), |having| format!("HAVING {having}"));
-        let index =
-            if self.has_migration(INDEX_MIGRATION).await? { format!("FORCE INDEX ({index})") } else { String::new() };
-        let groups = format!("FROM household_entry m {index} {join} WHERE {counted} {few} GROUP BY {key} {having}");
+        let groups = format!("FROM household_entry m FORCE INDEX ({index}) {join} WHERE {counted} {few} GROUP BY {key} {having}");
         if !needs_values {
             let rows = format!("SELECT {key} {groups} ORDER BY {key} {}", if is_descending { "DESC" } else { "" });
             let count = format!("SELECT COUNT(*) FROM (SELECT 1 {groups}) g");

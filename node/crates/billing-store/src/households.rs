@@ -5,7 +5,7 @@ use mysql_async::Row;
 use sql::connection::{DatabaseError, OnDuplicate, Session, Table, cell, day_value, only, optional_day};
 use sql::row;
 
-use crate::cells::{key_list, without_last_column};
+use crate::cells::key_list;
 use crate::store::{Author, BillingStore};
 use reading_store::MeterCondition;
 use reading_store::heat_requests::Request;
@@ -90,11 +90,7 @@ impl BillingStore {
                     facts: serde_json::to_string(facts).ok().filter(|_| !facts.is_empty()),
                 }
             };
-            let mut rows = Vec::from_iter(entries.iter().map(row));
-            if entries.iter().all(|entry| entry.facts.is_empty()) {
-                without_last_column(&mut rows);
-            }
-            ENTRIES.insert(&mut self.session, rows).await?;
+            ENTRIES.insert(&mut self.session, entries.iter().map(row).collect()).await?;
         }
         Ok(())
     }

@@ -6,7 +6,7 @@ use billing::{Counter, Days, Labels, Place};
 use jiff::civil::Date;
 use mysql_async::Value;
 use protocol::meter::Quality;
-use protocol::wmbus::ExtraQuantity;
+use protocol::meter::ExtraQuantity;
 use sql::connection::{DatabaseError, as_ms, cell, day_cell, day_value, only, optional_day};
 
 use crate::store::BillingStore;

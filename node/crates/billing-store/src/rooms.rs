@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use billing::{Labels, Place};
 use heat::RoomDay;
 use mysql_async::{Row, Value};
-use protocol::wmbus::ExtraQuantity;
+use protocol::meter::ExtraQuantity;
 use raft_store::state::registry::PLACES;
 use reading_store::meter_sets::list;
 use sql::connection::{DatabaseError, as_ms, cell, millis};

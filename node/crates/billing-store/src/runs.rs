@@ -40,10 +40,10 @@ fn run(row: &Row) -> Option<Run> {
 }
 
 impl BillingStore {
-    /// In the state drafting. Without a number `id`, it gets the table's next.
+    /// Adds the run `id`, in the state drafting.
     pub async fn add_run(
         &mut self,
-        id: Option<u64>,
+        id: u64,
         period: Days,
         selector: &str,
         corrects: u64,
@@ -52,10 +52,7 @@ impl BillingStore {
                    VALUES (?, ?, ?, ?, 'drafting', 0, ?, '', UTC_TIMESTAMP(3), '')";
         let values = vec![id.into(), day_value(period.from), day_value(period.to), selector.into(), corrects.into()];
         self.session.execute_with(sql, values).await?;
-        match id {
-            Some(id) => Ok(id),
-            None => self.last_id().await,
-        }
+        Ok(id)
     }
 
     /// 0 without any.

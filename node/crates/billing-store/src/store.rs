@@ -7,8 +7,6 @@ use sql::connection::{DatabaseError, Session, millis, only};
 
 use reading_store::{Clocks, Page, Reader, require_checkpoint};
 
-/// It adds the facts of households, and the details of costs.
-pub(crate) const PRICE_LIST_MIGRATION: u32 = 33;
 
 #[derive(Debug)]
 pub struct BillingStore {
@@ -149,7 +147,7 @@ impl BillingStore {
         Ok((rows, total))
     }
 
-    /// For what a bill can do without, during an upgrade in which the tables of billing are not made yet.
+    /// Selects from a table that may not be made yet, in a new database or during an upgrade, and then has no rows.
     pub async fn select_if_there<T>(
         &mut self,
         sql: &str,

@@ -42,9 +42,8 @@ impl BillingStore {
         Ok(self.select_if_there(sql, Vec::new(), |row| only::<String>(row)?.parse().ok()).await?.pop())
     }
 
-    /// Chooses that device, or none. Fails while the table of measured days waits for the end of an upgrade.
+    /// Chooses that device, or none.
     pub async fn set_weather_meter(&mut self, meter: Option<u64>) -> Result<(), DatabaseError> {
-        self.select("SELECT * FROM outdoor_measured_day LIMIT 1", Vec::new(), day_and_mean).await?;
         let Some(meter) = meter else {
             return self.session.execute("DELETE FROM heat_setting WHERE name = 'weather_meter'").await;
         };

@@ -196,25 +196,6 @@ impl Tariff {
         self.has(Item::HotWater)
     }
 
-    /// Whether a node of feature level 7 could not read it.
-    pub fn needs_level_8(&self) -> bool {
-        let is_new = |charge: &ListedCharge| {
-            let is_rebate = charge.bands.iter().any(|band| band.price.min(band.amount) < Decimal::ZERO);
-            charge.basis == Basis::HotWater || charge.cycle.per == Per::Day || is_rebate
-        };
-        let has_zones = self.message.price_list.contains("zones");
-        self.selector.class.is_some() || self.cycle.per == Per::Day || has_zones || self.charges.iter().any(is_new)
-    }
-
-    /// Whether a node of feature level 6 would misread it.
-    pub fn has_price_list(&self) -> bool {
-        let has_new_rules = self.message.rules.keys().any(|name| Rules::is_new(name));
-        !self.message.price_list.is_empty()
-            || !self.message.information.is_empty()
-            || !self.information.is_empty()
-            || has_new_rules
-    }
-
     /// Returns the seasons of its charges on `day`. They are equal on two days unless rows are cut between them.
     pub(crate) fn season(&self, day: Date) -> Vec<Option<Days>> {
         self.charges.iter().filter(|charge| charge.has_seasons()).map(|charge| charge.season(day)).collect()

@@ -13,6 +13,7 @@ use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
+use base::backoff::Backoff;
 use rustix::process::{Pid, Signal, kill_process};
 
 use crate::folder::{Folder, LOOK, OPTIONS_FILE, PID_FILE, Process, STOP_LIMIT};
@@ -106,7 +107,7 @@ impl Supervisor {
     }
 
     fn keep_running(&self, mut running: Option<Process>) {
-        let mut pause = PAUSE_FIRST;
+        let mut backoff = Backoff::new(PAUSE_FIRST, PAUSE_MAX);
         loop {
             if let Some(mut process) = running {
                 let began = Instant::now();
@@ -120,13 +121,12 @@ impl Supervisor {
                 };
                 tracing::warn!("the built-in database is restarted: {}", self.folder.failure(&process, &ended(status)));
                 if began.elapsed() > PAUSE_MAX {
-                    pause = PAUSE_FIRST;
+                    backoff.reset();
                 }
             }
-            if self.stops_within(pause) {
+            if self.stops_within(backoff.next_pause()) {
                 return;
             }
-            pause = (pause * 2).min(PAUSE_MAX);
             running = match self.start() {
                 Ok(None) => return,
                 Ok(started) => started,

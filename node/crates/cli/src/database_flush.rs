@@ -32,10 +32,5 @@ pub async fn run(Args { timeout }: Args, session: &Session, out: Out) -> Result<
 /// Makes one attempt, which the node limits in time.
 pub async fn once(session: &Session) -> Result<(), Failure> {
     let flushed = session.database().flush(api::FlushDatabaseRequest {}).await;
-    flushed.map(drop).map_err(|status| match status.code() {
-        tonic::Code::Unimplemented => {
-            Failure::Refused("this node's release cannot flush: name an upgraded node with --at".to_owned())
-        }
-        _ => Failure::of_read(status),
-    })
+    flushed.map(drop).map_err(Failure::of_read)
 }

@@ -69,9 +69,6 @@ pub enum Command {
         /// Only meters that match this selector, such as station=S1,building=12*
         #[arg(long = "for", value_name = "SELECTOR", default_value = "", hide_default_value = true)]
         selector: String,
-        /// Deprecated: --for
-        #[arg(long = "label", hide = true, conflicts_with = "selector")]
-        labels: Vec<String>,
         /// Only meters that have all these words in their name, address, serial number, line or labels, such as garden
         /// 12 301
         #[arg(value_name = "WORD")]
@@ -127,11 +124,7 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
             };
             import::set::<api::MeterSpec>(&args, selected, session, out).await
         }
-        Command::List { line, mut selector, labels, words } => {
-            if !labels.is_empty() {
-                eprintln!("warning: --label is deprecated: use --for");
-                selector = labels.join(",");
-            }
+        Command::List { line, selector, words } => {
             let meters = list(session, line, selector, words.join(" ")).await?;
             out.list(&List::of("meters", &meters), || {
                 if out.is_wide() { wide_meters_table(&meters) } else { meters_table(&meters) }

@@ -16,11 +16,7 @@ use super::{completion, machines, status};
 #[derive(Debug, Subcommand)]
 pub enum Command {
     /// List the nodes; with -o wide their addresses, versions, labels, and certificate expiry
-    List {
-        /// Deprecated: -o wide
-        #[arg(long, hide = true)]
-        wide: bool,
-    },
+    List,
     /// Move a node's lines and leadership to other nodes; it stays in the cluster
     Drain {
         /// Id or name of the node
@@ -78,13 +74,9 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
     let mut cluster = session.cluster();
     let key = String::new();
     match command {
-        Command::List { wide } => {
-            if wide {
-                eprintln!("warning: --wide is deprecated: use -o wide");
-            }
-            let table = if wide { Out::new(Format::Wide) } else { out };
+        Command::List => {
             let blank = api::Node::filled();
-            out.list(&List { blank, ..List::of("nodes", &status.nodes) }, || nodes_text(&status, table))
+            out.list(&List { blank, ..List::of("nodes", &status.nodes) }, || nodes_text(&status, out))
         }
         Command::Drain { node } => {
             let node = find(&status, &node)?;

@@ -22,175 +22,17 @@ pub const FIRST_COLUMNS: &[&str] = &[
     "id", "name", "at", "slot", "begin", "meter", "meter_id", "line", "line_id", "kind", "reason", "due", "action",
     "state",
 ];
-/// Fields that a message has gained since its columns were released, each with an older field that tells that message from others.
-/// Their columns come last, in this order. Only append.
-pub const ADDED_FIELDS: [(&str, &str); 151] = [
-    ("baud", "stop_bits"),
-    ("read_at", "booked_at"),
-    ("begin_at", "expected_by"),
-    ("begin_at", "expected_high"),
-    ("begin_at", "expected_low"),
-    ("begin_at", "register_unit"),
-    ("history", "advice"),
-    ("heat_price", "homes"),
-    ("statements", "balances"),
-    ("preview", "headings"),
-    ("preview", "known_columns"),
-    ("preview", "ranges"),
-    ("column", "unexplained"),
-    ("probes", "advice"),
-    ("read_at", "due_date"),
-    ("load_permille", "listens"),
-    ("load_permille", "source"),
-    ("database_rows", "meter_keys"),
-    ("causes", "pushing"),
-    ("begin_at", "rated_units"),
-    ("begin_at", "rating_factor"),
-    ("begin_at", "takes_share"),
-    ("heat_price", "preset"),
-    ("heat_price", "rules"),
-    ("previous_amount", "sharing"),
-    ("periods", "all_quantity"),
-    ("periods", "pool"),
-    ("periods", "remarks"),
-    ("heat_price", "is_tax_included"),
-    ("heat_price", "tax_percent"),
-    ("statements", "last_serial"),
-    ("previous_amount", "advances"),
-    ("previous_amount", "balance"),
-    ("previous_amount", "balance_difference"),
-    ("previous_amount", "number"),
-    ("previous_amount", "previous_balance"),
-    ("previous_amount", "taxes"),
-    ("previous_amount", "total"),
-    ("statements", "device_labels"),
-    ("cost_amount", "indication"),
-    ("cost_amount", "visits"),
-    ("estimated_share", "rooms"),
-    ("silent_since", "labels"),
-    ("kinds", "visits"),
-    ("total", "comparisons"),
-    ("total", "earlier"),
-    ("horizon", "counted_at"),
-    ("horizon", "group_count"),
-    ("unaccounted", "read"),
-    ("unaccounted", "closed"),
-    ("unaccounted", "success_percent"),
-    ("rows", "counted_at"),
-    ("load_permille", "messages"),
-    ("silent_since", "clock_ahead_ms"),
-    ("silent_since", "is_occasional"),
-    ("spool_records", "has_backups_on_own_disk"),
-    ("heat_price", "changes"),
-    ("part", "kind"),
-    ("drafted_by", "outdated"),
-    ("statements", "account_amounts"),
-    ("statements", "advances"),
-    ("statements", "carried"),
-    ("statements", "doubts"),
-    ("statements", "first_bills"),
-    ("statements", "vacant_amounts"),
-    ("previous_amount", "doubts"),
-    ("previous_amount", "first_billed_meters"),
-    ("previous_amount", "late_advances"),
-    ("day", "months"),
-    ("costs", "sums"),
-    ("tariffs", "presets"),
-    ("spool_records", "public_certificate"),
-    ("heat_price", "information"),
-    ("heat_price", "price_list"),
-    ("tenancies", "facts"),
-    ("part", "co2_cost"),
-    ("part", "co2_kg"),
-    ("part", "kwh_per_unit"),
-    ("part", "labour"),
-    ("part", "quantity"),
-    ("part", "taxes"),
-    ("co2_kg", "unit"),
-    ("previous_amount", "information"),
-    ("periods", "band_amount"),
-    ("periods", "fraction"),
-    ("periods", "is_by_degree_days"),
-    ("periods", "name"),
-    ("periods", "peak_days"),
-    ("periods", "term"),
-    ("begin_at", "temperatures"),
-    ("cost_amount", "customer_cost"),
-    ("read_at", "supply_temp_volume"),
-    ("values", "points"),
-    ("read_at", "supply_pressure"),
-    ("supply_litre_celsius", "points"),
-    ("supply_litre_celsius", "supply_pressure_pascal"),
-    ("supply_litre_celsius", "return_pressure_pascal"),
-    ("supply_litre_celsius", "outdoor_milli_celsius"),
-    ("unit", "weather_meter"),
-    ("unit", "weather_day"),
-    ("unit", "weather_celsius"),
-    ("home_assistant", "has_secret"),
-    ("home_assistant", "header_names"),
-    ("periods", "zone_from"),
-    ("counts", "all_causes"),
-    ("counts", "all_silent"),
-    ("counts", "pushing_read"),
-    ("next_page_token", "silent"),
-    ("label", "others"),
-    ("label", "unplaced"),
-    ("url", "headers"),
-    ("rows", "replaced"),
-    ("tenancies", "changes"),
-    ("place", "stray_advances"),
-    ("name", "charge_prices"),
-    ("part", "changes"),
-    ("place", "shared_by"),
-    ("account", "changes"),
-    ("rows", "left_out"),
-    ("key", "left_out"),
-    ("from", "parts"),
-    ("statements", "year_changes"),
-    ("name", "credit_note"),
-    ("name", "due_days"),
-    ("name", "logo"),
-    ("line", "other_source"),
-    ("spool_records", "certificate_hosts"),
-    ("rows_written", "is_clear_text"),
-    ("spool_records", "backups"),
-    ("are_links_suspended", "reports_left"),
-    ("spool_records", "disk_daily_bytes"),
-    ("spool_records", "lacks_archive"),
-    ("archive_error", "has_archived_days"),
-    ("archive_error", "daily_bytes"),
-    ("archive_error", "free_bytes"),
-    ("seasons", "is_zone_default"),
-    ("measured", "zone"),
-    ("deadline", "replaced"),
-    ("paused_at", "replaced"),
-    ("unsuited", "replaces"),
-    ("unsuited", "heat_loss"),
-    ("unsuited", "lacks_reason"),
-    ("deadline", "hold"),
-    ("paused_at", "hold"),
-    ("measured", "balance_differences"),
-    ("statements", "asked_amounts"),
-    ("has_left", "holders"),
-    ("contact", "notes"),
-    ("contact", "credit_notes"),
-    ("etag", "etag"),
-    ("previous_amount", "present_place"),
+/// Lists that describe an answer or one thing in it. Each is one cell, and never gives the rows.
+const SIDE_LISTS: [&str; 15] = [
+    "all_causes", "by", "changes", "comparisons", "facts", "header_names", "history", "holders", "presets", "ranges", "reports_left",
+    "silent", "stray_advances", "sums", "visits",
 ];
 /// Objects that are written as one cell, name=value;name=value.
 const LABELS: [&str; 7] =
     ["labels", "requires", "parameters", "place", "present_place", "why_parameters", "result_parameters"];
 
-/// Column, value, and the place of its field among those that were added.
-type Cells = Vec<(String, String, Option<usize>)>;
-
-fn added(fields: &Map<String, Value>, name: &str) -> Option<usize> {
-    // These once had a column for each parameter that a row had. Their one column came with this added field.
-    if ["why_parameters", "result_parameters"].contains(&name) {
-        return ADDED_FIELDS.iter().position(|(_, added)| *added == "weather_celsius");
-    }
-    ADDED_FIELDS.iter().position(|(older, added)| *added == name && fields.contains_key(*older))
-}
+/// Columns with their values.
+type Cells = Vec<(String, String)>;
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct CsvTable {
@@ -200,11 +42,10 @@ pub struct CsvTable {
 
 pub fn answer_table(value: &Value) -> CsvTable {
     let Value::Object(fields) = value else { return item_table(value) };
-    // The history of a command belongs to that one command: it is no list of answers.
-    let lists = fields.iter().filter(|(name, _)| *name != "history" && added(fields, name).is_none());
+    let lists = fields.iter().filter(|(name, _)| !SIDE_LISTS.contains(&name.as_str()));
     let mut lists = lists.filter_map(|(name, value)| Some((name, value.as_array()?)));
-    let (list, is_only) = (lists.next_back(), lists.all(|(name, _)| name == "by"));
-    let Some((name, items)) = list.filter(|(_, items)| is_only && items.iter().all(Value::is_object)) else {
+    let only_list = lists.next().filter(|_| lists.next().is_none());
+    let Some((name, items)) = only_list.filter(|(_, items)| items.iter().all(Value::is_object)) else {
         return item_table(value);
     };
     let (mut beside, by) = (fields.clone(), fields.get("by"));
@@ -243,8 +84,8 @@ pub fn item_table(value: &Value) -> CsvTable {
 /// The cells of a group. Its names stand in the columns that it is grouped `by`.
 fn group_cells(item: &Value, by: Option<&Value>) -> Cells {
     let (Some(Value::Array(by)), Some(Value::Array(names))) = (by, item.get("names")) else { return cells(item) };
-    let names = by.iter().zip(names).map(|(by, name)| (cell(by), cell(name), None));
-    let counts = cells(item).into_iter().filter(|(column, ..)| column != "names");
+    let names = by.iter().zip(names).map(|(by, name)| (cell(by), cell(name)));
+    let counts = cells(item).into_iter().filter(|(column, _)| column != "names");
     names.chain(counts).collect()
 }
 
@@ -256,48 +97,43 @@ fn ordered_cells(value: &Value, first: &[&str]) -> Cells {
     let mut cells = Vec::new();
     match value {
         Value::Object(fields) => add_cells(fields, "", &mut cells),
-        other => cells.push(("value".to_owned(), cell(other), None)),
+        other => cells.push(("value".to_owned(), cell(other))),
     }
     // The sort is stable: all other columns stay in the order of their names.
-    cells.sort_by_key(|(column, ..)| first.iter().position(|first| first == column).unwrap_or(first.len()));
+    cells.sort_by_key(|(column, _)| first.iter().position(|first| first == column).unwrap_or(first.len()));
     cells
 }
 
 fn add_cells(fields: &Map<String, Value>, prefix: &str, cells: &mut Cells) {
     for (name, value) in fields {
-        let (column, first) = (format!("{prefix}{name}"), cells.len());
+        let column = format!("{prefix}{name}");
         match value {
-            Value::Object(pairs) if LABELS.contains(&name.as_str()) => cells.push((column, labels_cell(pairs), None)),
+            Value::Object(pairs) if LABELS.contains(&name.as_str()) => cells.push((column, labels_cell(pairs))),
             Value::Object(inner) => add_cells(inner, &format!("{column}."), cells),
             Value::Array(points) if name == "points" && fields.contains_key("values") => {
                 let point = |point| serde_json::from_value::<PointValue>(point).ok().map(|point| point.to_string());
-                cells.push((column, Vec::from_iter(points.iter().cloned().filter_map(point)).join(";"), None));
+                cells.push((column, Vec::from_iter(points.iter().cloned().filter_map(point)).join(";")));
             }
             Value::Array(values) if name == "values" => add_quantities(values, cells),
             Value::Array(items) if items.iter().all(|item| !item.is_object() && !item.is_array()) => {
                 // Marks are joined as in the other outputs: low-battery+jump.
                 let separator = if name == "doubts" { "+" } else { ";" };
-                cells.push((column, items.iter().map(cell).collect::<Vec<_>>().join(separator), None));
+                cells.push((column, items.iter().map(cell).collect::<Vec<_>>().join(separator)));
             }
-            other => cells.push((column, cell(other), None)),
+            other => cells.push((column, cell(other))),
         }
-        cells.iter_mut().skip(first).for_each(|(.., place)| *place = added(fields, name).max(*place));
     }
 }
 
 /// A cell for every quantity, also those that the meter did not say.
 fn add_quantities(values: &[Value], cells: &mut Cells) {
-    // From each of these numbers on, the columns of quantities stand where this one of the added fields does.
-    const ADDED_WITH: [(u32, &str); 3] = [(12, "due_date"), (22, "supply_temp_volume"), (24, "supply_pressure")];
-    for Declaration { number, name, measure, .. } in Declaration::all() {
-        let field = ADDED_WITH.iter().rfind(|(first, _)| first <= number).map(|(_, field)| field);
-        let place = field.and_then(|field| ADDED_FIELDS.iter().position(|(_, added)| added == field));
+    for Declaration { name, measure, .. } in Declaration::all() {
         let name = *name;
         let unit = measure.fixed;
         let is_it = |value: &&Value| value.get("quantity").and_then(Value::as_str) == Some(name);
         let value = values.iter().find(is_it).and_then(|value| value.get("value"));
         let column = if unit.is_empty() { name.to_owned() } else { format!("{name} [{unit}]") };
-        cells.push((column, value.map(cell).unwrap_or_default(), place));
+        cells.push((column, value.map(cell).unwrap_or_default()));
     }
 }
 
@@ -317,22 +153,17 @@ fn cell(value: &Value) -> String {
 /// The columns are those of all rows together; cells that a row lacks are empty.
 fn table(rows: Vec<Cells>) -> CsvTable {
     let mut columns: Vec<String> = Vec::new();
-    let mut all: Vec<_> = rows.iter().flatten().collect();
-    all.sort_by_key(|(.., place)| *place);
-    for (column, ..) in all {
+    for (column, _) in rows.iter().flatten() {
         if !columns.contains(column) {
             columns.push(column.clone());
         }
     }
-    let rows = rows
-        .into_iter()
-        .map(|row| arrange(&columns, row.into_iter().map(|(column, value, _)| (column, value)).collect()))
-        .collect();
+    let rows = rows.into_iter().map(|row| arrange(&columns, row)).collect();
     CsvTable { columns, rows }
 }
 
 /// The row's values in the order of `columns`. If it has a column twice, the first counts.
-fn arrange(columns: &[String], row: Vec<(String, String)>) -> Vec<String> {
+fn arrange(columns: &[String], row: Cells) -> Vec<String> {
     let mut cells: BTreeMap<_, _> = row.into_iter().rev().collect();
     columns.iter().map(|column| cells.remove(column).unwrap_or_default()).collect()
 }
@@ -367,9 +198,7 @@ mod tests {
     use crate::output::List;
 
     #[test]
-    fn added_fields_come_last_and_an_added_list_changes_no_shape() {
-        let answer = json!({ "total": 1, "lines": [{ "baud": 2400, "stop_bits": 2, "tag": "" }] });
-        assert_eq!(answer_table(&answer).columns, ["baud", "tag", "total", "stop_bits"]);
+    fn a_side_list_changes_no_shape() {
         let answer = json!({ "preview": [{ "cells": ["a"] }], "ranges": [] });
         assert_eq!(answer_table(&answer).columns, ["cells", "ranges"]);
     }

@@ -72,7 +72,7 @@ pub fn amount(number: f64, unit: &str) -> String {
 }
 
 pub fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+    data_encoding::HEXLOWER.encode(bytes)
 }
 
 /// `alive` of `NODE_HEALTH_ALIVE` and its prefix.

@@ -5,10 +5,8 @@ use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use base::clock::Moment;
-use jiff::fmt::rfc2822::DateTimeParser;
 use reqwest::StatusCode;
-use reqwest::header::{DATE, RETRY_AFTER};
-use security::http_client::Answer;
+use security::http_client::{Answer, retry_after};
 
 use super::CloudError;
 use super::catalog::Service;
@@ -46,12 +44,7 @@ impl RateLimits {
 
 /// Older services limit the rate with 413. They also send it for a full quota, with `Retry-After: 0`.
 fn pause(answer: &Answer) -> Option<Duration> {
-    let header = |name| answer.headers.get(name)?.to_str().ok();
-    let moment = |name| DateTimeParser::new().parse_timestamp(header(name)?).ok();
-    // By the service's own clock.
-    let until_date = || moment(RETRY_AFTER)?.duration_since(moment(DATE)?).try_into().ok();
-    let asked =
-        header(RETRY_AFTER).and_then(|seconds| seconds.parse().ok()).map(Duration::from_secs).or_else(until_date);
+    let asked = retry_after(&answer.headers);
     let pause = match answer.status {
         StatusCode::TOO_MANY_REQUESTS => asked.or(Some(DEFAULT_PAUSE)),
         StatusCode::PAYLOAD_TOO_LARGE | StatusCode::SERVICE_UNAVAILABLE => asked.filter(|asked| !asked.is_zero()),
@@ -62,6 +55,8 @@ fn pause(answer: &Answer) -> Option<Duration> {
 
 #[cfg(test)]
 mod tests {
+    use reqwest::header::{DATE, RETRY_AFTER};
+
     use super::*;
 
     fn answer(status: u16, retry_after: &str) -> Answer {

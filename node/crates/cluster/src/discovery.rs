@@ -75,11 +75,8 @@ impl Cluster {
         let replies = self.greet(others).await?.into_iter().chain([self.hello_reply(self.node)]);
         let newest = replies.filter(|reply| !reply.caller_address.is_empty()).max_by_key(|reply| reply.applied);
         let Some(address) = newest.map(|reply| reply.caller_address) else { return Ok(None) };
-        let is_another = match self.hello(self.peers.connect(self.node, &address).ok()).await {
-            Ok(reply) => reply.incarnation != self.incarnation,
-            // It has this node's certificate, and runs an earlier release.
-            Err(status) => status.code() == Code::Unimplemented,
-        };
+        let hello = self.hello(self.peers.connect(self.node, &address).ok()).await;
+        let is_another = hello.is_ok_and(|reply| reply.incarnation != self.incarnation);
         if is_another { Err(FencingReason::Duplicate { address }) } else { Ok(Some(address)) }
     }
 

@@ -26,12 +26,6 @@ impl Cluster {
         if self.config.mysql.endpoints.is_empty() {
             return Err(coded!(error::NoDatabase));
         }
-        // A new cluster raises its level before it has an authority.
-        let state = self.state().state;
-        if !state.access.authorities.is_empty() {
-            state.level.require(FeatureLevel::RECOVERY, "a flush").map_err(|refused| refused.message())?;
-        }
-        drop(state);
         let deadline = Instant::now() + LIMIT;
         loop {
             let status = match self.ask_to_flush(deadline.saturating_duration_since(Instant::now())).await {
@@ -41,8 +35,6 @@ impl Cluster {
             let message = Message::from(&status);
             if message.code == error::FlushIncomplete::CODE {
                 return Err(message);
-            } else if status.code() == Code::Unimplemented {
-                return Err(coded!(error::FlushIncomplete { error: "the leader runs a release before 0.5.0" }));
             } else if Instant::now() >= deadline {
                 return Err(coded!(error::FlushIncomplete { error: status.message() }));
             }

@@ -58,9 +58,7 @@ impl Founding {
     }
 
     fn change(self, at: UnixMillis) -> Option<AccessChange> {
-        let digits = |place: usize| self.token_hash.get(2 * place..2 * place + 2);
-        let byte = |place| digits(place).and_then(|digits| u8::from_str_radix(digits, 16).ok());
-        let hash: Vec<u8> = (0..32).map(byte).collect::<Option<_>>()?;
+        let hash = data_encoding::HEXLOWER_PERMISSIVE.decode(self.token_hash.as_bytes()).ok()?;
         let token = Token {
             hash: hash.try_into().ok()?,
             user: self.admin.clone(),

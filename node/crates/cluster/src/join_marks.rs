@@ -20,8 +20,7 @@ impl JoinMarks {
     pub(super) async fn mark(&self, state: &State, settings: &config::Cloud, token: u64) -> Result<(), Status> {
         let valid = state.access.join_tokens.get(&token).filter(|it| it.uses_left > 0 && it.expires_at > cluster_now());
         let machine = valid.and_then(|token| token.machine()).filter(|machine| state.fleet.is_wanted(machine));
-        // Below this level servers get no tag: an older node would admit them without removing it.
-        let Some(machine) = machine.filter(|_| state.level >= FeatureLevel::RECOVERY) else { return Ok(()) };
+        let Some(machine) = machine else { return Ok(()) };
         self.lock().retain(|marked| state.access.join_tokens.contains_key(marked));
         if self.lock().contains(&token) {
             return Ok(());

@@ -153,16 +153,11 @@ pub(super) fn codes_of(mut reply: Reply) -> Vec<messages::Coded> {
     reply.messages_mut().into_iter().map(coded).collect()
 }
 
-/// Undoes [`codes_of`]. A leader of an earlier release sends only the texts.
+/// Undoes [`codes_of`].
 fn restore_codes(reply: &mut Reply, codes: Vec<messages::Coded>) {
-    let subjects = if matches!(reply, Reply::Rows(_)) { [row::ALL, error::ALL] } else { [error::ALL, row::ALL] };
-    let mut codes = codes.into_iter();
-    for message in reply.messages_mut() {
-        let text = std::mem::take(&mut message.text);
-        *message = match codes.next() {
-            Some(messages::Coded { code, parameters }) => Message { code, parameters, text },
-            None => Message::recovered(text, &subjects),
-        };
+    for (message, messages::Coded { code, parameters }) in reply.messages_mut().into_iter().zip(codes) {
+        message.code = code;
+        message.parameters = parameters;
     }
 }
 
@@ -180,8 +175,7 @@ fn propose_error(status: &tonic::Status) -> ProposeError {
     let text = status.message().to_owned();
     match status.code() {
         tonic::Code::FailedPrecondition | tonic::Code::InvalidArgument => {
-            let sent = Message::from(status);
-            Refused::Conflict(if sent.code.is_empty() { Message::recovered(text, &[error::ALL]) } else { sent }).into()
+            Refused::Conflict(Message::from(status)).into()
         }
         tonic::Code::Aborted | tonic::Code::PermissionDenied => ProposeError::NoLeader(text),
         _ if was_never_sent(status) => ProposeError::NoLeader(text),

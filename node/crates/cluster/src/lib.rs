@@ -34,6 +34,7 @@ pub mod service;
 #[cfg(test)]
 mod tests;
 pub mod ticks;
+pub mod upgrade;
 
 use std::path::Path;
 use std::sync::Arc;

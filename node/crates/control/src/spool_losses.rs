@@ -36,9 +36,8 @@ pub async fn replicate(cluster: Cluster, mut tallies: watch::Receiver<SpoolTally
     }
 }
 
-/// Whether the state can take this `tally` of `node`, and has another.
+/// Whether the state has another tally of the member `node` than this one.
 fn lacks(Applied { state, .. }: &Applied, node: NodeId, tally: SpoolTally) -> bool {
-    state.level >= FeatureLevel::SPOOL_LOSSES
-        && state.membership.members.contains_key(&node)
+    state.membership.members.contains_key(&node)
         && state.spools.tallies.get(&node) != Some(&tally)
 }

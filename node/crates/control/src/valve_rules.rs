@@ -29,8 +29,7 @@ pub fn act(demands: Demands) -> Message {
 pub async fn replicate(cluster: Cluster, config: Arc<Config>) {
     let (node, demands, mut applied) = (cluster.node(), configured(&config.commands), cluster.applied());
     let differs = |Applied { state, .. }: &Applied| {
-        state.level >= FeatureLevel::VALVE_RULES
-            && state.membership.members.contains_key(&node)
+        state.membership.members.contains_key(&node)
             && state.valve_rules.of_node(node) != demands
     };
     while applied.wait_for(differs).await.is_ok() {

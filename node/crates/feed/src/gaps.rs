@@ -19,11 +19,6 @@ pub struct Gap {
     pub resume: String,
 }
 
-/// `cursor` in the form that every node of the cluster reads.
-pub(crate) fn text(cursor: &Cursor, state: &State) -> String {
-    if state.level >= FeatureLevel::FEED_MARKS { cursor.text() } else { Cursor::unmarked(cursor.position).text() }
-}
-
 /// The batches behind `cursor`, until they have about `keys` keys.
 pub(crate) async fn follow(
     session: &mut Session,
@@ -35,15 +30,15 @@ pub(crate) async fn follow(
     let last = cursor.last_batch();
     let gap = match feed::batches(session, cursor.position, keys).await? {
         Ok(batches) if cursor.fits(&marked) => return Ok(Ok(batches)),
-        Ok(_) => restored(session, state, cursor, &marked, true).await?,
-        Err(FeedGap::Restored) => restored(session, state, cursor, &marked, false).await?,
+        Ok(_) => restored(session, cursor, &marked, true).await?,
+        Err(FeedGap::Restored) => restored(session, cursor, &marked, false).await?,
         Err(FeedGap::Expired { from_slot, resume }) => {
             let is_verified = !marked.is_empty() && cursor.fits(&marked);
             // Of a batch that has expired, only the cluster can tell whether a restore may have taken it back.
             if !is_verified && (last.batch > resume.batch || went_back_since(state, last.at)) {
-                restored(session, state, cursor, &marked, false).await?
+                restored(session, cursor, &marked, false).await?
             } else {
-                expired(session, state, cursor.at(resume), from_slot).await?
+                expired(session, cursor.at(resume), from_slot).await?
             }
         }
     };
@@ -53,9 +48,9 @@ pub(crate) async fn follow(
 }
 
 /// For a cursor that has come to `resume` with another selector.
-pub(crate) fn selector_changed(session: &Session, state: &State, resume: &Cursor) -> Gap {
+pub(crate) fn selector_changed(session: &Session, resume: &Cursor) -> Gap {
     let from = oldest_kept(session);
-    let cursor = text(resume, state);
+    let cursor = resume.text();
     let message = with_times(|time| coded!(error::FeedSelectorChanged { from: time(from), cursor }));
     Gap { message, resume: cursor }
 }
@@ -71,10 +66,10 @@ fn went_back_since(state: &State, moment: u64) -> bool {
     went_back_at(state).is_some_and(|until| moment <= until.saturating_add(CLOCK_TOLERANCE_MS))
 }
 
-async fn expired(session: &mut Session, state: &State, mut resume: Cursor, from: u64) -> Result<Gap, DatabaseError> {
+async fn expired(session: &mut Session, mut resume: Cursor, from: u64) -> Result<Gap, DatabaseError> {
     // The reader is about to export.
     resume.mark(feed::newest(session).await?, from);
-    let cursor = text(&resume, state);
+    let cursor = resume.text();
     let message = with_times(|time| coded!(error::FeedExpired { from: time(from), cursor }));
     Ok(Gap { message, resume: cursor })
 }
@@ -82,7 +77,6 @@ async fn expired(session: &mut Session, state: &State, mut resume: Cursor, from:
 /// For a `cursor` of whose batches the database has only those that are `marked`, and perhaps that of its position.
 async fn restored(
     session: &mut Session,
-    state: &State,
     cursor: &Cursor,
     marked: &[FeedPosition],
     has_position: bool,
@@ -104,7 +98,7 @@ async fn restored(
     let from = from_slot.max(oldest_kept(session));
     resume.mark(feed::newest(session).await?, from);
     let since = position.at;
-    let cursor = text(&resume, state);
+    let cursor = resume.text();
     let message = with_times(|time| coded!(error::FeedRestored { from: time(from), since: time(since), cursor }));
     Ok(Gap { message, resume: cursor })
 }

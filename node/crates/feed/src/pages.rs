@@ -108,7 +108,7 @@ impl Feed {
     }
 
     pub async fn page(&self, query: FeedQuery<'_>) -> Result<Page, FeedError> {
-        self.require_feed()?;
+        self.require_database()?;
         let read = async |session: &mut Session| for_connection(Box::pin(self.read_page(session, query)).await);
         let (mut page, rows) = self.reader.in_session(read).await??;
         page.rows = MeterNames::new(self.state()).messages(&self.reader, rows).await?;
@@ -117,10 +117,10 @@ impl Feed {
 
     /// The cursor at `start`. It fails as a page would.
     pub async fn cursor_at(&self, start: Start<'_>) -> Result<String, FeedError> {
-        self.require_feed()?;
+        self.require_database()?;
         let read = async |session: &mut Session| for_connection(self.batches(session, start, 0).await);
         let (cursor, _) = self.reader.in_session(read).await??;
-        Ok(gaps::text(&cursor, &self.state()))
+        Ok(cursor.text())
     }
 
     pub(crate) const fn reader(&self) -> &Reader {
@@ -131,12 +131,8 @@ impl Feed {
         self.cluster.state().state
     }
 
-    fn require_feed(&self) -> Result<(), FeedError> {
-        if !self.has_database {
-            return Err(FeedError::Unavailable(coded!(error::NoDatabase)));
-        }
-        let level = self.state().level;
-        level.require(FeatureLevel::FEED, "the feed").map_err(|refused| FeedError::Unavailable(refused.message()))
+    fn require_database(&self) -> Result<(), FeedError> {
+        if self.has_database { Ok(()) } else { Err(FeedError::Unavailable(coded!(error::NoDatabase))) }
     }
 
     /// The page, and the rows that it is to get. Another server may lack the rows of these keys, so all is read in one session.
@@ -151,10 +147,10 @@ impl Feed {
         let (mut cursor, FeedBatches { batches, backlog }) = self.batches(session, query.start, wanted).await?;
         let selection = Selection::of(query.selector);
         if cursor.selection.replace(selection).is_some_and(|before| before != selection) {
-            return Err(FeedError::Gap(Box::new(gaps::selector_changed(session, &self.state(), &cursor))));
+            return Err(FeedError::Gap(Box::new(gaps::selector_changed(session, &cursor))));
         }
         let Some(first) = batches.first() else {
-            let cursor = gaps::text(&cursor, &self.state());
+            let cursor = cursor.text();
             let unacknowledged_cursor = cursor.clone();
             let page = Page { cursor, unacknowledged_cursor, has_more: backlog > 0, at, ..Page::default() };
             return Ok((page, Vec::new()));
@@ -173,8 +169,8 @@ impl Feed {
         let page = Page {
             rows: Vec::new(),
             deleted: u32::try_from(taken.keys.len().saturating_sub(rows.len())).unwrap_or(u32::MAX),
-            cursor: gaps::text(&cursor.at(taken.end), &state),
-            unacknowledged_cursor: gaps::text(&cursor, &state),
+            cursor: cursor.at(taken.end).text(),
+            unacknowledged_cursor: cursor.text(),
             has_more: taken.passed < backlog,
             at,
             backlog,

@@ -18,6 +18,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::backoff::Backoff;
 use base::clock::{Moment, cluster_now, wall_now};
 use base::config::Config;
 use cloud::names::launches;
@@ -34,15 +35,15 @@ use protocol::meter::NodeId;
 use raft_store::state::access::JoinToken;
 use raft_store::state::fleet::{FleetChange, Machine};
 use raft_store::state::level::FeatureLevel;
-use raft_store::state::servers::{ServerChange, Servers};
+use raft_store::state::servers::ServerChange;
 use raft_store::state::{Entry, State};
 use size::{Advice, Why, advise, load_percent};
 use status::leader_status::LeaderStatus;
 use steps::{NodeFacts, Phase, Step, next_step, next_zone};
 use tokio_util::sync::CancellationToken;
 
-/// After so many doublings the pause between two servers for a machine does not grow any more.
-const DOUBLINGS_MAX: u32 = 5;
+/// The pause between two servers for a machine grows to this many times `cloud.retry_after`.
+const PAUSE_FACTOR_MAX: u32 = 32;
 
 pub struct FleetKeeper<C> {
     cluster: Cluster,
@@ -53,8 +54,7 @@ pub struct FleetKeeper<C> {
     not_before: BTreeMap<String, Moment>,
     /// How many requests for a port or a server have failed in a row, by machine.
     refusals: BTreeMap<String, u32>,
-    /// Stands in for the state's records until every node reads them. A new leader finds the servers by their ports again.
-    local_records: Servers,
+
     /// Since when each orphan has been seen without a break.
     orphans: BTreeMap<Orphan, Moment>,
     /// As of the cloud's last answer.
@@ -93,7 +93,7 @@ pub async fn run(cluster: Cluster, leader_status: LeaderStatus, config: Arc<Conf
 
 impl<C: Cloud> FleetKeeper<C> {
     fn new(cluster: Cluster, leader_status: LeaderStatus, config: Arc<Config>, cloud: C) -> Self {
-        let (not_before, refusals, local_records, orphans, unknown) = Default::default();
+        let (not_before, refusals, orphans, unknown) = Default::default();
         Self {
             cluster,
             leader_status,
@@ -101,7 +101,6 @@ impl<C: Cloud> FleetKeeper<C> {
             cloud,
             not_before,
             refusals,
-            local_records,
             orphans,
             unknown,
             advice: None,
@@ -121,7 +120,7 @@ impl<C: Cloud> FleetKeeper<C> {
     async fn look(&mut self) {
         let applied = self.cluster.state();
         let Some(nodes) = self.nodes(&applied) else { return };
-        let records = if has_records(&applied.state) { &applied.state.servers } else { &self.local_records }.clone();
+        let records = applied.state.servers.clone();
         let recorded: Vec<&str> = records.ids.values().map(String::as_str).collect();
         let seen = match self.cloud.look(&recorded).await {
             Ok(seen) => seen,
@@ -209,7 +208,8 @@ impl<C: Cloud> FleetKeeper<C> {
     }
 
     fn pause(&mut self, name: &str, failures: u32) {
-        let pause = self.config.cloud.retry_after * 2_u32.pow(failures.min(DOUBLINGS_MAX));
+        let first = self.config.cloud.retry_after;
+        let pause = Backoff::new(first, first * PAUSE_FACTOR_MAX).pause_after(failures);
         self.not_before.insert(name.to_owned(), Moment::now() + pause);
     }
 
@@ -224,7 +224,7 @@ impl<C: Cloud> FleetKeeper<C> {
         match step {
             Step::Wait => {}
             Step::Report { code, detail } => self.set_fault(name, machine, Some((code, detail))).await,
-            Step::ChangeRecord(change) => self.change_record(state, change).await?,
+            Step::ChangeRecord(change) => self.change_record(change).await?,
             Step::CreatePort => self.cloud.create_port(name).await?,
             Step::CreateServer(port) => self.create_server(name, machine, &port, zone).await?,
             Step::StartServer(id) => self.cloud.start_server(&id).await?,
@@ -277,8 +277,7 @@ impl<C: Cloud> FleetKeeper<C> {
         zone: Option<&str>,
     ) -> Result<(), StepError> {
         let state = &self.cluster.state().state;
-        // An older node would admit the machine without removing this mark.
-        let unjoined = has_records(state).then_some(machine.wanted_at);
+        let unjoined = Some(machine.wanted_at);
         let (at, life) = (cluster_now(), self.config.cloud.join_limit * 2);
         let expires_at = at.plus(u64::try_from(life.as_millis()).unwrap_or(u64::MAX));
         let known = |hash| JoinToken::for_machine(name, hash, at, expires_at);
@@ -303,11 +302,7 @@ impl<C: Cloud> FleetKeeper<C> {
         Ok(!has_node(&self.cluster.read().await?.state, machine))
     }
 
-    async fn change_record(&mut self, state: &State, change: ServerChange) -> Result<(), ProposeError> {
-        if !has_records(state) {
-            self.local_records.change(&change);
-            return Ok(());
-        }
+    async fn change_record(&self, change: ServerChange) -> Result<(), ProposeError> {
         let term = Some(self.cluster.leadership().borrow().term);
         self.cluster.propose(Entry::ChangeServers { at: cluster_now(), term, change }).await.map(drop)
     }
@@ -429,10 +424,6 @@ impl<C: Cloud> FleetKeeper<C> {
             error: String::new(),
         }
     }
-}
-
-fn has_records(state: &State) -> bool {
-    state.level >= FeatureLevel::RECOVERY
 }
 
 fn has_node(state: &State, name: &str) -> bool {

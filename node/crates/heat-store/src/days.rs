@@ -10,26 +10,19 @@ use mysql_async::prelude::FromValue;
 use sql::connection::{DatabaseError, Delete, NamedRow, OnDuplicate, Table, day_value};
 use sql::row;
 
-use super::progress::{BASE_FLOW, ROOMS};
 use crate::store::HeatStore;
 use reading_store::meter_sets::list;
 
 const METER_DAYS: Table = Table { name: "heat_meter_day", on_duplicate: OnDuplicate::Replace { key_columns: 2 } };
 const PLACE_DAYS: Table = Table { name: "heat_place_day", on_duplicate: OnDuplicate::Replace { key_columns: 2 } };
 const METER_DAY: Delete = Delete { table: "heat_meter_day", key: &["meter_id", "day"], condition: "" };
-/// The columns of a meter's day, in two parts. The last two of each came with the rooms.
-const TO_ADD: [&str; 2] = [
-    "meter_id, place_id, energy_joule, estimated_energy_joule, volume_millilitre, estimated_volume_millilitre, \
-     supply_milli_celsius, return_milli_celsius",
-    "room_milli_celsius, room_target_milli_celsius",
-];
-const TO_JUDGE: [&str; 2] = [
-    "counted_energy_joule, counted_volume_millilitre, implied_energy_joule, closed_volume_millilitre, intervals, \
-     observed_minutes, flow_minutes, reversed_minutes, closed_minutes",
-    "still_supply_milli_celsius, still_return_milli_celsius",
-];
-/// The last of the [`SUMS`] are of rooms.
-const ROOM_SUMS: usize = 7;
+/// The columns of a meter's day that are added up.
+const TO_ADD: &str = "meter_id, place_id, energy_joule, estimated_energy_joule, volume_millilitre, estimated_volume_millilitre, \
+    supply_milli_celsius, return_milli_celsius, room_milli_celsius, room_target_milli_celsius";
+/// The further columns that the rules judge.
+const TO_JUDGE: &str = "counted_energy_joule, counted_volume_millilitre, implied_energy_joule, closed_volume_millilitre, intervals, \
+    observed_minutes, flow_minutes, reversed_minutes, closed_minutes, still_supply_milli_celsius, still_return_milli_celsius, \
+    base_flow_millilitre_per_hour";
 
 /// The columns of a place's day, after its key.
 pub(super) static SUMS: LazyLock<Vec<&str>> = LazyLock::new(|| {
@@ -62,7 +55,7 @@ pub(super) fn at<T: FromValue>(row: &Row, position: usize) -> Option<T> {
 }
 
 impl HeatDay {
-    /// Of the columns [`TO_ADD`], [`TO_JUDGE`], the base flow and the day's number.
+    /// Of the columns [`TO_ADD`], [`TO_JUDGE`] and the day's number.
     fn of(row: &Row) -> Option<Self> {
         let day = Self::to_add(row)?;
         let summary = DaySummary {
@@ -159,21 +152,13 @@ impl PlaceDay {
 
 impl HeatStore {
     pub async fn heat_days(&mut self, meters: &[u64], period: Days) -> Result<Vec<HeatDay>, DatabaseError> {
-        let base_flow = if self.has_migration(BASE_FLOW).await? { "base_flow_millilitre_per_hour" } else { "NULL" };
-        let columns = format!("{}, {base_flow}", self.meter_columns(&[TO_ADD, TO_JUDGE]).await?);
+        let columns = format!("{TO_ADD}, {TO_JUDGE}");
         self.days_of(&columns, METER_DAYS.name, "meter_id", meters, period, HeatDay::of).await
     }
 
     /// Only with what [`Sums::of`] needs, which is read in half the time.
     pub async fn heat_days_to_add(&mut self, meters: &[u64], period: Days) -> Result<Vec<HeatDay>, DatabaseError> {
-        let columns = self.meter_columns(&[TO_ADD]).await?;
-        self.days_of(&columns, METER_DAYS.name, "meter_id", meters, period, HeatDay::to_add).await
-    }
-
-    async fn meter_columns(&mut self, parts: &[[&str; 2]]) -> Result<String, DatabaseError> {
-        let has_rooms = self.has_rooms().await?;
-        let columns = parts.iter().flat_map(|[older, newer]| [*older, if has_rooms { newer } else { "NULL, NULL" }]);
-        Ok(Vec::from_iter(columns).join(", "))
+        self.days_of(TO_ADD, METER_DAYS.name, "meter_id", meters, period, HeatDay::to_add).await
     }
 
     pub async fn place_days(&mut self, places: &[u64], period: Days) -> Result<Vec<PlaceDay>, DatabaseError> {
@@ -186,11 +171,7 @@ impl HeatStore {
         ids: &[u64],
         period: Days,
     ) -> Result<Vec<PlaceDay>, DatabaseError> {
-        let mut sums = SUMS.clone();
-        if !self.has_rooms().await? {
-            sums.iter_mut().rev().take(ROOM_SUMS).for_each(|column| *column = "0");
-        }
-        self.days_of(&format!("place_id, {}", sums.join(", ")), table.name, "place_id", ids, period, PlaceDay::of).await
+        self.days_of(&format!("place_id, {}", SUMS.join(", ")), table.name, "place_id", ids, period, PlaceDay::of).await
     }
 
     /// Each session takes a share of `ids`.
@@ -215,12 +196,7 @@ impl HeatStore {
     }
 
     pub async fn set_heat_days(&mut self, period: Days, days: &[HeatDay]) -> Result<(), DatabaseError> {
-        self.insert_analysed(
-            &METER_DAYS,
-            days.iter().map(|day| day.values(period)).collect(),
-            &[(BASE_FLOW, 1), (ROOMS, 4)],
-        )
-        .await
+        METER_DAYS.insert(&mut self.session, days.iter().map(|day| day.values(period)).collect()).await
     }
 
     pub async fn remove_heat_days(&mut self, period: Days, days: &[HeatDay]) -> Result<(), DatabaseError> {
@@ -229,7 +205,6 @@ impl HeatStore {
     }
 
     pub async fn set_place_days(&mut self, period: Days, days: &[PlaceDay]) -> Result<(), DatabaseError> {
-        self.insert_analysed(&PLACE_DAYS, days.iter().map(|day| day.values(period)).collect(), &[(ROOMS, ROOM_SUMS)])
-            .await
+        PLACE_DAYS.insert(&mut self.session, days.iter().map(|day| day.values(period)).collect()).await
     }
 }

@@ -10,7 +10,6 @@ use raft_store::state::registry::PLACES;
 use sql::connection::{DatabaseError, NamedRow, OnDuplicate, Table, as_ms, cell, day_cell, day_value, only};
 use sql::row;
 
-use super::progress::ROOMS;
 use crate::store::HeatStore;
 use billing_store::place;
 use reading_store::MeterCondition;
@@ -118,10 +117,9 @@ impl HeatStore {
         evidence: &str,
     ) -> Result<Vec<StoredFinding>, DatabaseError> {
         let [opened, closed] = ["opened_at", "closed_at"].map(as_ms);
-        let indication = if self.has_rooms().await? { "indication," } else { "" };
         // IN would look each meter up once for every kind.
         let sql = format!(
-            "SELECT finding_id, meter_id, kind, {indication} since_day, last_day, cost_joule, water_millilitre, \
+            "SELECT finding_id, meter_id, kind, indication, since_day, last_day, cost_joule, water_millilitre, \
              value, expected, {opened}, {closed}, {evidence} AS evidence FROM finding FORCE INDEX ({index}) WHERE FIELD(kind, {}) > 0 AND {condition}",
             known_kinds()
         );
@@ -211,7 +209,7 @@ impl HeatStore {
             let row = |finding: &StoredFinding| Ok(finding.values(self.session.moment(finding.opened_at)?));
             let rows = findings.iter().filter(|finding| (finding.id == 0) == is_new).map(row);
             let rows = rows.collect::<Result<_, DatabaseError>>()?;
-            self.insert_analysed(&FINDINGS, rows, &[(ROOMS, 1)]).await?;
+            FINDINGS.insert(&mut self.session, rows).await?;
         }
         Ok(())
     }

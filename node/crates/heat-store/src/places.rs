@@ -148,8 +148,7 @@ impl HeatStore {
             );
             let empty = self.select(&sql, Vec::new(), place).await?;
             let ids = list(&Vec::from_iter(empty.iter().map(Place::id)));
-            let units = self.has_rooms().await?.then_some("heat_unit_day");
-            for table in units.into_iter().chain(["heat_place_day", "heat_place"]) {
+            for table in ["heat_unit_day", "heat_place_day", "heat_place"] {
                 self.session.execute(&format!("DELETE FROM {table} WHERE place_id IN ({ids})")).await?;
             }
             places = empty.iter().filter_map(Place::parent).collect();

@@ -11,10 +11,6 @@ use sql::schema::progress;
 use crate::store::HeatStore;
 use reading_store::RollupSpan;
 
-/// Migrations that add columns to the tables of the analysis.
-pub(super) const ROOMS: u32 = 17;
-pub(super) const BASE_FLOW: u32 = 21;
-
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AnalysedDays {
     /// Whose days they are.
@@ -26,30 +22,6 @@ pub struct AnalysedDays {
 }
 
 impl HeatStore {
-    /// Whether the tables have rooms, indications and units, which wait for their feature level during an upgrade.
-    pub async fn has_rooms(&mut self) -> Result<bool, DatabaseError> {
-        self.has_migration(ROOMS).await
-    }
-
-    /// `rows` end with `newer` columns: for each migration, the newest first, how many it adds.
-    pub(super) async fn insert_analysed(
-        &mut self,
-        table: &Table,
-        mut rows: Vec<NamedRow>,
-        newer: &[(u32, usize)],
-    ) -> Result<(), DatabaseError> {
-        for (migration, count) in newer {
-            if rows.is_empty() || self.has_migration(*migration).await? {
-                break;
-            }
-            for (columns, values) in &mut rows {
-                values.truncate(columns.len() - count);
-                *columns = columns.split_at(values.len()).0;
-            }
-        }
-        table.insert(&mut self.session, rows).await
-    }
-
     /// `None` before the first analysis.
     pub async fn analysed_days(&mut self) -> Result<Option<AnalysedDays>, DatabaseError> {
         let sql = "SELECT zone, from_day, to_day, complete_to_day FROM heat_analysis";

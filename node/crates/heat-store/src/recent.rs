@@ -6,7 +6,7 @@ use heat::now::{Reading, STEP};
 use heat::present::PresentValues;
 use mysql_async::{Row, Value};
 use protocol::meter::{Quality, ValveState};
-use protocol::wmbus::ExtraQuantity;
+use protocol::meter::ExtraQuantity;
 use reading_store::extra;
 use reading_store::meter_sets::{among, around};
 use sql::connection::{DatabaseError, as_ms, cell, millis};

@@ -4,7 +4,8 @@ use protocol::heard::Content;
 use protocol::mbus::compact::Formats;
 use protocol::meter::{Address, LineId};
 use protocol::pushed::{self, Plain, Unread};
-use protocol::wmbus::{Access, MessageCounter, Protection, Sender, Values};
+use protocol::decoded::Values;
+use protocol::wmbus::{Access, MessageCounter, Protection, Sender};
 use raft_store::state::UnixMillis;
 use raft_store::state::radio::Radio;
 

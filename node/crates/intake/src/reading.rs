@@ -9,7 +9,8 @@ use protocol::heard::Content;
 use protocol::meter::{Address, Dialect, Epoch, LineId, NodeId};
 use protocol::profile::Catalogue;
 use protocol::pushed::{self, Plain, Unread};
-use protocol::wmbus::{Message, MessageCounter, Protection, Values};
+use protocol::decoded::Values;
+use protocol::wmbus::{Message, MessageCounter, Protection};
 use raft_store::state::UnixMillis;
 use raft_store::state::registry::Meter;
 

@@ -9,7 +9,7 @@ use protocol::MissReason;
 use protocol::dialogue::LineFault;
 use protocol::heard::{Heard, Time};
 use protocol::pushed::Unread;
-use protocol::wmbus::Values;
+use protocol::decoded::Values;
 
 use crate::discards::Discard;
 use crate::validate::meant;

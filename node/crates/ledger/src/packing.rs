@@ -9,7 +9,7 @@ use jiff::ToSpan as _;
 use jiff::civil::Date;
 use mysql_async::Row;
 use raft_store::state::UnixMillis;
-use sql::connection::{DatabaseError, Session, as_ms, cell, if_table_exists};
+use sql::connection::{DatabaseError, Session, as_ms, cell};
 
 use super::clock::LedgerClock;
 use super::hour_slots::{HourSlots, closed_quarters};
@@ -37,7 +37,7 @@ impl Packing {
         zone: &PlantZone,
         has_open_hours: bool,
     ) -> Result<Option<Self>, DatabaseError> {
-        let Some(clock) = clock_with_table(session).await? else { return Ok(None) };
+        let Some(clock) = LedgerClock::read(session).await? else { return Ok(None) };
         let blocks = first_duties(session).await?;
         let first = (*days_of_pass(zone, clock.now).start()).max(zone.day_of(UnixMillis(clock.begins)));
         let days = first.series(1.day()).take_while(|day| zone.bounds(*day).0 <= clock.now);
@@ -48,7 +48,7 @@ impl Packing {
     /// Begins a pass over the days before yesterday that lack a final pack. They do after late records, an upgrade, a long shutdown or a
     /// change of the time zone.
     pub async fn of_past_days(session: &mut Session, zone: &PlantZone) -> Result<Option<Self>, DatabaseError> {
-        let Some(clock) = clock_with_table(session).await? else { return Ok(None) };
+        let Some(clock) = LedgerClock::read(session).await? else { return Ok(None) };
         let Some(counted) = reading_store::count_marks::quarters(session).await? else { return Ok(None) };
         let blocks = first_duties(session).await?;
         let packed = packs::final_days(session).await?;
@@ -112,11 +112,6 @@ impl Packing {
         }
         Ok(())
     }
-}
-
-async fn clock_with_table(session: &mut Session) -> Result<Option<LedgerClock>, DatabaseError> {
-    let has_table = if_table_exists(session.query("SELECT 1 FROM slot_pack LIMIT 1", ()).await)?.is_some();
-    Ok(LedgerClock::read(session).await?.filter(|_| has_table))
 }
 
 /// Returns each block with the beginning of its first duty.

@@ -109,5 +109,5 @@ pub async fn outdate(session: &mut Session, block: u64, time: &Range<u64>) -> Re
                WHERE ends > ? AND ends < ? AND ends - INTERVAL minutes MINUTE < ? AND block = ?";
     let last_end = time.end + DAY_MINUTES.end * MINUTE_MS;
     let values = vec![session.moment(time.start)?, session.moment(last_end)?, session.moment(time.end)?, block.into()];
-    if_table_exists(session.execute_with(sql, values).await).map(drop)
+    session.execute_with(sql, values).await
 }

@@ -14,7 +14,7 @@ use std::ops::{Range, RangeInclusive};
 use mysql_async::{Row, Value};
 use raft_store::state::UnixMillis;
 use sql::connection::{
-    DatabaseError, NamedRow, OnDuplicate, Session, Table, as_ms, cell, if_table_exists, millis, only,
+    DatabaseError, NamedRow, OnDuplicate, Session, Table, as_ms, cell, millis, only,
 };
 use sql::row;
 
@@ -163,13 +163,13 @@ pub async fn outdate_block(session: &mut Session, block: u64, time: Range<u64>) 
 /// Deletes the quarters that are not over at `horizon`, and the packs that rest on them.
 pub async fn forget_after(session: &mut Session, horizon: u64) -> Result<(), DatabaseError> {
     let first = vec![session.moment(quarter_of(horizon))?];
-    if_table_exists(session.execute_with("DELETE FROM slot_pack WHERE ends > ?", first.clone()).await)?;
-    if_table_exists(session.execute_with("DELETE FROM slot_total WHERE begins >= ?", first).await).map(drop)
+    session.execute_with("DELETE FROM slot_pack WHERE ends > ?", first.clone()).await?;
+    session.execute_with("DELETE FROM slot_total WHERE begins >= ?", first).await
 }
 
 /// Counts some outdated blocks of one quarter, or adds the next quarter. Returns false where there was nothing to do.
 pub async fn count_outdated(session: &mut Session, zone: &PlantZone) -> Result<bool, DatabaseError> {
-    let Some(outdated) = if_table_exists(outdated_blocks(session).await)? else { return Ok(false) };
+    let outdated = outdated_blocks(session).await?;
     for blocks in outdated.chunk_by(|one, next| one.quarter == next.quarter) {
         let quarter = blocks.first().map_or(0, |block| block.quarter);
         if is_closed(session, quarter, quarter + QUARTER_MS).await? {

@@ -1,4 +1,4 @@
-//! The read rate of a group of slots, from its counts: a node of an earlier release sends only those.
+//! The read rate of a group of slots, from its counts.
 
 use protocol::api::admin::LedgerGroup;
 

@@ -388,7 +388,7 @@ impl ReadBackResult {
 }
 
 fn in_hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02X}")).collect()
+    data_encoding::HEXUPPER.encode(bytes)
 }
 
 /// The outcome of a read-now: a few values, and the profile they were read by, as in `energy 540.6 kWh, volume 12.3 m3

@@ -84,7 +84,6 @@ pub async fn repair_progress(session: &mut Session, clocks: Clocks) -> Result<()
         }
         let day = match duty.as_str() {
             flagged::ARCHIVE_KEY => continue,
-            flagged::old_keys::PROGRESS_KEY => "SELECT DATE(?) + INTERVAL 1 DAY",
             "rolled" => "SELECT MAX(day) FROM reading_day WHERE day < DATE(?)",
             "tallied" => "SELECT MAX(day) FROM slot_tally WHERE day < DATE(?)",
             _ => "SELECT DATE(MIN(slot)) FROM reading WHERE slot < DATE(?)",

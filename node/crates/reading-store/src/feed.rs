@@ -20,7 +20,7 @@ pub use batches::{
 pub use expiry::expire_feed;
 pub use rows::readings_with;
 pub(crate) use rows::{DAY_MS, key_condition, lookups};
-use sql::connection::{DatabaseError, Session, cell, if_table_exists};
+use sql::connection::{DatabaseError, Session, cell};
 
 use crate::slot_key::SlotKey;
 
@@ -35,10 +35,7 @@ pub(crate) async fn append(session: &mut Session, readings: &[SlotKey]) -> Resul
     let Some(oldest_slot) = readings.iter().map(|key| key.slot).min() else { return Ok(()) };
     let keys = keys::encode(readings);
     let token = getrandom::u64().map_err(|error| DatabaseError::Retry(session.fault(error.to_string())))?;
-    // The table comes with a feature level.
-    if if_table_exists(session.execute(LOCK).await)?.is_none() {
-        return Ok(());
-    }
+    session.execute(LOCK).await?;
     let last =
         session.select(LAST, Vec::new(), |row| cell::<u64>(row, "number").zip(cell::<u64>(row, "total"))).await?;
     let (number, total) = last.first().copied().unwrap_or_default();

@@ -7,7 +7,6 @@ mod bitmaps;
 mod clearing;
 mod days;
 mod maintenance;
-pub mod old_keys;
 mod search;
 pub mod verify;
 
@@ -19,7 +18,7 @@ use protocol::api::peer::SpoolRecord;
 use protocol::api::peer::spool_record::Content;
 use protocol::meter::Quality;
 pub use search::Candidates;
-use sql::connection::{DatabaseError, Session, if_table_exists};
+use sql::connection::{DatabaseError, Session};
 use sql::schema::progress;
 
 use crate::plant_zone::PlantZone;
@@ -90,10 +89,7 @@ fn flags_of(record: &SpoolRecord) -> Vec<Flag> {
 /// Comes before `records` are committed.
 pub async fn note(session: &mut Session, records: &[&SpoolRecord]) -> Result<(), DatabaseError> {
     let bitmaps = Bitmaps::of(records.iter().filter_map(|record| Some((SlotKey::of(record)?, flags_of(record)))));
-    if if_table_exists(bitmaps.with_summaries().set(session).await)?.is_none() {
-        old_keys::note(session, records).await?;
-    }
-    Ok(())
+    bitmaps.with_summaries().set(session).await
 }
 
 /// For readings that the archive has and the database has not seen.
@@ -102,5 +98,5 @@ pub async fn note_archived(session: &mut Session, readings: &[archive::Reading])
         let (meter, slot, kind) = reading.key();
         (SlotKey { meter, slot, kind }, IndexedTable::Reading.flags(reading.unsigned("quality") as u32))
     }));
-    if_table_exists(bitmaps.with_summaries().set(session).await).map(drop)
+    bitmaps.with_summaries().set(session).await
 }

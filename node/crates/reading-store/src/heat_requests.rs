@@ -62,25 +62,18 @@ impl Request {
     }
 }
 
-/// Does nothing during an upgrade in which the table is not made yet: the first analysis takes all meters.
 pub async fn request(session: &mut Session, requests: impl IntoIterator<Item = Request>) -> Result<(), DatabaseError> {
     let mut requests = Vec::from_iter(requests);
     requests.sort_unstable();
     requests.dedup_by_key(|request| (request.step, request.subject));
     let row = |Request { step, subject, from }| row! { step, subject, from_day: from.map(day_value) };
-    match REQUESTS.insert(session, requests.into_iter().map(row).collect()).await {
-        Err(error) if error.is_missing_table() => Ok(()),
-        written => written,
-    }
+    REQUESTS.insert(session, requests.into_iter().map(row).collect()).await
 }
 
 /// The readings of `day` have changed. A day that is not requested yet will be, for all meters.
 pub async fn request_if_analysed(session: &mut Session, day: Date, meters: &[u64]) -> Result<(), DatabaseError> {
-    match session.query("SELECT 1 FROM heat_analysis WHERE to_day > ?", vec![day_value(day)]).await {
-        Ok(rows) if !rows.is_empty() => {
-            request(session, meters.iter().map(|meter| Request::meter(*meter, Some(day)))).await
-        }
-        Err(error) if !error.is_missing_table() => Err(error),
-        _ => Ok(()),
+    if session.query("SELECT 1 FROM heat_analysis WHERE to_day > ?", vec![day_value(day)]).await?.is_empty() {
+        return Ok(());
     }
+    request(session, meters.iter().map(|meter| Request::meter(*meter, Some(day)))).await
 }

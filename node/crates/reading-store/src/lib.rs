@@ -43,7 +43,6 @@ mod read;
 pub mod recovery;
 mod redecode;
 mod retention;
-mod retired;
 pub mod rollup;
 pub mod selection;
 mod slot_key;
@@ -68,7 +67,6 @@ pub use read::{
 };
 pub use redecode::{Correction, SlotSpan, StoredRecord, TelegramStore};
 pub use retention::{Retention, has_archived_days};
-pub use retired::withdraw_retired_sums;
 pub use rollup::counter_days::Register;
 pub use rollup::counter_months::CounterMonth;
 pub use rollup::{RollupSpan, roll_up};
@@ -79,7 +77,7 @@ pub use sql::connection::checkpoint::{
 };
 pub use sql::connection::{
     DatabaseError, ExpectedCheckpoint, InsertMethod, OTHER_CLUSTER, Owner, Session, SessionPurpose, SettingsError,
-    Transport, check, connect, create_database, fence_former_members, owner,
+    Transport, check, connect, create_database, owner,
 };
 pub use sql::dump;
 pub use sql::schema::{

@@ -5,6 +5,9 @@ use std::error::Error;
 use std::path::Path;
 use std::time::Duration;
 
+use jiff::Timestamp;
+use jiff::fmt::rfc2822::DateTimeParser;
+use reqwest::header::{DATE, RETRY_AFTER};
 use reqwest::header::HeaderMap;
 use reqwest::redirect::Policy;
 use reqwest::{Client, IntoUrl, RequestBuilder, StatusCode};
@@ -26,6 +29,18 @@ pub struct Answer {
     pub status: StatusCode,
     pub headers: HeaderMap,
     pub body: Vec<u8>,
+}
+
+/// Returns the pause that an answer asks for with `Retry-After`, which has seconds or a date (RFC 9110, 10.2.3). A date is read by
+/// the service's own clock, where its answer shows that.
+pub fn retry_after(headers: &HeaderMap) -> Option<Duration> {
+    let asked = headers.get(RETRY_AFTER)?.to_str().ok()?.trim();
+    if let Ok(seconds) = asked.parse() {
+        return Some(Duration::from_secs(seconds));
+    }
+    let parser = DateTimeParser::new();
+    let sent_at = headers.get(DATE).and_then(|date| parser.parse_timestamp(date).ok());
+    parser.parse_timestamp(asked).ok()?.duration_since(sent_at.unwrap_or_else(Timestamp::now)).try_into().ok()
 }
 
 #[derive(Debug, thiserror::Error)]

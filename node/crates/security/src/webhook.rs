@@ -4,7 +4,7 @@ use base64::Engine as _;
 use base64::alphabet;
 use base64::engine::general_purpose::STANDARD;
 use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
-use ring::{digest, hmac};
+use aws_lc_rs::{digest, hmac};
 
 /// The headers that [`signature_headers`] sets.
 pub const SIGNATURE_HEADERS: [&str; 4] = ["hearth-signature", "webhook-id", "webhook-timestamp", "webhook-signature"];
@@ -43,7 +43,7 @@ fn standard_key(secret: &str) -> Vec<u8> {
 }
 
 fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+    data_encoding::HEXLOWER.encode(bytes)
 }
 
 #[cfg(test)]

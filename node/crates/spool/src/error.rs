@@ -20,7 +20,7 @@ pub enum SpoolError {
     #[error("no readings are accepted: {0}")]
     NoReadings(Box<Pressure>),
     /// Nothing was stored: no pull could carry the record.
-    #[error("record of {bytes} bytes is larger than spool.pull_bytes = {limit}")]
+    #[error("record of {bytes} bytes is larger than the limit of {limit}")]
     TooLarge { bytes: u64, limit: u64 },
     /// A write failed, now or earlier. Nothing is accepted until the node is restarted.
     #[error(

@@ -2,7 +2,7 @@
 
 use protocol::api::peer::{SpooledReading, SpooledValue};
 use protocol::meter::{ExtraQuantity, Reading, ValveState};
-use protocol::wmbus::Values;
+use protocol::decoded::Values;
 
 pub fn spooled(reading: &Reading) -> SpooledReading {
     let measured =

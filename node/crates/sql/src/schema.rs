@@ -73,53 +73,8 @@ pub const MIGRATIONS: &[(u32, &str, &str)] = &[
     (39, "place renames", include_str!("../../../../migrations/0039_place_renames.sql")),
 ];
 
-/// The feature level that each migration waits for: the lowest at which every node can work with its result.
-const LEVELS: [FeatureLevel; MIGRATIONS.len()] = [
-    FeatureLevel::LOWEST,
-    FeatureLevel::LOWEST,
-    FeatureLevel::LOWEST,
-    FeatureLevel::LOWEST,
-    // A leader below this level would write rows without moving the checkpoint.
-    FeatureLevel::RECOVERY,
-    FeatureLevel::RECOVERY,
-    FeatureLevel::RECOVERY,
-    FeatureLevel::RECOVERY,
-    FeatureLevel::RECOVERY,
-    FeatureLevel::RECOVERY,
-    FeatureLevel::RECOVERY,
-    // A leader below this level would roll days up without noting their late readings.
-    FeatureLevel::INVENTORY,
-    FeatureLevel::INVENTORY,
-    FeatureLevel::INVENTORY,
-    FeatureLevel::INVENTORY,
-    FeatureLevel::INVENTORY,
-    FeatureLevel::INVENTORY,
-    FeatureLevel::INVENTORY,
-    FeatureLevel::INVENTORY,
-    FeatureLevel::INVENTORY,
-    FeatureLevel::INVENTORY,
-    FeatureLevel::INVENTORY,
-    FeatureLevel::INVENTORY,
-    FeatureLevel::INVENTORY,
-    FeatureLevel::INVENTORY,
-    FeatureLevel::INVENTORY,
-    FeatureLevel::INVENTORY,
-    FeatureLevel::INVENTORY,
-    FeatureLevel::CARRIED_CHARGES,
-    FeatureLevel::CARRIED_CHARGES,
-    // Nodes below this level use the tables that it drops.
-    FeatureLevel::CARRIED_CHARGES,
-    // A node below this level would write readings that the feed lacks.
-    FeatureLevel::FEED,
-    FeatureLevel::PRICE_LISTS,
-    FeatureLevel::AMBIGUOUS_VALUES,
-    // A node below this level would estimate without these days.
-    FeatureLevel::ALARM_RULES,
-    FeatureLevel::FEED_MARKS,
-    FeatureLevel::SAFE_DEFAULTS,
-    FeatureLevel::SAFE_DEFAULTS,
-    FeatureLevel::SAFE_DEFAULTS,
-];
+/// The number of migrations that the last release has. Later ones wait until every node is upgraded.
+const RELEASED_MIGRATIONS: usize = 36;
 
 /// Of migration 1 of release 0.1.0, which numbered its migrations differently.
 const FORMAT_1_CHECKSUM: &str = "fe344da386cf44ab";
@@ -152,7 +107,7 @@ pub async fn create_checkpoint_tables(session: &mut Session) -> Result<(), Datab
 
 pub async fn migrate_at(session: &mut Session, level: FeatureLevel, now: UnixMillis) -> Result<(), DatabaseError> {
     refuse_foreign_tables(session).await?;
-    let (allowed, _) = MIGRATIONS.split_at(LEVELS.iter().take_while(|needed| **needed <= level).count());
+    let (allowed, _) = MIGRATIONS.split_at(if level > FeatureLevel::LAST_RELEASE { MIGRATIONS.len() } else { RELEASED_MIGRATIONS });
     migrate_to(session, allowed).await?;
     claim(session).await?;
     match make_partitions(session, now).await {

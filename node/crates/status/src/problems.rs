@@ -59,7 +59,7 @@ pub fn find(view: &ClusterView<'_>, reply: &StatusReply) -> Vec<Problem> {
     problems.extend(disks::find(view, reply));
     problems.extend(restores::find(view));
     problems.extend(backups::find(view, reply));
-    problems.extend(spool_losses::find(view, reply));
+    problems.extend(spool_losses::find(view));
     problems.extend(rejected_rows(reply));
     problems.extend(unaccounted_slots(reply));
     problems.extend(ledger_behind(view, reply));

@@ -183,10 +183,7 @@ impl Flusher {
 
     async fn end_of_spool(&self, node: NodeId) -> Result<SpoolPosition, Status> {
         let peer = self.cluster.peer(node).map_err(|error| Status::unavailable(error.to_string()))?;
-        match FlusherClient::new(peer.clone()).record_refusals(RecordRefusalsRequest {}).await {
-            Err(status) if status.code() != Code::Unimplemented => return Err(status),
-            _ => {}
-        }
+        FlusherClient::new(peer.clone()).record_refusals(RecordRefusalsRequest {}).await?;
         let reply = SpoolClient::new(peer).pull(PullRequest::default()).await?.into_inner();
         Ok(SpoolPosition { spool: reply.spool, upto: reply.last })
     }

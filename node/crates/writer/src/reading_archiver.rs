@@ -63,8 +63,8 @@ async fn look(
     archived: &Notify,
     checks: &mut Checks,
 ) -> Result<(), DatabaseError> {
-    // The writer creates the tables, at a level that no node has which cannot read the archive.
-    while status.database().state() != DatabaseState::Ok || cluster.state().state.level < FeatureLevel::RECOVERY {
+    // The writer creates the tables.
+    while status.database().state() != DatabaseState::Ok {
         tokio::time::sleep(config.mysql.retry_min).await;
     }
     let mut session = reading_store::connect(&config.mysql, SessionPurpose::Maintain).await?;
@@ -117,7 +117,7 @@ async fn compare(
     let mut faults: Vec<String> = compared.faults.iter().take(NAMED).map(FileFault::to_string).collect();
     faults.extend((compared.faults.len() > NAMED).then(|| format!("{} more", compared.faults.len() - NAMED)));
     let is_news = faults != inventory.archive_faults || marked.is_ok() && !inventory.is_archive_marked;
-    if is_news && state.level >= FeatureLevel::INVENTORY {
+    if is_news {
         let change = InventoryChange::ArchiveCompared { is_marked: marked.is_ok(), faults };
         if let Err(error) = cluster.propose(Entry::ChangeInventory { term: None, change }).await {
             tracing::debug!(%error, "what the archive lacks is noted at the next look");

@@ -21,12 +21,10 @@ use raft_store::state::record::{Act, RecordedAct};
 use raft_store::state::recovery::{LastIds, RecoveryChange};
 use raft_store::state::{Entry, State, UnixMillis};
 use reading_store::recovery::{self, HighWaterMarks, StoredRow};
-use reading_store::{CLOCK_TOLERANCE_MS, Clocks, DatabaseError, Session, fence_former_members, repair_duties};
+use reading_store::{CLOCK_TOLERANCE_MS, Clocks, DatabaseError, Session, repair_duties};
 use status::leader_status::LeaderStatus;
 use tokio::time::timeout;
 
-/// The time to wait for the feature level to rise after the first start of a new release.
-const LEVEL_WAIT: Duration = Duration::from_secs(3);
 /// The most rows that the audit log names as not adopted; the node's log names all.
 const SKIPPED_NAMED: usize = 20;
 
@@ -40,7 +38,7 @@ enum ReconcileError {
 
 /// Returns whether the state has yet to record that it was compared.
 fn is_due(state: &State) -> bool {
-    state.level >= FeatureLevel::RECOVERY && (state.recovery.unverified.is_some() || !state.recovery.was_verified)
+    state.recovery.unverified.is_some() || !state.recovery.was_verified
 }
 
 /// Compares the state with the database, and returns once it is not behind. If the cluster was recovered without this node, the node stops
@@ -84,13 +82,8 @@ async fn reconcile(cluster: &Cluster, status: &LeaderStatus, session: &mut Sessi
         return std::future::pending().await;
     }
     if is_behind(&applied, &marks) {
-        await_level(cluster, session, FeatureLevel::RECOVERY).await?;
         catch_up(cluster, status, session, &applied, marks.ids).await?;
         recovery::begin_generation(session, generation).await?;
-    }
-    // A node that reads only level 3 would be locked out, too.
-    if generation > 0 && cluster.state().state.level >= FeatureLevel::FIELD_DEVICES {
-        fence_former_members(session).await?;
     }
     if is_due(&cluster.state().state) {
         change(cluster, &applied, RecoveryChange::Verified { generation }).await?;
@@ -104,7 +97,7 @@ async fn reconcile(cluster: &Cluster, status: &LeaderStatus, session: &mut Sessi
 /// under a clock that was ahead would otherwise not be due before that date.
 async fn rewind_duties(cluster: &Cluster, session: &mut Session, applied: &Applied) -> Result<(), ReconcileError> {
     let state = &applied.state;
-    if state.level < FeatureLevel::RECOVERY || !state.plant.duties.changes_after(cluster_now().plus(CLOCK_TOLERANCE_MS))
+    if !state.plant.duties.changes_after(cluster_now().plus(CLOCK_TOLERANCE_MS))
     {
         return Ok(());
     }
@@ -141,17 +134,6 @@ fn next_ids(state: &State, stored: LastIds) -> LastIds {
     let now = cluster_now();
     let lost_time = if is_restored(state) { state.restores.lost_time(now) } else { LostTime { from: now, to: now } };
     lost_time.last_ids(state.last_ids().max(stored))
-}
-
-async fn await_level(cluster: &Cluster, session: &mut Session, level: FeatureLevel) -> Result<(), DatabaseError> {
-    let mut applied = cluster.applied();
-    if timeout(LEVEL_WAIT, applied.wait_for(|applied| applied.state.level >= level)).await.is_ok() {
-        return Ok(());
-    }
-    let fault = session.fault("it is ahead of the cluster, which runs on an older copy of its data directories");
-    let remedy =
-        "catching up needs a higher feature level: upgrade and start all nodes, and unset node.max_feature_level";
-    Err(DatabaseError::Refused { fault, remedy })
 }
 
 async fn change(cluster: &Cluster, found_in: &Applied, change: RecoveryChange) -> Result<(), ProposeError> {
@@ -207,7 +189,6 @@ async fn adopt(cluster: &Cluster, session: &mut Session, rows: Entry) -> Result<
     if Bug::RestoreReusesIds.is_planted() {
         return Ok(());
     }
-    await_level(cluster, session, rows.level()).await?;
     cluster.propose(rows).await?;
     Ok(())
 }

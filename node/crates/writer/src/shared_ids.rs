@@ -34,7 +34,7 @@ const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// Returns the ids of the registered meters that may be shared, in ranges for one query each.
 fn suspects(state: &State) -> Vec<RangeInclusive<u64>> {
     let was_restored = state.recovery.generation > 0 || state.restores.last.is_some();
-    if !was_restored || state.level < FeatureLevel::INVENTORY {
+    if !was_restored {
         return Vec::new();
     }
     let ids: Vec<u64> = state.registry.meters.range(FIXED_GAP_IDS).map(|(id, _)| id.0).collect();

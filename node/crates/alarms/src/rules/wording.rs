@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use heat::limits::{Cause, Limit, Side, Subject};
-use humantime_serde::re::humantime::format_duration;
 use protocol::coded;
 use protocol::codes::Coded;
 use protocol::meter::{Declaration, Quantity};
@@ -72,7 +71,7 @@ fn breach_text(limit: &Limit) -> String {
 }
 
 pub fn duration_text(ms: u64) -> String {
-    format_duration(Duration::from_millis(ms)).to_string()
+    base::durations::text(Duration::from_millis(ms))
 }
 
 /// Such as "supply temperature below 50 °C for 30m while water flows, clears at 55 °C".

@@ -62,9 +62,6 @@ impl Analysis<'_> {
     }
 
     async fn suspensions(&mut self) -> Result<Suspensions, DatabaseError> {
-        if self.state.level < FeatureLevel::CLASSES {
-            return Ok(Suspensions::new());
-        }
         let spans = |household: Household| household.suspensions().into_iter().map(|days| days.from..days.to).collect();
         let households = billing_store::classified_households(&mut self.store.session).await?;
         Ok(households.into_iter().map(|(place, household)| (place, spans(household))).collect())
@@ -103,11 +100,8 @@ impl Analysis<'_> {
         let found = heat::findings(&Period { last: last_day, outdoor }, &meters.collect::<Vec<_>>());
         let mut open: BTreeMap<_, _> = open.iter().map(|it| ((it.meter, it.finding.kind), it.id)).collect();
         let mut holding = Vec::new();
-        // An older node would show the alarm of a kind that it does not know to users outside its area. Rooms wait for their tables.
-        let is_known =
-            |finding: &Finding| finding.kind != Kind::SensorDrift || self.state.level >= FeatureLevel::INVENTORY;
         for (meter, findings) in judged.iter().map(|it| it.meter.id).zip(found) {
-            holding.extend(findings.into_iter().filter(is_known).map(|finding| {
+            holding.extend(findings.into_iter().map(|finding| {
                 let id = open.remove(&(meter, finding.kind)).unwrap_or(0);
                 StoredFinding { id, meter, finding, last_day, opened_at: self.now.0, closed_at: None }
             }));

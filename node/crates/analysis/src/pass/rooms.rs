@@ -39,7 +39,7 @@ impl Analysis<'_> {
     ) -> Result<RoomDays, DatabaseError> {
         let period = calculator.period;
         let mut all = RoomDays::default();
-        if sensors.is_empty() || !self.store.has_rooms().await? {
+        if sensors.is_empty() {
             return Ok(all);
         }
         let span = (calculator.zone.bounds(from.max(period.from)).0, calculator.span(period).1);

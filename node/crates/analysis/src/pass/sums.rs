@@ -39,7 +39,7 @@ impl Analysis<'_> {
             units: Vec::new(),
         };
         let units = Vec::from_iter(totals.keys().filter(|place| place.depth() == UNIT).map(Place::id));
-        if !units.is_empty() && self.store.has_rooms().await? {
+        if !units.is_empty() {
             found.units = changed(&totals, UNIT, self.store.unit_days(&units, period).await?);
         }
         Ok(found)

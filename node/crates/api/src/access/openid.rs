@@ -91,7 +91,8 @@ impl Admin {
         let state = self.read().await?.state;
         let name = state.access.identities.user_for(&person.identity, &person.name);
         if !is_up_to_date(&state, &name, &person) {
-            self.set_user_of(&person, &name, &state).await?;
+            let Person { identity, role, area, .. } = person.clone();
+            self.change_access(AccessChange::SetOpenIdUser { name: name.clone(), identity, role, area }).await?;
         }
         let (token, details) = self.make_token(&name, "login", true, Some(self.login_end())).await?;
         let state = self.state();
@@ -102,21 +103,6 @@ impl Admin {
         }
         self.logins.succeeded_at_provider(self.caller.address.map(|address| address.ip()));
         Ok(api::LoginReply { token: token.reveal(), expires_at: details.expires_at, user: user_message(&state, &name) })
-    }
-
-    async fn set_user_of(&self, person: &Person, name: &str, state: &State) -> Result<(), Status> {
-        let (user, role, area) = (name.to_owned(), person.role, person.area.clone());
-        if state.level >= FeatureLevel::FIELD_DEVICES {
-            let identity = person.identity.clone();
-            return self.change_access(AccessChange::SetOpenIdUser { name: user, identity, role, area }).await;
-        }
-        // The state cannot say whose the earlier tokens are, so none may get the new rights: neither one from before the change, nor
-        // one that is made meanwhile.
-        self.remove_tokens_of(name).await?;
-        let password =
-            state.access.users.get(name).filter(|known| !known.password.0.is_empty()).map(|_| Secret::default());
-        self.change_access(AccessChange::SetUser { name: user, role, area, password }).await?;
-        self.remove_tokens_of(name).await
     }
 
     fn refused_login(&self, error: &OpenIdError) -> Status {
@@ -150,10 +136,9 @@ impl Admin {
     }
 }
 
-/// Whether the user `name` is `person`, as far as the feature level can tell, and has his rights.
+/// Whether the user `name` is `person`, and has his rights.
 fn is_up_to_date(state: &State, name: &str, person: &Person) -> bool {
-    let is_his = state.level < FeatureLevel::FIELD_DEVICES
-        || state.access.identities.users.get(&person.identity).is_some_and(|user| user == name);
+    let is_his = state.access.identities.users.get(&person.identity).is_some_and(|user| user == name);
     let user = state.access.users.get(name);
     is_his
         && user.is_some_and(|user| user.role == person.role && user.area == person.area && user.password.0.is_empty())

@@ -34,7 +34,7 @@ async fn add_holders(store: &mut BillingStore, accounts: &mut [api::Account]) ->
 
 impl Admin {
     pub(super) async fn account_history(&self, request: api::AccountRequest) -> Result<api::AccountHistory, Status> {
-        let mut store = self.delivery_store().await?;
+        let mut store = self.billing_store().await?;
         let account = self.visible_account(&mut store, &request.account).await?;
         let keys = Vec::from_iter(account.entered.iter().map(|home| home.statement_key(&account.number)));
         let statements = self.statements_with_keys(&mut store, &keys).await?;
@@ -72,7 +72,7 @@ impl Admin {
 
     /// Begins a transaction.
     async fn account_to_change(&self, number: &str) -> Result<(Store, Account), Status> {
-        let mut store = self.delivery_store().await?;
+        let mut store = self.billing_store().await?;
         store.begin_change().await.map_err(failed)?;
         let account = self.visible_account(&mut store, number).await?;
         Ok((store, account))
@@ -153,7 +153,7 @@ impl Admin {
 
     /// Lists the accounts with several holders that are within the caller's area.
     async fn accounts_with_several_holders(&self, page: Page) -> Result<api::ListAccountsReply, Status> {
-        let mut store = self.delivery_store().await?;
+        let mut store = self.billing_store().await?;
         let numbers = store.accounts_with_several_holders().await.map_err(failed)?;
         let mut all = store.accounts(&Vec::from_iter(numbers.iter().map(String::as_str))).await.map_err(failed)?;
         all.retain(|_, account| self.reach(account) == Reach::Inside);
@@ -168,7 +168,7 @@ impl Admin {
             return self.accounts_with_several_holders(page(request.offset, request.limit)).await;
         }
         let Some(conditions) = self.place_conditions("")? else { return Ok(Default::default()) };
-        let mut store = self.delivery_store().await?;
+        let mut store = self.billing_store().await?;
         let found = store
             .find_accounts(
                 &conditions,
@@ -221,7 +221,7 @@ impl Admin {
 
     pub(super) async fn advances(&self, request: api::ListAdvancesRequest) -> Result<api::ListAdvancesReply, Status> {
         let Some(conditions) = self.place_conditions("")? else { return Ok(Default::default()) };
-        let mut store = self.delivery_store().await?;
+        let mut store = self.billing_store().await?;
         let found = store
             .find_advances(
                 &conditions,

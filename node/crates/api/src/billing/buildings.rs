@@ -154,7 +154,6 @@ impl Admin {
     /// Refuses accounts of another area, and warns of those that have another home: their holder would see both.
     async fn check_accounts_of_flats(&self, store: &mut BillingStore, plan: &mut BuildingPlan) -> Result<(), Status> {
         let numbers = Vec::from_iter(plan.entries.iter().filter_map(|(_, entry)| entry.account.as_deref()));
-        let numbers = if self.require_delivery().is_ok() { numbers } else { Vec::new() };
         let accounts = store.accounts(&numbers).await.map_err(failed)?;
         let mut in_table = HashMap::new();
         for (row, entry) in &plan.entries {

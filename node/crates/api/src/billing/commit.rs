@@ -21,22 +21,15 @@ use crate::errors::{cluster_error, unexpected_reply};
 const WHAT_CHARACTERS: usize = 200;
 
 impl Admin {
-    fn has_inventory(&self) -> bool {
-        self.cluster.state().state.level >= FeatureLevel::INVENTORY
-    }
-
-    /// One that no run has had. `None`: the database chooses it.
-    pub(super) async fn number_run(&self, store: &mut BillingStore) -> Result<Option<u64>, Status> {
-        if !self.has_inventory() {
-            return Ok(None);
-        }
+    /// Returns a number that no run has had.
+    pub(super) async fn number_run(&self, store: &mut BillingStore) -> Result<u64, Status> {
         let change = InventoryChange::NumberRun { above: store.last_run().await.map_err(failed)? };
         let number = match self.propose(Entry::ChangeInventory { term: None, change }).await? {
             Reply::Applied(number) => u64::from(number),
             other => return Err(unexpected_reply(&other)),
         };
         tokio::time::sleep(run_delay(number, cluster_now())).await;
-        Ok(Some(number))
+        Ok(number)
     }
 
     /// Ends the transaction in which `act` was done.
@@ -74,7 +67,7 @@ impl Admin {
         act: &Message,
         issued: Option<&Run>,
     ) -> Result<Option<InventoryChange>, Status> {
-        let is_kept = self.has_inventory() && !raft_store::planted::Bug::JournalSkipped.is_planted();
+        let is_kept = !raft_store::planted::Bug::JournalSkipped.is_planted();
         let change = if is_kept { store.change().await.map_err(not_kept)? } else { None };
         let Some(change) = change else { return Ok(None) };
         self.journal_entry(store, change, act, issued).await.map(Some)
@@ -99,9 +92,6 @@ impl Admin {
 
     /// Has `act`, whose rows the journal does not keep, named by a restore that takes it back.
     pub(crate) async fn note_in_journal(&self, act: &Message) -> Result<(), Status> {
-        if !self.has_inventory() {
-            return Ok(());
-        }
         let what = act.text.chars().take(WHAT_CHARACTERS).collect();
         journal::note(&self.cluster, &mut *self.billing_store().await?, what).await.map_err(journal_failed)
     }
@@ -135,17 +125,13 @@ impl Admin {
         Ok(InventoryChange::Journal { number: store.number_change().await.map_err(failed)?, entry, run })
     }
 
-    /// Returns the name of the file. A node of an earlier release takes no copy, so one is required only once there is no such node.
+    /// Writes the file of `change` here and on another node, and returns its name.
     async fn write_on_two_nodes(&self, change: Vec<u8>) -> Result<u64, Status> {
         let length = change.len();
         let file = JournalFiles::of(&self.config).add(change).await;
         let file = file.map_err(|error| coded!(error::JournalNotWritten { error }).failed_precondition())?;
-        match copy_to_another_node(&self.cluster, file, length).await {
-            Err(error) if self.cluster.state().state.level >= FeatureLevel::RESTORES => {
-                Err(coded!(error::JournalNotCopied { error: error.message() }).unavailable())
-            }
-            _ => Ok(file),
-        }
+        let copied = copy_to_another_node(&self.cluster, file, length).await;
+        copied.map(|()| file).map_err(|error| coded!(error::JournalNotCopied { error: error.message() }).unavailable())
     }
 }
 

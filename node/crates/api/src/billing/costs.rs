@@ -22,25 +22,11 @@ async fn stored(store: &mut BillingStore, building: &Place, name: &str, from: Da
 }
 
 impl Admin {
-    /// Until all nodes know kinds, the table has no column for one, and only the name can tell it.
-    pub(super) fn kind_fault(&self, cost: &Cost) -> Option<Message> {
-        let of_kind = self.level_fault(FeatureLevel::CARRIED_CHARGES, "the kind of a cost");
-        let of_kind = of_kind.filter(|_| cost.kind != CostKind::told_by(&cost.name));
-        let of_key = self.level_fault(FeatureLevel::CLASSES, "a cost per home or device");
-        let of_key = of_key.filter(|_| cost.details.shared_by.is_some());
-        of_kind
-            .or(of_key)
-            .or_else(|| self.price_list_fault("the quantity of a cost").filter(|_| !cost.details.is_empty()))
-    }
-
     pub(super) async fn add_cost(&self, request: api::Cost) -> Result<api::Cost, Status> {
         let cost = Cost::parse(&request).map_err(Message::invalid_argument)?;
         let api::Cost { path, name, from, to, part, currency, amount, .. } = cost.message();
         let act = coded!(act::CostSet { name, path, from, to, part, amount, currency });
         self.check_in_area(&cost.building, &act)?;
-        if let Some(fault) = self.kind_fault(&cost) {
-            return Err(fault.failed_precondition());
-        }
         let mut store = self.billing_store().await?;
         store.begin_change().await.map_err(failed)?;
         let known = stored(&mut store, &cost.building, &cost.name, cost.days.from).await?;
@@ -73,7 +59,6 @@ impl Admin {
         removes: bool,
         act: Message,
     ) -> Result<api::Cost, Status> {
-        self.require_cost_sharing()?;
         store.add_cost_entries(std::slice::from_ref(&cost), removes, &self.author()).await.map_err(failed)?;
         self.record_and_commit(store, act).await?;
         Ok(cost.tagged_message())

@@ -45,9 +45,6 @@ impl Admin {
     pub(super) async fn edit(&self, request: api::EditReadingsRequest) -> Result<api::EditReadingsReply, Status> {
         let author = self.author_with_reason()?;
         let counter = Counter::named(&request.counter).map_err(Message::invalid_argument)?;
-        if matches!(counter, Counter::AllocatorUnits | Counter::OpenTime) {
-            self.require_cost_sharing()?;
-        }
         let id = self.edited_meter(&request.meter).await?;
         let mut store = self.billing_store().await?;
         let meter = stored_meter(&mut store, id, &request.meter).await?;

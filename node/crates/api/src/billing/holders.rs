@@ -36,14 +36,12 @@ impl Admin {
         same_person: SamePerson<'_>,
         act: &Message,
     ) -> Result<(), Status> {
-        let has_contacts = self.require_delivery().is_ok();
         self.check_accounts_of(store, entries, act).await?;
         for (holders, change) in store.holder_changes(entries).await.map_err(failed)? {
             match change {
                 HolderChange::Conflict(conflict) if !same_person.covers(&holders.account) => {
                     return Err(self.conflict_message(&holders, *conflict).failed_precondition());
                 }
-                _ if !has_contacts => {}
                 change => follow_change(store, &holders, change, same_person).await.map_err(failed)?,
             }
         }

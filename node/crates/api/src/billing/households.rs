@@ -172,22 +172,12 @@ impl Admin {
         entry: &HouseholdEntry,
         metered: Option<&BTreeSet<PlaceKey>>,
     ) -> Option<Message> {
-        self.facts_fault(entry).or_else(|| self.place_fault(&entry.place, metered.filter(|_| !entry.cancels)))
+        self.place_fault(&entry.place, metered.filter(|_| !entry.cancels))
     }
 
     /// Returns why `what` cannot be entered while the cluster is below `level`.
     pub(super) fn level_fault(&self, level: FeatureLevel, what: &'static str) -> Option<Message> {
         self.cluster.state().state.level.require(level, what).err().map(|refused| refused.message())
-    }
-
-    fn facts_fault(&self, entry: &HouseholdEntry) -> Option<Message> {
-        if entry.facts.contains_key(billing::CLASS) {
-            return self.level_fault(FeatureLevel::CLASSES, "the class of a home");
-        }
-        if entry.facts.contains_key(billing::HOT_WATER_AREA) {
-            return self.level_fault(FeatureLevel::FINAL_BILLS, "an area for hot water");
-        }
-        if entry.facts.is_empty() { None } else { self.price_list_fault("a capacity or another fact") }
     }
 
     /// Whether `place` is in the caller's area.

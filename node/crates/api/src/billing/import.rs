@@ -158,17 +158,6 @@ impl Admin {
         if request.dry_run || reply.error_count > 0 {
             return Ok(reply);
         }
-        if items
-            .iter()
-            .flat_map(|it| &it.values)
-            .any(|it| matches!(it.counter, Counter::AllocatorUnits | Counter::OpenTime))
-        {
-            self.require_cost_sharing()?;
-        }
-        let has_temperatures = items.iter().any(|history| !history.temperatures.is_empty());
-        if let Some(fault) = self.price_list_fault("importing temperatures").filter(|_| has_temperatures) {
-            return Err(fault.failed_precondition());
-        }
         let (mut store, act) = (self.billing_store().await?, act(request, reply.rows));
         store.begin().await.map_err(failed)?;
         reply.edit = store.add_edit(0, None, &Change::Import, &act, &author).await.map_err(failed)?.id;
@@ -263,10 +252,9 @@ impl Admin {
         upload: Upload,
         request: &api::ImportFileRequest,
     ) -> Result<api::ImportFileReply, Status> {
-        self.require_cost_sharing()?;
         let (admin, metered) = (self.clone(), self.known_buildings(&mut *self.billing_store().await?).await?);
         let fault =
-            move |cost: &Cost| admin.place_fault(&cost.building, Some(&metered)).or_else(|| admin.kind_fault(cost));
+            move |cost: &Cost| admin.place_fault(&cost.building, Some(&metered));
         let (Import { items, report }, _permit) =
             upload.read(move |bytes, options| Ok(costs::read(bytes, options, &fault))).await?;
         let mut reply = report.reply(items.len());
@@ -295,7 +283,7 @@ impl Admin {
         let read = move |bytes: &[u8], options: &Options| {
             let failure = OnceCell::new();
             let lookup = |numbers: &[&str]| {
-                let found = async { admin.visible_accounts(&mut *admin.delivery_store().await?, numbers).await };
+                let found = async { admin.visible_accounts(&mut *admin.billing_store().await?, numbers).await };
                 runtime.block_on(found).map_err(|error| failure.set(error)).unwrap_or_default()
             };
             let import = read(bytes, options, &lookup);
@@ -314,7 +302,7 @@ impl Admin {
         if request.dry_run || reply.error_count > 0 {
             return Ok(reply);
         }
-        let mut store = self.delivery_store().await?;
+        let mut store = self.billing_store().await?;
         store.begin_change().await.map_err(failed)?;
         for batch in items.chunks(BATCH_ROWS) {
             let numbers = Vec::from_iter(batch.iter().map(|item| item.account.as_str()));
@@ -338,11 +326,11 @@ impl Admin {
     ) -> Result<api::ImportFileReply, Status> {
         let (Import { items, report }, _permit) = self.read_of_accounts(upload, advances::read).await?;
         let mut reply = report.reply(items.len());
-        replacements::note(&mut reply, &replacements::of_advances(&mut *self.delivery_store().await?, &items).await?);
+        replacements::note(&mut reply, &replacements::of_advances(&mut *self.billing_store().await?, &items).await?);
         if request.dry_run || reply.error_count > 0 {
             return Ok(reply);
         }
-        let mut store = self.delivery_store().await?;
+        let mut store = self.billing_store().await?;
         store.begin().await.map_err(failed)?;
         for batch in items.chunks(BATCH_ROWS) {
             store.add_advances(batch, &self.author()).await.map_err(failed)?;

@@ -35,11 +35,6 @@ impl Admin {
             credit_notes,
             etag: _,
         } = &issuer.message;
-        if !credit_note.is_empty() || *due_days > 0 || !logo.is_empty() {
-            let level = self.cluster.state().state.level;
-            let required = level.require(FeatureLevel::LETTERHEADS, "a logo, a due date or a note for credits");
-            required.map_err(|refused| refused.message().failed_precondition())?;
-        }
         if !logo.is_empty() {
             documents::logo::check(logo).map_err(Message::invalid_argument)?;
         }
@@ -73,7 +68,7 @@ impl Admin {
 
     /// Without a `new` one, it is removed.
     async fn enter_issuer(&self, name: &str, new: Option<Issuer>, act: Message) -> Result<api::Issuer, Status> {
-        let mut store = self.delivery_store().await?;
+        let mut store = self.billing_store().await?;
         store.begin_change().await.map_err(failed)?;
         let old = in_force(&mut store).await?.into_iter().find(|issuer| issuer.message.name == name);
         if old.iter().chain(&new).any(|issuer| !self.covers(&issuer.selector)) {

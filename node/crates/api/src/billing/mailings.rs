@@ -102,7 +102,7 @@ impl Admin {
         self.check_whole_plant(&act)?;
         self.check_over(Days::month(month))?;
         self.require_whole_database()?;
-        let (permit, mut store) = (self.export_permit()?, self.delivery_store().await?);
+        let (permit, mut store) = (self.export_permit()?, self.billing_store().await?);
         let known = store.mailings().await.map_err(failed)?;
         self.record(act, None).await?;
         let admin = self.clone();
@@ -177,7 +177,7 @@ impl Admin {
         &self,
         request: api::ListMessagesRequest,
     ) -> Result<api::ListMessagesReply, Status> {
-        let mut store = self.delivery_store().await?;
+        let mut store = self.billing_store().await?;
         let (all, run) = self.mailing(&mut store, &request.mailing).await?;
         let counts = store.count_messages(&all).await.map_err(failed)?;
         let asked = Messages { states: states(&[request.state])?, search: request.search, ..all };
@@ -197,7 +197,7 @@ impl Admin {
         if request.account.trim().is_empty() {
             return Err(coded!(error::BillingFieldMissing { field: "account" }).invalid_argument());
         }
-        let mut store = self.delivery_store().await?;
+        let mut store = self.billing_store().await?;
         let asked = chosen(self.mailing(&mut store, &request.mailing).await?.0, &request, &[])?;
         let keys = store.message_keys(&asked).await.map_err(failed)?;
         let letters =
@@ -214,7 +214,7 @@ impl Admin {
 
     pub(super) async fn queue_mailing(&self, request: api::MailingRequest) -> Result<api::SendMailingReply, Status> {
         self.require_whole_database()?;
-        let mut store = self.delivery_store().await?;
+        let mut store = self.billing_store().await?;
         let (all, run) = self.mailing(&mut store, &request.mailing).await?;
         if let Some(run) = run.as_ref().filter(|run| !run.is_in_force()) {
             return Err(coded!(error::RunNotMailable { run: run.id }).failed_precondition());
@@ -242,7 +242,7 @@ impl Admin {
         request: api::MailingRequest,
     ) -> Result<ClientStream<api::ListPart>, Status> {
         self.require_whole_database()?;
-        let (permit, mut store) = (self.export_permit()?, self.delivery_store().await?);
+        let (permit, mut store) = (self.export_permit()?, self.billing_store().await?);
         store.begin_export().await.map_err(failed)?;
         let asked = chosen(self.mailing(&mut store, &request.mailing).await?.0, &request, &UNDELIVERED)?;
         let keys = store.message_keys(&asked).await.map_err(failed)?;

@@ -76,7 +76,7 @@ impl Admin {
     }
 
     pub(crate) async fn check_account(&self, number: &str) -> Result<(), Status> {
-        self.visible_account(&mut *self.delivery_store().await?, number).await.map(drop)
+        self.visible_account(&mut *self.billing_store().await?, number).await.map(drop)
     }
 
     pub(crate) async fn check_run(&self, run: u64) -> Result<(), Status> {

@@ -106,28 +106,6 @@ impl Admin {
         Calculator::new(store, self.cluster.state().state, &self.config.sanity, period, selector).await.map_err(failed)
     }
 
-    /// Nodes of an earlier release would bill each home at the prices of the whole building, and cannot read the other registers.
-    pub(super) fn require_cost_sharing(&self) -> Result<(), Status> {
-        let required = self.cluster.state().state.level.require(FeatureLevel::INVENTORY, "sharing costs");
-        required.map_err(|refused| refused.message().failed_precondition())
-    }
-
-    /// Its tables wait for the same level, and nodes of an earlier release would leave out taxes and advances.
-    pub(super) async fn delivery_store(&self) -> Result<Store, Status> {
-        self.require_delivery()?;
-        self.billing_store().await
-    }
-
-    /// Nodes of an earlier release would bill without `what`.
-    pub(super) fn price_list_fault(&self, what: &'static str) -> Option<Message> {
-        self.cluster.state().state.level.require(FeatureLevel::PRICE_LISTS, what).err().map(|refused| refused.message())
-    }
-
-    pub(super) fn require_delivery(&self) -> Result<(), Status> {
-        let required = self.cluster.state().state.level.require(FeatureLevel::INVENTORY, "sending statements");
-        required.map_err(|refused| refused.message().failed_precondition())
-    }
-
     pub(super) fn delivery_plant(&self) -> delivery::Plant {
         delivery::Plant { cluster: self.cluster.clone(), config: Arc::clone(&self.config) }
     }

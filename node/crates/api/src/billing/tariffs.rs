@@ -86,25 +86,12 @@ impl Admin {
             price_list,
             information,
         } = &tariff.message;
-        if let Some(fault) = self.price_list_fault("a price list").filter(|_| tariff.has_price_list()) {
-            return Err(fault.failed_precondition());
-        }
-        let what = "a tariff with a class, zones, a rebate, a price per day or for hot water";
-        if let Some(fault) = self.level_fault(FeatureLevel::CLASSES, what).filter(|_| tariff.needs_level_8()) {
-            return Err(fault.failed_precondition());
-        }
         // The audit log has room for a line. The tariff's entry in the database has all.
         let charges = Some(price_list.matches("[[").count())
             .filter(|count| *count > 0)
             .map(|count| count.to_string())
             .unwrap_or_default();
         let information = Vec::from_iter(BTreeSet::from_iter(information.keys().map(String::as_str))).join(" ");
-        if tariff.shares_costs() {
-            self.require_cost_sharing()?;
-        }
-        if tariff.tax.is_some() {
-            self.require_delivery()?;
-        }
         let values = [
             ("to", to),
             ("for", selector),

@@ -145,8 +145,6 @@ impl Admin {
             billing::choice("result", &request.result, &VisitResult::ALL.map(|result| (result.name(), result)));
         let result = result.map_err(Message::invalid_argument)?;
         let note = short_text("note", &request.note)?;
-        let required = self.cluster.state().state.level.require(FeatureLevel::INVENTORY, "recording a visit");
-        required.map_err(|refused| refused.message().failed_precondition())?;
         let api::Finding { id, meter, alarm, .. } = self.finding(request.id, "").await?;
         let act = match result {
             VisitResult::Confirmed => coded!(act::FindingConfirmed { id, meter }),

@@ -42,23 +42,23 @@ settings! {
     /// Alarms: problems that last (docs/operate/alarms.md). This section and those of the channels have to be the same on every node.
     pub struct Alarms {
         /// How long something has to be wrong before it is an alarm.
-        open_after: Duration as "humantime_serde" = Duration::from_secs(2 * 60),
+        open_after: Duration as "crate::durations" = Duration::from_secs(2 * 60),
         /// A critical alarm that nobody has acknowledged is sent again after this time; 0s: never.
-        repeat_every: Duration as "humantime_serde" = Duration::from_secs(30 * 60),
+        repeat_every: Duration as "crate::durations" = Duration::from_secs(30 * 60),
         /// The address of the web console as people open it; messages have a link to it.
         console: Option<String> = None,
     }
     unlisted {
         /// How long it has to be good again before an alarm ends.
-        end_after: Duration as "humantime_serde" = Duration::from_secs(60),
+        end_after: Duration as "crate::durations" = Duration::from_secs(60),
         /// How often the leader looks.
-        every: Duration as "humantime_serde" = Duration::from_secs(5),
+        every: Duration as "crate::durations" = Duration::from_secs(5),
         /// A channel, or mail to residents, that failed for so long is a problem in the status.
-        failing_after: Duration as "humantime_serde" = Duration::from_secs(3 * 60),
+        failing_after: Duration as "crate::durations" = Duration::from_secs(3 * 60),
         /// The longest pause before a channel is tried again.
-        retry_max: Duration as "humantime_serde" = Duration::from_secs(60),
+        retry_max: Duration as "crate::durations" = Duration::from_secs(60),
         /// From one mail to the next.
-        mail_every: Duration as "humantime_serde" = Duration::from_secs(60),
+        mail_every: Duration as "crate::durations" = Duration::from_secs(60),
         /// A section of its own.
         webhook: Webhook = Webhook::default(),
         /// A section of its own.
@@ -208,7 +208,7 @@ impl Alarms {
     /// release lacks are left out while they are absent, so that the nodes of a rolling upgrade agree.
     pub fn fingerprint(&self) -> String {
         let settings = serde_json::to_vec(self).expect("settings are texts, numbers and lists");
-        Sha256::digest(settings).iter().take(FINGERPRINT_BYTES).map(|byte| format!("{byte:02x}")).collect()
+        data_encoding::HEXLOWER.encode(Sha256::digest(settings).split_at(FINGERPRINT_BYTES).0)
     }
 }
 

@@ -18,7 +18,7 @@ settings! {
         /// A folder that all nodes share, or `s3://BUCKET/PREFIX`. Without it, readings stay in the database.
         url: Option<String> = None,
         /// How long readings stay in the database, in whole days; at least 7.
-        after: Duration as "humantime_serde" = days(90),
+        after: Duration as "crate::durations" = days(90),
         /// The address of the S3 service; absent: Amazon's.
         endpoint: Option<String> = None,
         /// Address the bucket as `BUCKET.HOST`, as Aliyun OSS, Huawei OBS and Tencent COS require; otherwise as `HOST/BUCKET`.
@@ -34,13 +34,13 @@ settings! {
         /// Send a SHA-256 checksum with each upload, as a bucket with Object Lock requires.
         object_lock: bool = false,
         /// How often each file is downloaded to compare its checksum; 0s: never. Names and sizes are always compared.
-        verify_every: Duration as "humantime_serde" = days(30),
+        verify_every: Duration as "crate::durations" = days(30),
         /// Also keep the automatic backups there.
         backups: bool = false,
     }
     unlisted {
         /// How often the leader looks for a day to archive.
-        every: Duration as "humantime_serde" = Duration::from_secs(600),
+        every: Duration as "crate::durations" = Duration::from_secs(600),
         /// The most readings in one file. Whoever needs one of them downloads the file.
         file_readings: usize = 100_000,
     }

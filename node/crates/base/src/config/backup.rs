@@ -15,7 +15,7 @@ settings! {
         /// The folder for them, best on another disk. A relative path starts at `node.data_dir`. The nodes of a cluster should share one.
         dir: PathBuf = PathBuf::from("backups"),
         /// The longest time from one backup to the next. A large change brings the next one forward.
-        every: Duration as "humantime_serde" = days(1),
+        every: Duration as "crate::durations" = days(1),
         /// For how many such periods a backup is kept. 0 turns automatic backups off, which is an alarm unless `external` is set.
         keep: usize = 7,
         /// The database server is backed up by other means. Backups then leave the database out.

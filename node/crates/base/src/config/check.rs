@@ -3,6 +3,8 @@
 use std::fmt::Display;
 use std::time::Duration;
 
+use raft_store::state::level::FeatureLevel;
+
 use super::{Config, DialIn};
 
 /// A setting that cannot be used: its key, its value, and what it has to be.
@@ -38,6 +40,10 @@ impl Config {
             let remedy =
                 "is every address of this machine: node.advertise has to say by which one other nodes reach it";
             return Err(WrongSetting::new("node.listen", self.node.listen, remedy));
+        }
+        if self.feature_level() < FeatureLevel::LAST_RELEASE {
+            let remedy = format!("has to be at least {}, the level of the last release", FeatureLevel::LAST_RELEASE);
+            return Err(WrongSetting::new("node.max_feature_level", self.feature_level(), remedy));
         }
         let has_port = |peer: &str| {
             peer.rsplit_once(':')

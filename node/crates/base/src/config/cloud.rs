@@ -36,17 +36,17 @@ settings! {
     }
     unlisted {
         /// How often the leader compares the machines with what is wanted.
-        every: Duration as "humantime_serde" = Duration::from_secs(5),
+        every: Duration as "crate::durations" = Duration::from_secs(5),
         /// How long a server may take until its node has joined, until it is off, or until it is deleted.
-        join_limit: Duration as "humantime_serde" = Duration::from_secs(15 * 60),
+        join_limit: Duration as "crate::durations" = Duration::from_secs(15 * 60),
         /// From one failed or refused server to the next; doubled each time.
-        retry_after: Duration as "humantime_serde" = Duration::from_secs(30),
+        retry_after: Duration as "crate::durations" = Duration::from_secs(30),
         /// How long unused ports, and servers that failed before they ran, stay after they are first seen without a machine.
-        orphan_grace: Duration as "humantime_serde" = Duration::from_secs(5 * 60),
+        orphan_grace: Duration as "crate::durations" = Duration::from_secs(5 * 60),
         /// From one change by the rules to the next, and how long a reason for it has to last.
-        settle_time: Duration as "humantime_serde" = Duration::from_secs(5 * 60),
+        settle_time: Duration as "crate::durations" = Duration::from_secs(5 * 60),
         /// How long a node has to be dead before another replaces it.
-        replace_after: Duration as "humantime_serde" = Duration::from_secs(5 * 60),
+        replace_after: Duration as "crate::durations" = Duration::from_secs(5 * 60),
     }
 }
 

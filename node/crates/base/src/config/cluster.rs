@@ -9,18 +9,18 @@ settings! {
     /// The replicated log (Raft). The defaults suit one site; nodes in several cities need longer times.
     pub struct Raft {
         /// The interval of the leader's heartbeats.
-        heartbeat: Duration as "humantime_serde" = Duration::from_millis(100),
+        heartbeat: Duration as "crate::durations" = Duration::from_millis(100),
         /// A follower that has not heard the leader for `election_max` waits for a random time of at least this long, and
         /// then calls an election. At least three heartbeats.
-        election_min: Duration as "humantime_serde" = Duration::from_millis(300),
+        election_min: Duration as "crate::durations" = Duration::from_millis(300),
         /// The longest of these random times. Longer than `election_min`.
-        election_max: Duration as "humantime_serde" = Duration::from_millis(500),
+        election_max: Duration as "crate::durations" = Duration::from_millis(500),
     }
     unlisted {
         /// A snapshot of the state is taken after this many entries.
         snapshot_every: u64 = 10_000,
         /// How long a proposal may take to be committed before its proposer is told that the outcome is unknown.
-        propose_timeout: Duration as "humantime_serde" = Duration::from_secs(10),
+        propose_timeout: Duration as "crate::durations" = Duration::from_secs(10),
     }
     fixed {
         /// How long connecting to another node may take. After a short cut of the network a new attempt has to begin soon.
@@ -35,9 +35,9 @@ settings! {
     pub struct Lease {}
     unlisted {
         /// A node whose wall clock is off by more than this is a problem in the status.
-        clock_warning: Duration as "humantime_serde" = Duration::from_secs(2),
+        clock_warning: Duration as "crate::durations" = Duration::from_secs(2),
         /// A node whose wall clock is off by more than this gets no lines.
-        clock_limit: Duration as "humantime_serde" = Duration::from_secs(30),
+        clock_limit: Duration as "crate::durations" = Duration::from_secs(30),
     }
     fixed {
         /// How often a node sends a heartbeat to the leader.
@@ -66,7 +66,7 @@ settings! {
     }
     unlisted {
         /// A node gets a vote after it has followed the log and answered for this long.
-        stable_for: Duration as "humantime_serde" = Duration::from_secs(10),
+        stable_for: Duration as "crate::durations" = Duration::from_secs(10),
     }
     fixed {
         /// A node follows the log if it lacks at most this many entries.
@@ -82,8 +82,8 @@ settings! {
     }
     unlisted {
         /// And only if that was so for this long.
-        imbalance_for: Duration as "humantime_serde" = Duration::from_secs(3),
+        imbalance_for: Duration as "crate::durations" = Duration::from_secs(3),
         /// How often the leader asks the nodes for the bus time of their lines.
-        measure_every: Duration as "humantime_serde" = Duration::from_secs(60),
+        measure_every: Duration as "crate::durations" = Duration::from_secs(60),
     }
 }

@@ -13,11 +13,11 @@ settings! {
     /// Commands to meters.
     pub struct Commands {
         /// The deadline of a command that names none.
-        deadline: Duration as "humantime_serde" = Duration::from_secs(15 * 60),
+        deadline: Duration as "crate::durations" = Duration::from_secs(15 * 60),
         /// The longest deadline that a command may have. A paused command expires when it is this old.
-        deadline_max: Duration as "humantime_serde" = Duration::from_secs(7 * 24 * 3600),
+        deadline_max: Duration as "crate::durations" = Duration::from_secs(7 * 24 * 3600),
         /// How long a valve may take to open or close before the command has failed.
-        valve_travel: Duration as "humantime_serde" = Duration::from_secs(90),
+        valve_travel: Duration as "crate::durations" = Duration::from_secs(90),
         /// How many downlinks a line publishes to The Things Stack in a minute, evenly spaced and at most 120. It ends a connection that exceeds its limit.
         downlinks_per_minute: u32 = 10,
         /// Closing a valve needs a reason (`--reason`). Set on any one node, it binds all; see `hearth command rules`.
@@ -25,15 +25,17 @@ settings! {
         /// Closing a valve needs approval by a second person. Set on any one node, it binds all; see `hearth command rules`.
         second_person_to_close: bool = false,
     }
-    fixed {
+    unlisted {
         /// How often a valve's position is read while it moves.
-        read_back_every: Duration = Duration::from_secs(1),
+        read_back_every: Duration as "crate::durations" = Duration::from_secs(1),
+        /// How long ended commands stay in the replicated state, at least.
+        keep_ended: Duration as "crate::durations" = Duration::from_secs(600),
+    }
+    fixed {
         /// How often one node tries a command that is safe to repeat.
         attempts: u32 = 5,
         /// Pause between attempts.
         attempt_pause: Duration = Duration::from_secs(2),
-        /// How long ended commands stay in the replicated state, at least.
-        keep_ended: Duration = Duration::from_secs(600),
         /// The most open commands in the cluster.
         open_max: usize = 100_000,
     }
@@ -51,13 +53,13 @@ settings! {
         /// The status is critical when more than this share of the meters is silent, percent, or every meter of a line.
         silent_percent: u64 = 5,
         /// The status warns when the oldest record in a spool is older than this.
-        spool_age_warning: Duration as "humantime_serde" = Duration::from_secs(60),
+        spool_age_warning: Duration as "crate::durations" = Duration::from_secs(60),
     }
     unlisted {
         /// The most rows in one part of an export.
         export_part_rows: usize = 1_000,
         /// An answer, such as an export, ends when whoever asked for it takes nothing for this long.
-        export_patience: Duration as "humantime_serde" = Duration::from_secs(5 * 60),
+        export_patience: Duration as "crate::durations" = Duration::from_secs(5 * 60),
     }
     fixed {
         /// Rows of a page where the request names no number.
@@ -89,7 +91,7 @@ settings! {
         /// The most scans at once on this node; one on each line.
         at_once: usize = 8,
         /// The longest that one scan may take.
-        longest: Duration as "humantime_serde" = Duration::from_secs(2 * 3600),
+        longest: Duration as "crate::durations" = Duration::from_secs(2 * 3600),
     }
     fixed {
         /// The most probes of one scan.
@@ -103,7 +105,7 @@ settings! {
     /// Logins and passwords.
     pub struct Access {
         /// How long a login is valid.
-        login_life: Duration as "humantime_serde" = Duration::from_secs(12 * 3600),
+        login_life: Duration as "crate::durations" = Duration::from_secs(12 * 3600),
         /// The fewest characters of a password.
         password_length: usize = 10,
         /// The origins of other sites whose pages may call `/api/v1` with a token, such as `https://portal.example.com`; `*` is any.
@@ -112,7 +114,7 @@ settings! {
     }
     unlisted {
         /// How long the certificate of a node is valid. It is renewed after a third of this time.
-        certificate_life: Duration as "humantime_serde" = Duration::from_secs(90 * 24 * 3600),
+        certificate_life: Duration as "crate::durations" = Duration::from_secs(90 * 24 * 3600),
         /// A section of its own.
         openid: OpenId = OpenId::default(),
     }

@@ -29,9 +29,9 @@ settings! {
         /// The packet format around everything that DTUs send: `none`, `7b` or `7b-head`.
         wrapper: WrapperName = WrapperName::Nothing,
         /// A DTU that sends nothing for this long is disconnected.
-        idle_limit: Duration as "humantime_serde" = Duration::from_secs(5 * 60),
+        idle_limit: Duration as "crate::durations" = Duration::from_secs(5 * 60),
         /// How long a DTU may take to register, and then to get a line.
-        register_limit: Duration as "humantime_serde" = Duration::from_secs(30),
+        register_limit: Duration as "crate::durations" = Duration::from_secs(30),
         /// The most connections on this port.
         units_max: usize = 10_000,
         /// The most connections from one address. A mobile carrier may hide many DTUs behind one.

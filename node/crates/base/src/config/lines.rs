@@ -15,7 +15,7 @@ settings! {
         /// The local address from which this node connects to gateways; absent: the system chooses.
         source: Option<IpAddr> = None,
         /// How long connecting to a gateway may take.
-        connect_timeout: Duration as "humantime_serde" = Duration::from_secs(3),
+        connect_timeout: Duration as "crate::durations" = Duration::from_secs(3),
         /// Attempts to read a meter in one slot, including retries, before the slot is missed.
         attempts_per_slot: u32 = 3,
         /// A meter that did not answer in this many slots in a row is silent, and is polled with backoff.
@@ -29,13 +29,13 @@ settings! {
         /// Meters that are due at the same moment are read one after the other within this share of the time in which they are on time, percent.
         spread_percent: u32 = 2,
         /// But within this time at most.
-        spread_max: Duration as "humantime_serde" = Duration::from_secs(10),
+        spread_max: Duration as "crate::durations" = Duration::from_secs(10),
     }
     unlisted {
         /// The longest pause before a line that is down is opened again.
-        reconnect_max: Duration as "humantime_serde" = Duration::from_secs(30),
+        reconnect_max: Duration as "crate::durations" = Duration::from_secs(30),
         /// Lines that a node gets at once are opened within this time.
-        start_spread: Duration as "humantime_serde" = Duration::from_secs(3),
+        start_spread: Duration as "crate::durations" = Duration::from_secs(3),
     }
     fixed {
         /// How long a line may take to stop.
@@ -58,7 +58,7 @@ settings! {
     /// DTUs (dial-in gateways), on all ports.
     pub struct Units {
         /// A DTU that acknowledges no packet for this long is disconnected. Must stay well below the lease of 4 s.
-        unacked_limit: Duration as "humantime_serde" = Duration::from_millis(2_500),
+        unacked_limit: Duration as "crate::durations" = Duration::from_millis(2_500),
     }
     fixed {
         /// The most pieces of a unit's answer that wait for its line; further ones are dropped, and the meter is asked again.
@@ -80,7 +80,7 @@ settings! {
     }
     unlisted {
         /// How often a node asks the leader which values its meters lack.
-        ask_every: Duration as "humantime_serde" = Duration::from_secs(600),
+        ask_every: Duration as "crate::durations" = Duration::from_secs(600),
     }
     fixed {
         /// The most meters in one question to the leader.
@@ -96,7 +96,7 @@ settings! {
     /// Thresholds of the quality flags (docs/reference/quality-flags.md). A flagged reading is still stored.
     pub struct Sanity {
         /// A meter's clock may be off by this much.
-        clock_limit: Duration as "humantime_serde" = Duration::from_secs(10 * 60),
+        clock_limit: Duration as "crate::durations" = Duration::from_secs(10 * 60),
         /// The time zone of the meters' clocks, for example `Asia/Shanghai`; absent: the plant's. Meters that keep winter time
         /// all year need a fixed one: `Etc/GMT-1` is an hour ahead of UTC.
         meter_zone: Option<String> = None,

@@ -51,13 +51,13 @@ settings! {
         /// The address at which residents reach a node, or the proxy before it. Without one, messages have no link.
         page_url: Option<String> = None,
         /// How long a link to the resident's page is valid.
-        link_life: Duration as "humantime_serde" = days(90),
+        link_life: Duration as "crate::durations" = days(90),
         /// How long after the end of a month its information is sent, so that late readings are in it.
-        information_delay: Duration as "humantime_serde" = days(2),
+        information_delay: Duration as "crate::durations" = days(2),
     }
     unlisted {
         /// After the mail server has failed.
-        retry_pause: Duration as "humantime_serde" = Duration::from_secs(30),
+        retry_pause: Duration as "crate::durations" = Duration::from_secs(30),
     }
     fixed {
         /// From `password_file`.

@@ -85,17 +85,8 @@ pub(super) fn default_value(defaults: &toml::Table, header: &str, key: &str) -> 
 fn value_text(value: &toml::Value) -> Option<String> {
     match value {
         toml::Value::String(text) if text.is_empty() => None,
-        toml::Value::String(text) => Some(format!("\"{}\"", in_days(text).replace(".0 ", " "))),
+        toml::Value::String(text) => Some(format!("\"{}\"", text.replace(".0 ", " "))),
         value => Some(value.to_string()),
-    }
-}
-
-/// Spans of many days are written as `400days`, not as years, months and hours.
-fn in_days(text: &str) -> String {
-    const DAY: u64 = 24 * 3600;
-    match humantime_serde::re::humantime::parse_duration(text) {
-        Ok(span) if span.as_secs() > DAY => format!("{}days", span.as_secs() / DAY),
-        _ => text.to_owned(),
     }
 }
 

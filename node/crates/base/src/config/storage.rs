@@ -15,10 +15,10 @@ settings! {
         /// The most bytes it may hold. It holds fewer where its disk lacks the space.
         max_bytes: ByteSize = ByteSize::gib(64),
         /// The longest that its oldest record may wait. Bytes and age both count; the one nearer its limit decides.
-        max_age: Duration as "humantime_serde" = Duration::from_secs(30 * 24 * 3600),
+        max_age: Duration as "crate::durations" = Duration::from_secs(30 * 24 * 3600),
         /// How long records stay after the database has confirmed them, counted from their reading. They are replayed into a
         /// database that has lost them. They count towards `max_bytes`, and give way to new records.
-        replay_window: Duration as "humantime_serde" = days(2),
+        replay_window: Duration as "crate::durations" = days(2),
         /// What happens near these limits. `slow-down`: meters are read less often. `stop`: everything is read up to the
         /// limit, and nothing after it.
         when_full: WhenFull = WhenFull::SlowDown,
@@ -134,30 +134,30 @@ settings! {
         /// A PEM file with the private key of that certificate.
         tls_key: Option<PathBuf> = None,
         /// How long connecting may take. A second is enough for servers nearby, and shortens a change of servers.
-        connect_timeout: Duration as "humantime_serde" = Duration::from_secs(5),
+        connect_timeout: Duration as "crate::durations" = Duration::from_secs(5),
         /// How long one statement may take.
-        statement_timeout: Duration as "humantime_serde" = Duration::from_secs(30),
+        statement_timeout: Duration as "crate::durations" = Duration::from_secs(30),
         /// How long one schema migration may take, and how long a node waits for another node's.
-        migrate_timeout: Duration as "humantime_serde" = Duration::from_secs(10 * 60),
+        migrate_timeout: Duration as "crate::durations" = Duration::from_secs(10 * 60),
         /// Connections that write at once.
         connections: usize = 2,
         /// A backlog is written in portions that take about this long. New readings wait for the portion under way.
-        gather_time: Duration as "humantime_serde" = Duration::from_secs(2),
+        gather_time: Duration as "crate::durations" = Duration::from_secs(2),
         /// How much space the database may take on its server, for the warning of a full disk. 0: the free space of the disk, which
         /// hearth knows if the server runs on the leader's machine.
         disk_size: ByteSize = ByteSize(0),
         /// How long readings are kept, in whole days; 0: for ever. With an archive, none are deleted.
-        retention: Duration as "humantime_serde" = Duration::ZERO,
+        retention: Duration as "crate::durations" = Duration::ZERO,
         /// How long records of missed slots are kept, in whole days; 0: for ever.
-        missed_retention: Duration as "humantime_serde" = Duration::ZERO,
+        missed_retention: Duration as "crate::durations" = Duration::ZERO,
         /// How long the audit log is kept, in whole days; 0: for ever.
-        audit_retention: Duration as "humantime_serde" = Duration::ZERO,
+        audit_retention: Duration as "crate::durations" = Duration::ZERO,
         /// How long a reader of the feed or an outlet may stay away without a gap, in whole days; 0: as long as readings are kept.
-        feed_retention: Duration as "humantime_serde" = days(35),
+        feed_retention: Duration as "crate::durations" = days(35),
         /// How long the raw telegrams of readings are kept, in whole days; 0: as long as their readings. With an archive, none are deleted.
-        raw_retention: Duration as "humantime_serde" = Duration::ZERO,
+        raw_retention: Duration as "crate::durations" = Duration::ZERO,
         /// How long after its end a day is rolled up for all meters. Readings that come later are added then.
-        rollup_grace: Duration as "humantime_serde" = Duration::from_secs(15 * 60),
+        rollup_grace: Duration as "crate::durations" = Duration::from_secs(15 * 60),
     }
     unlisted {
         /// The most rows that are sorted before they are written, some 400 bytes each. Rows of one meter side by side are
@@ -166,7 +166,9 @@ settings! {
         /// Rows that an export reads at once.
         export_page_rows: usize = 5_000,
         /// How often the leader compares the database with the inventory while nothing is missing.
-        compare_every: Duration as "humantime_serde" = Duration::from_secs(3_600),
+        compare_every: Duration as "crate::durations" = Duration::from_secs(3_600),
+        /// A day that got late readings is summed up again when none came for this long.
+        rollup_settle: Duration as "crate::durations" = Duration::from_secs(60),
     }
     fixed {
         /// The cluster that the tables have to belong to.
@@ -205,8 +207,6 @@ settings! {
         retries: u32 = 5,
         /// The most days dropped at one look.
         retention_drops: usize = 16,
-        /// A day that got late readings is summed up again when none came for this long.
-        rollup_settle: Duration = Duration::from_secs(60),
         /// The most meters summed up in one transaction.
         rollup_meters: usize = 500,
         /// The most meters in one statement of an export.
@@ -218,21 +218,21 @@ settings! {
     /// The slot ledger (docs/reference/ledger.md).
     pub struct Ledger {
         /// How long slots of a silent node stay open, because its spool may still hold their readings.
-        silent_node_limit: Duration as "humantime_serde" = Duration::from_secs(3600),
+        silent_node_limit: Duration as "crate::durations" = Duration::from_secs(3600),
         /// How long slots are kept, but never longer than their readings; 0: as long as these.
-        keep: Duration as "humantime_serde" = Duration::ZERO,
+        keep: Duration as "crate::durations" = Duration::ZERO,
     }
     unlisted {
         /// How often the leader closes slots.
-        every: Duration as "humantime_serde" = Duration::from_secs(5),
+        every: Duration as "crate::durations" = Duration::from_secs(5),
         /// A slot is closed this long after its end at the earliest, when everything decided before is known.
-        grace: Duration as "humantime_serde" = Duration::from_secs(60),
+        grace: Duration as "crate::durations" = Duration::from_secs(60),
         /// From so many meters on, the leader also counts the slots of open hours in advance.
         count_ahead_meters: usize = 5_000,
+        /// How far ahead slots are listed.
+        ahead: Duration as "crate::durations" = Duration::from_secs(2 * 86_400),
     }
     fixed {
-        /// How far ahead slots are listed.
-        ahead: Duration = Duration::from_secs(2 * 86_400),
         /// The most rows in one transaction.
         batch_rows: usize = 5_000,
         /// The most moments of schedules listed or dropped at one look.

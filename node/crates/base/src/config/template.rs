@@ -21,7 +21,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("node.names", "[\"hearth.example.com\"]"),
     ("node.labels", "{ site = \"north\" }"),
     ("node.profiles", "\"/etc/hearth/profiles\""),
-    ("node.max_feature_level", "2"),
+    ("node.max_feature_level", "8"),
     ("node.peers", "[\"server-2.example.com:7400\", \"server-3.example.com:7400\"]"),
     ("backup.passphrase_file", "\"/etc/hearth/backup-passphrase\""),
     ("archive.url", "\"s3://heating/hearth\""),

@@ -150,7 +150,6 @@ async fn mark_outdated(runs: &mut [api::Run], checked: &[u64], session: &Session
     for id in checked {
         let outdated = match session.billing().list_outdated_runs(api::ListOutdatedRunsRequest { run: *id }).await {
             Ok(reply) => reply.into_inner().runs,
-            Err(status) if status.code() == tonic::Code::Unimplemented => return,
             Err(status) => {
                 return eprintln!("hearth: warning: it is not known which runs are out of date: {}", status.message());
             }

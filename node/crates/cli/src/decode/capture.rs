@@ -21,8 +21,7 @@ fn bytes_of_word(word: &str) -> Option<Vec<u8>> {
     if !groups.iter().all(|group| is_whole(group) && (groups.len() == 1 || group.len() == 2)) {
         return None;
     }
-    let digits = groups.concat();
-    (0..digits.len()).step_by(2).map(|at| u8::from_str_radix(digits.get(at..at + 2)?, 16).ok()).collect()
+    data_encoding::HEXLOWER_PERMISSIVE.decode(groups.concat().as_bytes()).ok()
 }
 
 /// Skipped bytes for people: as text if they are some.

@@ -88,8 +88,7 @@ pub struct Bill {
     /// What the groups go by; empty: there are none.
     by: String,
     groups: Vec<api::BillGroup>,
-    /// Nodes of earlier releases send none, and neither groups nor amounts in a unit.
-    sum: Option<api::BillGroup>,
+    sum: api::BillGroup,
 }
 
 pub async fn run(args: &Args, session: &Session, out: Out) -> Result<(), Failure> {
@@ -106,14 +105,7 @@ pub async fn run(args: &Args, session: &Session, out: Out) -> Result<(), Failure
         workbook_language: String::new(),
     };
     let bill = fetch(session, request).await?;
-    let Some(sum) = &bill.sum else {
-        if args.file.is_none() && out.is_for_programs() {
-            eprintln!("hearth: warning: the node is older than this program, and ignores --by and --unit");
-            return bill.show_rows(out);
-        }
-        let text = "the node is older than this program, and sends no sums: upgrade it, or use -o csv";
-        return Err(Failure::Refused(text.to_owned()));
-    };
+    let sum = &bill.sum;
     let Some(file) = &args.file else {
         return if out.is_csv() { bill.show_rows(out) } else { out.show(|| bill.json(), || bill.text(sum, &zone)) };
     };
@@ -133,7 +125,7 @@ pub async fn fetch(session: &Session, request: api::BillRequest) -> Result<Bill,
         bill.groups.extend(part.groups);
         if part.is_last {
             bill_report::sort(&mut bill.rows);
-            return Ok(Bill { sum: part.sum, ..bill });
+            return Ok(Bill { sum: part.sum.unwrap_or_default(), ..bill });
         }
     }
     Err(Failure::Refused("the node stopped before the end of the bill: ask again".to_owned()))

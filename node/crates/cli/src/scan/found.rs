@@ -51,12 +51,11 @@ pub(crate) fn meter_json(meter: &FoundMeter) -> Value {
     })
 }
 
-pub(super) fn write_import_file(path: &Path, rows: &[MeterSpec], interval_s: Option<u32>) -> csv::Result<()> {
+pub(super) fn write_import_file(path: &Path, rows: &[MeterSpec]) -> csv::Result<()> {
     let mut writer = CsvWriter::with_line_feeds(bom::begin(std::fs::File::create(path)?)?);
-    writer.row(IMPORT_COLUMNS.into_iter().chain(interval_s.map(|_| "interval_s")))?;
-    let interval = interval_s.map(|seconds| seconds.to_string());
+    writer.row(IMPORT_COLUMNS)?;
     for MeterSpec { name, line, dialect, address, profile, disabled, .. } in rows {
-        writer.row([name, line, dialect, address, profile, &disabled.to_string()].into_iter().chain(&interval))?;
+        writer.row([name, line, dialect, address, profile, &disabled.to_string()])?;
     }
     writer.finish()?;
     Ok(())

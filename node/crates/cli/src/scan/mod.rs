@@ -54,9 +54,6 @@ pub struct Args {
     /// Read the newly registered meters now, and show what the database has stored
     #[arg(long, requires = "register")]
     read: bool,
-    /// Deprecated: seconds between readings, in the import file
-    #[arg(long, hide = true)]
-    interval: Option<u32>,
     /// Overwrite the import file without asking
     #[arg(long, short)]
     yes: bool,
@@ -112,9 +109,6 @@ struct ScanResult {
 }
 
 pub async fn run(args: &Args, session: &Session, out: Out) -> Result<(), Failure> {
-    if args.interval.is_some() {
-        eprintln!("warning: --interval is deprecated: without it the meters follow the policies of `hearth schedule`");
-    }
     if let Some(path) = args.import_file.as_ref().filter(|path| path.exists()) {
         confirm(&path.display().to_string(), "be overwritten", args.yes)?;
     }
@@ -133,7 +127,7 @@ pub async fn run(args: &Args, session: &Session, out: Out) -> Result<(), Failure
         out.show(|| answer, || found::table(&found))?;
     }
     if let Some(path) = &args.import_file {
-        write_import_file(path, args, &new_meters(args, session, &found).await?)?;
+        write_import_file(path, &new_meters(args, session, &found).await?)?;
     }
     if args.register {
         let certain = certainly_new(&found, &registered, args, result.is_complete);
@@ -246,8 +240,8 @@ async fn register(meters: Vec<api::MeterSpec>, args: &Args, session: &Session, o
     if args.read { first_reading::show(names, session, out).await } else { Ok(()) }
 }
 
-fn write_import_file(path: &Path, args: &Args, rows: &[api::MeterSpec]) -> Result<(), Failure> {
-    found::write_import_file(path, rows, args.interval)
+fn write_import_file(path: &Path, rows: &[api::MeterSpec]) -> Result<(), Failure> {
+    found::write_import_file(path, rows)
         .map_err(|error| Failure::Refused(format!("{}: {error}", path.display())))?;
     let file = path.display();
     eprintln!("{} in {file}: check the file, then run `hearth meter import {file}`", meters_text(rows.len()));

@@ -140,14 +140,6 @@ impl<'a> RunsOfBuildings<'a> {
         if Bug::DifferenceDropped.is_planted() {
             differences.clear();
         }
-        let needed = |difference: &Difference| {
-            if difference.amends_a_term() { FeatureLevel::FINAL_BILLS } else { FeatureLevel::CARRIED_CHARGES }
-        };
-        let is_readable = |difference: &Difference| calculator.state.level >= needed(difference);
-        differences.retain(|difference| is_readable(difference) || !difference.is_free());
-        for difference in differences.iter_mut().filter(|difference| !is_readable(difference)) {
-            difference.carrying = None;
-        }
         Ok(differences)
     }
 

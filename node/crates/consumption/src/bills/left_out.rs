@@ -25,12 +25,12 @@ impl Calculator {
     /// Returns the calculator for the period and the meters of `run`, which gives way to those of the `issued` runs that came before it.
     /// A run that does not select by places may lack meters of its homes, so no run gives way to it.
     pub(super) fn of_run(&self, run: &Run, issued: &[Run]) -> Self {
-        let is_known = self.state.level >= FeatureLevel::FINAL_BILLS && !Bug::BillOverlap.is_planted();
+        let gives_way = !Bug::BillOverlap.is_planted();
         let comes_before = |other: &&Run| {
             let has_whole_homes = other.selector().names().all(|name| PLACES.contains(&name));
             other.is_in_force() && has_whole_homes && first_issued_at(other, issued) < first_issued_at(run, issued)
         };
-        let overlapping = issued.iter().filter(|other| is_known && other.period.meets(run.period)).filter(comes_before);
+        let overlapping = issued.iter().filter(|other| gives_way && other.period.meets(run.period)).filter(comes_before);
         let issued_days = |other: &Run| Some(IssuedDays { days: other.period.shared_with(run.period)?, run: other.id });
         let issued_before = overlapping.filter_map(issued_days).collect();
         Self { period: run.period, selector: run.selector(), issued_before, ..self.clone() }

@@ -166,9 +166,7 @@ impl Task {
     /// Whether the tables are still being made, or compared with a restored state.
     fn awaits_database(&self, state: &State) -> bool {
         let is_just_restored = state.recovery.unverified.is_some_and(|unverified| unverified.is_restored);
-        let is_rising = state.level < FeatureLevel::RECOVERY && self.config.feature_level() >= FeatureLevel::RECOVERY;
-        is_rising && state.membership.members.len() == 1
-            || file::includes_database(&self.config, state)
+        file::includes_database(&self.config)
                 && (state.database.checkpoint.number == 0 || is_just_restored)
     }
 
@@ -177,7 +175,7 @@ impl Task {
         let every = self.config.backup.every;
         let mut newest = self.newest_at(found).map(|at| Newest { at, is_outdated: self.report.is_outdated });
         let mut is_writer = true;
-        let is_shared = file::includes_database(&self.config, state) && state.membership.members.len() > 1;
+        let is_shared = file::includes_database(&self.config) && state.membership.members.len() > 1;
         if is_shared && schedule::reason(newest, cluster_now().0, every).is_some() {
             let others = self.ask_others(state).await?;
             newest = newest.max(others.newest);

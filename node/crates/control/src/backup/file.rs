@@ -77,16 +77,16 @@ impl Head {
     pub fn of(config: &Config, state: &State) -> Self {
         let settings = SavedSettings::read(config);
         Self {
-            has_database: includes_database(config, state),
+            has_database: includes_database(config),
             summary: Some(Summarizer::default().summary(state)),
             settings: settings.inspect_err(|error| tracing::warn!(%error, "the backup lacks the settings")).ok(),
         }
     }
 }
 
-/// Whether the backups of a node have the database. A dump needs the checkpoints of feature level 3.
-pub(super) fn includes_database(config: &Config, state: &State) -> bool {
-    !config.backup.external && !config.mysql.endpoints.is_empty() && state.level >= FeatureLevel::RECOVERY
+/// Whether the backups of a node have the database.
+pub(super) fn includes_database(config: &Config) -> bool {
+    !config.backup.external && !config.mysql.endpoints.is_empty()
 }
 
 /// The replicated state at one position of the log.

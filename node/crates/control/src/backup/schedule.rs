@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use base::backoff::Backoff;
 use protocol::api::admin::{BackupReport, NodeHealth};
 use protocol::api::peer::HeardNode;
 use protocol::meter::NodeId;
@@ -84,9 +85,9 @@ impl Attempt {
     /// The least time from its end to the next attempt.
     pub fn pause(&self, reason: Reason, every: Duration) -> Duration {
         let factor = if reason == Reason::Change { EARLY_PAUSE_FACTOR } else { PAUSE_FACTOR };
-        let retry =
-            self.failures.checked_sub(1).map(|earlier| RETRY_FIRST.saturating_mul(2_u32.saturating_pow(earlier)));
-        self.took.saturating_mul(factor).max(retry.unwrap_or_default().min(RETRY_MAX).min(every))
+        let backoff = Backoff::new(RETRY_FIRST, RETRY_MAX.min(every));
+        let retry = self.failures.checked_sub(1).map(|earlier| backoff.pause_after(earlier));
+        self.took.saturating_mul(factor).max(retry.unwrap_or_default())
     }
 }
 

@@ -27,7 +27,7 @@ const REDECODES_NAMED: usize = 10;
 /// Whether there is something to adopt from a database whose last change is `last`.
 pub(crate) fn is_due(state: &State, last: u64) -> bool {
     let known = state.inventory.last_change;
-    state.level >= FeatureLevel::ADOPTED_CHANGES && (last > known || last == known && known < first_number(state))
+    last > known || (last == known && known < first_number(state))
 }
 
 /// The lowest number for changes after the last restore.
@@ -44,9 +44,6 @@ pub async fn adopt(cluster: &Cluster, store: &mut BillingStore) -> Result<(), Jo
 
 /// Adopts what is due in the open transaction. No other change commits until that ends.
 pub async fn adopt_in_transaction(cluster: &Cluster, store: &mut BillingStore) -> Result<(), JournalError> {
-    if cluster.state().state.level < FeatureLevel::ADOPTED_CHANGES {
-        return Ok(());
-    }
     let last = store.lock_last_change().await?;
     if !is_due(&cluster.state().state, last) {
         return Ok(());

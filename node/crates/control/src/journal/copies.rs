@@ -104,11 +104,11 @@ pub async fn copy_to_another_node(cluster: &Cluster, file: u64, length: usize) -
     outcome
 }
 
-/// `None`: the node does not have it, or runs a release that gives no files.
+/// `None`: the node does not have it.
 async fn read_from(cluster: &Cluster, node: NodeId, file: u64) -> Result<Option<Vec<u8>>, Status> {
     let request = JournalFile { file, node: node.0 };
     let mut parts = match within(ANSWER_LIMIT, client(cluster, node)?.read(request)).await {
-        Err(error) if matches!(error.code(), Code::NotFound | Code::Unimplemented) => return Ok(None),
+        Err(error) if error.code() == Code::NotFound => return Ok(None),
         answer => answer?.into_inner(),
     };
     let mut change = Vec::new();

@@ -106,7 +106,7 @@ async fn do_without_file(cluster: &Cluster, store: &mut BillingStore, step: &Ste
             return Ok(());
         }
     }
-    if withdrawal == Some(Withdrawal::AnyLink) && cluster.state().state.level >= FeatureLevel::RESTORES {
+    if withdrawal == Some(Withdrawal::AnyLink) {
         propose(InventoryChange::SuspendLinks { at: cluster_now() }).await?;
     }
     tracing::warn!(what, "a change cannot be put back");

@@ -1,11 +1,11 @@
-//! Raises the cluster's feature level once every member has reported that it reads the new formats.
+//! Raises the cluster's feature level once every member has reported that it reads the new formats. Below the level of the last
+//! release nothing is served, so there it does not wait for a dead member.
 
 use std::time::Duration;
 
 use base::clock::Moment;
 use cluster::Cluster;
 use cluster::heartbeat_table::NodeSilence;
-use cluster::ticks::Ticks;
 use protocol::coded;
 use raft_store::state::Entry;
 use raft_store::state::level::FeatureLevel;
@@ -16,19 +16,26 @@ const CHECK_EVERY: Duration = Duration::from_millis(100);
 /// An older report says nothing: the node may be restarting with an earlier release.
 const REPORT_LIFE: Duration = Duration::from_secs(1);
 
-pub(super) async fn run(cluster: Cluster, leader_status: LeaderStatus, stop: CancellationToken) {
-    let mut ticks = Ticks::every(CHECK_EVERY);
-    while cluster.state().state.level < FeatureLevel::NEWEST && ticks.next(&stop).await {
-        stop.run_until_cancelled(raise(&cluster, &leader_status)).await;
-    }
+pub(super) async fn run(cluster: Cluster, leader_status: LeaderStatus, dead_after: Duration, stop: CancellationToken) {
+    stop.run_until_cancelled(reach(FeatureLevel::NEWEST, &cluster, &leader_status, dead_after)).await;
     stop.cancelled().await;
 }
 
-async fn raise(cluster: &Cluster, leader_status: &LeaderStatus) {
+/// Returns once the cluster is at `level`, or above it. A member that is silent for `dead_after` is dead.
+pub(super) async fn reach(level: FeatureLevel, cluster: &Cluster, leader_status: &LeaderStatus, dead_after: Duration) {
+    while cluster.state().state.level < level {
+        tokio::time::sleep(CHECK_EVERY).await;
+        raise(cluster, leader_status, dead_after).await;
+    }
+}
+
+async fn raise(cluster: &Cluster, leader_status: &LeaderStatus, dead_after: Duration) {
     let state = cluster.state().state;
     let members = state.membership.members.keys().copied();
     let Some((_, silences)) = cluster.heartbeats().silences(members, Moment::now()) else { return };
-    let Some(level) = silences.values().map(level_of).min().filter(|level| *level > state.level) else { return };
+    let counted = silences.values().filter(|node| state.level >= FeatureLevel::LAST_RELEASE || node.span < dead_after);
+    let lowest = counted.map(level_of).min();
+    let Some(level) = lowest.filter(|level| *level > state.level && *level >= FeatureLevel::LAST_RELEASE) else { return };
     match cluster.propose(Entry::RaiseLevel { level, nodes: silences.into_keys().collect() }).await {
         Ok(_) => {
             let text = format!("the cluster is at feature level {level}");

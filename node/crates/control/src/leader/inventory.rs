@@ -72,7 +72,7 @@ impl Comparison {
 
     async fn look(&mut self) -> anyhow::Result<()> {
         let (state, kept) = (self.cluster.state().state, self.session.take());
-        if state.level < FeatureLevel::INVENTORY || self.status.database().state() != DatabaseState::Ok {
+        if self.status.database().state() != DatabaseState::Ok {
             return Ok(());
         }
         let mut session = match kept {
@@ -138,7 +138,7 @@ impl Comparison {
         let inventory = &state.inventory;
         reading_store::require_checkpoint(session, state.database.checkpoint.number).await?;
         // What the journal has forgotten may have revoked any link. Once changes are awaited, this was looked at.
-        if !is_awaited(state) && !inventory.reaches_back_to(last) && state.level >= FeatureLevel::RESTORES {
+        if !is_awaited(state) && !inventory.reaches_back_to(last) {
             let change = InventoryChange::SuspendLinks { at: cluster_now() };
             self.cluster.propose(Entry::ChangeInventory { term: Some(self.term), change }).await?;
         }

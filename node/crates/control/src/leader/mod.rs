@@ -41,6 +41,7 @@ use base::config::Config;
 use base::metrics::Metrics;
 use cluster::{Cluster, Leadership};
 use protocol::coded;
+use raft_store::state::level::FeatureLevel;
 use status::leader_status::LeaderStatus;
 use status::meter_marks::MeterMarks;
 use status::source::StatusSource;
@@ -84,11 +85,10 @@ impl Leader {
         let (node, number) = (self.cluster.node(), term.term);
         let coded = coded!(event::LeaderElected { node, term: number });
         self.leader_status.event(coded, format!("node {node} leads in term {number}"));
-        // Without the cluster's time no task can tell what is due or over.
         tokio::select! {
             () = stop.cancelled() => return,
             _ = leadership.wait_for(|next| *next != term) => return,
-            () = cluster_time_known() => {}
+            () = self.prepare() => {}
         }
         loop {
             let end = stop.child_token();
@@ -107,6 +107,13 @@ impl Leader {
             tracing::error!(reason, "a task of the leader ended by itself: all are started again");
             tokio::time::sleep(RESTART_PAUSE).await;
         }
+    }
+
+    /// Waits for what every task needs: the cluster's time, to tell what is due or over, and the formats of the last release.
+    async fn prepare(&self) {
+        cluster_time_known().await;
+        let dead_after = self.config.lease.dead_after;
+        feature_level::reach(FeatureLevel::LAST_RELEASE, &self.cluster, &self.leader_status, dead_after).await;
     }
 
     fn start_tasks(&self, stop: &CancellationToken) -> JoinSet<()> {
@@ -138,7 +145,7 @@ impl Leader {
         tasks.spawn(assigner::Assigner::new(cluster(), status(), config()).run(stop()));
         tasks.spawn(membership::Membership::new(cluster(), status(), config()).run(stop()));
         tasks.spawn(fleet::run(cluster(), status(), config(), stop()));
-        tasks.spawn(feature_level::run(cluster(), status(), stop()));
+        tasks.spawn(feature_level::run(cluster(), status(), self.config.lease.dead_after, stop()));
         tasks.spawn(leadership_transfer::run(cluster(), status(), config(), stop()));
         tasks
     }

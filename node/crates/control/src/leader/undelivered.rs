@@ -29,9 +29,6 @@ pub(super) async fn run(cluster: Cluster, stop: CancellationToken) {
 
 async fn note(cluster: &Cluster, term: u64) -> Result<(), ProposeError> {
     let state = cluster.state().state;
-    if state.level < FeatureLevel::INVENTORY {
-        return Ok(());
-    }
     for heard in cluster.leader_view().await?.nodes {
         let (node, is_dead) = (NodeId(heard.node), heard.health() == NodeHealth::Dead);
         let Some(report) = heard.report else { continue };

@@ -3,7 +3,10 @@
 use std::sync::LazyLock;
 
 use icu_normalizer::ComposingNormalizerBorrowed;
-use ttf_parser::Face;
+use skrifa::charmap::Charmap;
+use skrifa::instance::{LocationRef, Size};
+use skrifa::metrics::{GlyphMetrics, Metrics};
+use skrifa::{FontRef, MetadataProvider as _};
 
 /// PDF measures glyphs in thousandths of the font's size.
 const PDF_UNITS: f32 = 1_000.0;
@@ -27,6 +30,24 @@ pub(super) struct Glyph {
     pub replaces: Option<char>,
 }
 
+/// The tables of a font that are read. Its measures are in the font's own units.
+pub(super) struct Face {
+    pub metrics: Metrics,
+    characters: Charmap<'static>,
+    glyphs: GlyphMetrics<'static>,
+}
+
+impl Face {
+    fn of(font: Font) -> Self {
+        let file = FontRef::new(font.file()).expect("the fonts are tested");
+        Self {
+            metrics: file.metrics(Size::unscaled(), LocationRef::default()),
+            characters: file.charmap(),
+            glyphs: file.glyph_metrics(Size::unscaled(), LocationRef::default()),
+        }
+    }
+}
+
 impl Font {
     pub const fn name(self) -> &'static str {
         match self {
@@ -47,22 +68,19 @@ impl Font {
         }
     }
 
-    pub fn face(self) -> &'static Face<'static> {
-        static FACES: LazyLock<[Face<'static>; 3]> = LazyLock::new(|| {
-            [Font::Regular, Font::Bold, Font::Chinese]
-                .map(|font| Face::parse(font.file(), 0).expect("the fonts are tested"))
-        });
+    pub fn face(self) -> &'static Face {
+        static FACES: LazyLock<[Face; 3]> = LazyLock::new(|| [Font::Regular, Font::Bold, Font::Chinese].map(Face::of));
         FACES.get(self as usize).expect("each font has a face")
     }
 
-    pub fn in_pdf_units(self, units: impl Into<f32>) -> f32 {
-        (units.into() * PDF_UNITS / f32::from(self.face().units_per_em())).round()
+    pub fn in_pdf_units(self, units: f32) -> f32 {
+        (units * PDF_UNITS / f32::from(self.face().metrics.units_per_em)).round()
     }
 
     fn glyph(self, character: char) -> Option<Glyph> {
-        let id = self.face().glyph_index(character).filter(|id| id.0 != 0)?;
-        let advance = self.in_pdf_units(self.face().glyph_hor_advance(id)?);
-        Some(Glyph { font: self, id: id.0, advance, character, replaces: None })
+        let id = self.face().characters.map(character).filter(|id| id.to_u32() != 0)?;
+        let advance = self.in_pdf_units(self.face().glyphs.advance_width(id)?);
+        Some(Glyph { font: self, id: id.to_u32().try_into().ok()?, advance, character, replaces: None })
     }
 }
 

@@ -236,18 +236,19 @@ impl Pdf {
         let hash = file.iter().fold(0_u32, |hash, byte| hash.wrapping_mul(31).wrapping_add((*byte).into()));
         let tag: String = (0..6).map(|place| char::from(b'A' + (hash / 26_u32.pow(place) % 26) as u8)).collect();
         let name = format!("{tag}+{}", font.name());
-        let (name, face) = (Name(name.as_bytes()), font.face());
+        let name = Name(name.as_bytes());
+        let metrics = &font.face().metrics;
         let file = self.object(|chunk, id| {
             chunk.stream(id, &deflated(&file)).filter(Filter::FlateDecode).pair(Name(b"Length1"), file.len() as i32);
         });
         let descriptor = self.object(|chunk, id| {
-            let (bounds, mut descriptor) = (face.global_bounding_box(), chunk.font_descriptor(id));
+            let (bounds, mut descriptor) = (metrics.bounds.unwrap_or_default(), chunk.font_descriptor(id));
             let [left, bottom, right, top, ascent, descent] =
-                [bounds.x_min, bounds.y_min, bounds.x_max, bounds.y_max, face.ascender(), face.descender()]
+                [bounds.x_min, bounds.y_min, bounds.x_max, bounds.y_max, metrics.ascent, metrics.descent]
                     .map(|it| font.in_pdf_units(it));
             descriptor.name(name).flags(FontFlags::SYMBOLIC).bbox(Rect::new(left, bottom, right, top)).font_file2(file);
             descriptor.italic_angle(0.0).ascent(ascent).descent(descent).stem_v(80.0);
-            descriptor.cap_height(face.capital_height().map_or(ascent, |height| font.in_pdf_units(height)));
+            descriptor.cap_height(metrics.cap_height.map_or(ascent, |height| font.in_pdf_units(height)));
         });
         let descendant = self.object(|chunk, id| {
             let mut cid_font = chunk.cid_font(id);

@@ -2,9 +2,6 @@
 
 use std::time::Duration;
 
-use jiff::Timestamp;
-use jiff::fmt::rfc2822::DateTimeParser;
-
 /// About 1 MB.
 const PAGE_MAX: usize = 1_000;
 /// A mistaken `Retry-After` stops an outlet no longer than this.
@@ -34,11 +31,9 @@ impl From<String> for OutletFailure {
 }
 
 impl Retry {
-    /// By the header `Retry-After`, which has seconds or a date (RFC 9110, 10.2.3).
-    pub(super) fn of_header(value: &str, now: Timestamp) -> Self {
-        let until_date = || now.duration_until(DateTimeParser::new().parse_timestamp(value).ok()?).try_into().ok();
-        let pause = value.trim().parse().ok().map(Duration::from_secs).or_else(until_date);
-        pause.map_or(Self::Backoff, |pause| Self::After(pause.min(ASKED_PAUSE_MAX)))
+    /// Obeys the pause that a receiver has asked for, within a limit.
+    pub(super) fn asked(pause: Duration) -> Self {
+        Self::After(pause.min(ASKED_PAUSE_MAX))
     }
 }
 
@@ -76,17 +71,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn retry_after_is_obeyed_in_both_forms_for_up_to_an_hour() {
-        let now = "2027-01-05T06:00:00Z".parse().expect("a time");
-        let after = |seconds| Retry::After(Duration::from_secs(seconds));
-        for (value, retry) in [
-            ("120", after(120)),
-            ("Tue, 05 Jan 2027 06:02:00 GMT", after(120)),
-            ("86400", after(3_600)),
-            ("Tue, 05 Jan 2027 05:00:00 GMT", Retry::Backoff),
-            ("soon", Retry::Backoff),
-        ] {
-            assert_eq!(Retry::of_header(value, now), retry, "{value}");
-        }
+    fn retry_after_is_obeyed_for_up_to_an_hour() {
+        let asked = [120, 86_400].map(|seconds| Retry::asked(Duration::from_secs(seconds)));
+        assert_eq!(asked, [120, 3_600].map(|seconds| Retry::After(Duration::from_secs(seconds))));
     }
 }

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::backoff::Backoff;
 use base::clock::cluster_now;
 use base::config::Config;
 use cluster::Cluster;
@@ -67,11 +68,11 @@ impl Sender {
     /// Until it is dropped.
     pub(super) async fn run(mut self) {
         let mut receiver = None;
-        let mut backoff = RETRY_MIN;
+        let mut backoff = Backoff::new(RETRY_MIN, self.config.alarms.retry_max);
         loop {
             let pause = match self.step(&mut receiver).await {
                 Ok(pause) => {
-                    backoff = RETRY_MIN;
+                    backoff.reset();
                     self.progress.error.clear();
                     self.progress.failing_since = 0;
                     pause
@@ -82,11 +83,10 @@ impl Sender {
                         self.progress.failing_since = cluster_now().0;
                     }
                     self.progress.error = error;
-                    let doubled = (backoff * 2).min(self.config.alarms.retry_max);
                     match retry {
-                        Retry::Backoff => std::mem::replace(&mut backoff, doubled),
+                        Retry::Backoff => backoff.next_pause(),
                         Retry::Smaller => RETRY_MIN,
-                        Retry::After(asked) => std::mem::replace(&mut backoff, doubled).max(asked),
+                        Retry::After(asked) => backoff.next_pause().max(asked),
                     }
                 }
             };

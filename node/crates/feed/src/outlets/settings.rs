@@ -57,7 +57,7 @@ pub fn check_name(name: &str) -> Result<(), Message> {
 pub fn random_secret() -> Result<String, getrandom::Error> {
     let mut bytes = [0_u8; 32];
     getrandom::fill(&mut bytes)?;
-    Ok(bytes.iter().map(|byte| format!("{byte:02x}")).collect())
+    Ok(data_encoding::HEXLOWER.encode(bytes))
 }
 
 /// The settings of an outlet after `given` has changed those `before`. Its `selector` is parsed already.
@@ -161,17 +161,6 @@ pub fn header_names(settings: &OutletSettings) -> Vec<String> {
     match Target::of(settings) {
         Ok(Target::Webhook { headers, .. }) => headers.keys().map(ToString::to_string).collect(),
         _ => Vec::new(),
-    }
-}
-
-/// Whether it logs in to its receiver in a way that a leader of feature level 7 does not know.
-pub fn has_later_login(settings: &OutletSettings) -> bool {
-    match Target::of(settings) {
-        Ok(Target::Webhook { headers, .. }) => !headers.is_empty(),
-        Ok(Target::Broker { broker, .. }) => {
-            broker.certificate_file.is_some() || broker.login.is_some_and(|login| login.password.is_empty())
-        }
-        _ => false,
     }
 }
 
@@ -322,7 +311,7 @@ mod tests {
             (url.as_str(), headers.get("authorization").expect("a header").as_bytes()),
             ("https://erp/a", &b"Bearer s3cret&=#"[..])
         );
-        assert_eq!((has_later_login(&webhook), &*webhook.receiver), (true, "https://erp"));
+        assert_eq!(webhook.receiver, "https://erp");
         let names = |given| header_names(&changed(Some(&webhook), given, None, &Registry::default()).expect("valid"));
         assert_eq!(names(api::OutletSettings::default()), ["authorization", "x-plant"]);
         assert_eq!(names(given("https://erp/a", None)).len(), 2);

@@ -4,8 +4,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use base::clock::wall_now;
-use jiff::Timestamp;
-use reqwest::header::{HeaderMap, RETRY_AFTER};
+use reqwest::header::HeaderMap;
 use reqwest::{Client, StatusCode};
 use security::http_client::{HttpClient, HttpError};
 use security::webhook::signature_headers;
@@ -77,8 +76,8 @@ impl Webhook {
         if TOO_MUCH.contains(&status) {
             retry = self.page_size.shrink_below(delivery.readings.len());
         }
-        if let Some(asked) = response.headers().get(RETRY_AFTER).and_then(|value| value.to_str().ok()) {
-            retry = Retry::of_header(asked, Timestamp::now());
+        if let Some(pause) = security::http_client::retry_after(response.headers()) {
+            retry = Retry::asked(pause);
         }
         Err(OutletFailure { text: format!("the receiver answers {status}{remedy}"), retry })
     }

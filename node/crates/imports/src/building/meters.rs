@@ -283,8 +283,6 @@ impl<'a> Finder<'a> {
         if name.is_empty() {
             return Err(coded!(error::FlatMeterUnnamed));
         }
-        let level = self.state.level.require(FeatureLevel::READ_BY_HAND, "a meter that is read by hand");
-        level.map_err(|refused| refused.message())?;
         let line = match self.hand_line {
             Some(line) => line.spec.name.clone(),
             None if !self.may_add_line => return Err(coded!(error::HandLineMissing)),

@@ -166,13 +166,6 @@ fn a_new_floor_area_that_is_far_from_the_others_is_warned_of_once() {
 }
 
 #[test]
-fn no_meter_is_read_by_hand_while_an_earlier_release_would_bill_it_as_out_of_service() {
-    let mut plant = Plant::new();
-    plant.state.level = FeatureLevel::PRICE_LISTS;
-    assert_eq!(told(&plant.check(&["1||||7|hand"], "").faults.errors), ["1 meter feature-level-too-low"]);
-}
-
-#[test]
 fn new_meters_that_are_read_by_hand_get_the_lowest_free_addresses_unless_their_names_are_serial_numbers() {
     let mut plant = Plant::new();
     plant.save(&["1|50|||2|hand"], "");

@@ -10,7 +10,8 @@ use protocol::dialogue::LineFault;
 use protocol::heard::Content;
 use protocol::meter::{Address, Device, Quality};
 use protocol::pushed::Unread;
-use protocol::wmbus::{ExtraQuantity, Values};
+use protocol::meter::ExtraQuantity;
+use protocol::decoded::Values;
 use raft_store::state::registry::Meter;
 
 use super::{Miss, Selection};

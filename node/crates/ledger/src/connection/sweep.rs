@@ -16,7 +16,7 @@ use std::sync::Arc;
 use mysql_async::{Row, Value};
 use protocol::MissReason;
 use raft_store::planted::Bug;
-use sql::connection::{NamedRow, OnDuplicate, Table, as_ms, cell, if_table_exists, millis, only};
+use sql::connection::{NamedRow, OnDuplicate, Table, as_ms, cell, millis, only};
 use sql::row;
 
 use super::{Ledger, LedgerError};
@@ -180,7 +180,7 @@ impl Ledger {
         // Nothing reads these rows any more, so they need no lock.
         for (table, column) in [("slot_tally", "day"), ("slot_total", "begins"), ("slot_pack", "ends")] {
             let sql = format!("DELETE FROM {table} WHERE {column} < DATE(?) LIMIT {limit}");
-            if_table_exists(self.session.execute_with(&sql, vec![self.session.moment(begins)?]).await)?;
+            self.session.execute_with(&sql, vec![self.session.moment(begins)?]).await?;
         }
         Ok(begins)
     }

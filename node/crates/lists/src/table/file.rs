@@ -56,10 +56,13 @@ pub fn open(
             );
         return read.unwrap_or_else(|_| Err(damaged("its parts do not fit together")));
     }
-    if bytes.starts_with(b"%PDF") || encoding::is_binary(bytes) {
+    if bytes.starts_with(b"%PDF") {
         return Err(coded!(file::FileFormatUnknown));
     }
     let decoded = encoding::decode(bytes, encoding)?;
+    if decoded.text.chars().take(SNIFFED_BYTES).filter(|letter| matches!(letter, '\0'..='\u{8}')).count() > 1 {
+        return Err(coded!(file::FileFormatUnknown));
+    }
     if is_markup(&decoded.text) {
         return Err(coded!(file::FileMarkup));
     }

@@ -112,11 +112,8 @@ async fn tell_node(cluster: Cluster, node: NodeId, request: HandoverRequest) {
     // The first attempt may find the connection to a process that has been restarted since.
     for _ in 0..2 {
         match client.tell(request.clone()).await {
-            // A node of an earlier release does not implement the call.
-            Err(status) if status.code() != Code::Unimplemented => {
-                tracing::debug!(%node, %status, "not told which meters were read");
-            }
-            _ => return,
+            Ok(_) => return,
+            Err(status) => tracing::debug!(%node, %status, "not told which meters were read"),
         }
     }
 }
@@ -251,7 +248,7 @@ mod tests {
         before.save(dir.path());
         let path = dir.path().join("handover");
         let mut bytes = std::fs::read(&path).unwrap();
-        let hex: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
+        let hex: String = data_encoding::HEXLOWER.encode(bytes);
         assert_eq!(hex, GOLDEN);
         assert_eq!(Handovers::load(dir.path()).take(LineId(1), Epoch(5)), Some(handover(1, 4, &[7, 300]).progress));
         for at in 0..bytes.len() {

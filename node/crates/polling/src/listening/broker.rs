@@ -4,6 +4,7 @@ use std::convert::Infallible;
 use std::path::Path;
 use std::time::Duration;
 
+use base::backoff::Backoff;
 use intake::mqtt::{BrokerError, Published, Subscriber, Subscription};
 use intake::{Delivery, Messages};
 use raft_store::state::listener::{Broker, Listener};
@@ -18,7 +19,8 @@ const RECONNECT_MIN: Duration = Duration::from_millis(200);
 impl ListeningTask {
     /// Never ends.
     pub(super) async fn subscribe(&mut self, listener: &Listener, broker: &Broker, topic: &str, link: &mut BrokerLink) {
-        let (mut pause, pause_max) = (RECONNECT_MIN, self.context.config.polling.reconnect_max);
+        let pause_max = self.context.config.polling.reconnect_max;
+        let mut backoff = Backoff::new(RECONNECT_MIN, pause_max);
         loop {
             let state = self.context.applied.borrow().state.clone();
             let password = state.radio.passwords.get(&self.held.line).cloned();
@@ -36,10 +38,12 @@ impl ListeningTask {
             let Err(error) = self.follow(subscriber, link).await;
             let code = if let BrokerError::Io(error) = &error { channel_code(error) } else { "broker-refuses" };
             self.down(code, &error.to_string());
-            pause = if started.elapsed() > pause_max { RECONNECT_MIN } else { (pause * 2).min(pause_max) };
+            if started.elapsed() > pause_max {
+                backoff.reset();
+            }
             let (line, mut applied) = (self.held.line, self.context.applied.clone());
             tokio::select! {
-                () = sleep(pause) => {}
+                () = sleep(backoff.next_pause()) => {}
                 true = async { applied.wait_for(|it| it.state.radio.passwords.get(&line) != password.as_ref()).await.is_ok() } => {}
             }
         }

@@ -10,6 +10,7 @@ use std::io::ErrorKind;
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::backoff::Backoff;
 use base::config::Config;
 use base::metrics::Metrics;
 use futures::future::{BoxFuture, FutureExt};
@@ -52,7 +53,7 @@ pub(crate) struct Link {
     /// Boxed: most lines are closed most of the time.
     channel: Option<Box<Channel>>,
     /// How long to wait after the next failure.
-    pause: Duration,
+    backoff: Backoff,
     retry_at: Instant,
     last_error: String,
     code: &'static str,
@@ -75,7 +76,7 @@ impl Link {
         open_channels: OpenChannels,
         units: ConnectedUnits,
     ) -> Self {
-        let (pause, retry_at) = (RECONNECT_MIN, Instant::now());
+        let backoff = Backoff::with_jitter(RECONNECT_MIN, config.polling.reconnect_max);
         Self {
             spec,
             config,
@@ -83,8 +84,8 @@ impl Link {
             open_channels,
             units,
             channel: None,
-            pause,
-            retry_at,
+            backoff,
+            retry_at: Instant::now(),
             last_error: String::new(),
             code: "",
             kind: ErrorKind::Other,
@@ -212,7 +213,8 @@ impl Link {
 
     /// The channel carried an answer: the next pause is short again.
     pub(crate) fn worked(&mut self) {
-        (self.pause, self.was_refused) = (RECONNECT_MIN, false);
+        self.backoff.reset();
+        self.was_refused = false;
     }
 
     /// The channel may be opened again at once.
@@ -263,8 +265,7 @@ impl Link {
     fn note_failure(&mut self, error: &std::io::Error) {
         (self.last_error, self.code, self.kind) = (error.to_string(), channel_code(error), error.kind());
         self.was_refused = error.kind() == ErrorKind::ConnectionRefused;
-        self.retry_at = Instant::now() + jittered(self.pause);
-        self.pause = (self.pause * 2).min(self.config.polling.reconnect_max);
+        self.retry_at = Instant::now() + self.backoff.next_pause();
     }
 }
 
@@ -287,8 +288,3 @@ const fn descriptors(endpoint: &Endpoint) -> u32 {
     }
 }
 
-/// Between half of `pause` and all of it, so that the lines of one gateway do not come back at the same moment.
-fn jittered(pause: Duration) -> Duration {
-    let random = getrandom::u32().unwrap_or(u32::MAX);
-    pause / 2 + (pause / 2).mul_f64(f64::from(random) / f64::from(u32::MAX))
-}

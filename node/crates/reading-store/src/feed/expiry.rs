@@ -5,7 +5,7 @@
 
 use mysql_async::Row;
 use raft_store::state::UnixMillis;
-use sql::connection::{DatabaseError, Session, as_ms, cell, if_table_exists};
+use sql::connection::{DatabaseError, Session, as_ms, cell};
 
 const DAY_MS: u64 = 86_400_000;
 const BATCHES_AT_ONCE: usize = 5_000;
@@ -23,7 +23,7 @@ pub async fn expire_feed(session: &mut Session, now: UnixMillis) -> Result<bool,
     let Some(kept) = limits.into_iter().filter(|limit| !limit.is_zero()).min() else { return Ok(false) };
     // Whole days, so that few batches stay.
     let before = now.0.saturating_sub(u64::try_from(kept.as_millis()).unwrap_or(u64::MAX)) / DAY_MS * DAY_MS;
-    let first = if_table_exists(oldest(session, 1).await)?.unwrap_or_default();
+    let first = oldest(session, 1).await?;
     // One from a clock that was ahead must not hold up those behind it.
     if first.first().is_none_or(|batch| (before..now.0 + DAY_MS).contains(&batch.committed_at)) {
         return Ok(false);

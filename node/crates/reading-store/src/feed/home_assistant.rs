@@ -1,7 +1,7 @@
 //! The tables `home_assistant_total` and `home_assistant_device`. They come with a feature level: until then nothing is kept.
 
 use protocol::meter::Quality;
-use sql::connection::{DatabaseError, OnDuplicate, Session, Table, cell, if_table_exists};
+use sql::connection::{DatabaseError, OnDuplicate, Session, Table, cell};
 use sql::row;
 
 use crate::ExportedRow;
@@ -44,22 +44,21 @@ pub async fn totals<T>(
 ) -> Result<Option<T>, DatabaseError> {
     let sql = "SELECT totals FROM home_assistant_total WHERE meter_id = ?";
     let found = session.select(sql, vec![meter.into()], |row| parse(&cell::<String>(row, "totals")?)).await;
-    Ok(if_table_exists(found)?.into_iter().flatten().next())
+    Ok(found?.pop())
 }
 
 /// Stores the text of each meter's totals, and that `outlet` announces these meters.
 pub async fn store(session: &mut Session, outlet: &str, totals: Vec<(u64, String)>) -> Result<(), DatabaseError> {
     let devices = Vec::from_iter(totals.iter().map(|(meter, _)| row! { outlet: outlet, meter_id: *meter }));
     let totals = Vec::from_iter(totals.into_iter().map(|(meter_id, totals)| row! { meter_id, totals }));
-    if_table_exists(TOTALS.insert(session, totals).await)?;
-    if_table_exists(DEVICES.insert(session, devices).await).map(drop)
+    TOTALS.insert(session, totals).await?;
+    DEVICES.insert(session, devices).await
 }
 
 /// The meters that `outlet` has announced.
 pub async fn devices(session: &mut Session, outlet: &str) -> Result<Vec<u64>, DatabaseError> {
     let sql = "SELECT meter_id FROM home_assistant_device WHERE outlet = ?";
-    let found = session.select(sql, vec![outlet.into()], |row| cell(row, "meter_id")).await;
-    Ok(if_table_exists(found)?.unwrap_or_default())
+    session.select(sql, vec![outlet.into()], |row| cell(row, "meter_id")).await
 }
 
 /// Their totals stay, since a meter may return.
@@ -68,5 +67,5 @@ pub async fn forget_devices(session: &mut Session, outlet: &str, meters: &[u64])
         return Ok(());
     }
     let sql = format!("DELETE FROM home_assistant_device WHERE outlet = ? AND meter_id IN ({})", list(meters));
-    if_table_exists(session.execute_with(&sql, vec![outlet.into()]).await).map(drop)
+    session.execute_with(&sql, vec![outlet.into()]).await
 }

@@ -4,7 +4,7 @@
 //! what another writer has set, or that writer waits and sets it afterwards.
 
 use protocol::api::peer::SpoolRecord;
-use sql::connection::{DatabaseError, Delete, Session, if_table_exists, only};
+use sql::connection::{DatabaseError, Delete, Session, only};
 
 use super::bitmaps::{Bitmaps, DELETE, Summary};
 use super::maintenance::archived_before;
@@ -47,10 +47,10 @@ async fn clear(session: &mut Session, lost: Bitmaps, readings: Option<[&SpoolRec
     }
     session.begin().await?;
     let cleared = clear_and_restore(session, &lost, readings).await;
-    match if_table_exists(session.end_transaction(cleared).await) {
+    match session.end_transaction(cleared).await {
         // A bit too many only costs time.
         Err(DatabaseError::Retry(_)) => Ok(()),
-        result => result.map(drop),
+        result => result,
     }
 }
 

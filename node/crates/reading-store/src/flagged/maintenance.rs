@@ -9,7 +9,7 @@ use jiff::ToSpan as _;
 use jiff::civil::Date;
 use mysql_async::Row;
 use raft_store::state::UnixMillis;
-use sql::connection::{DatabaseError, Session, day_cell, if_table_exists, millis, only};
+use sql::connection::{DatabaseError, Session, day_cell, millis, only};
 use sql::schema::{progress, set_progress};
 
 use super::IndexedTable;
@@ -68,7 +68,7 @@ pub async fn archive_summarised_from(session: &mut Session) -> Result<Option<u64
 
 pub(super) async fn archived_before(session: &mut Session) -> Result<Option<Date>, DatabaseError> {
     let days = session.select("SELECT before_day FROM archive_state", Vec::new(), |row| day_cell(row, "before_day"));
-    Ok(if_table_exists(days.await)?.and_then(|mut days| days.pop()))
+    Ok(days.await?.pop())
 }
 
 /// Indexes some meters of the day before `first`, and returns the new progress.

@@ -3,7 +3,7 @@
 use billing::{Counter, Days};
 use jiff::civil::Date;
 use mysql_async::Row;
-use protocol::wmbus::ExtraQuantity;
+use protocol::meter::ExtraQuantity;
 use sql::connection::{DatabaseError, NamedRow, OnDuplicate, Session, Table, as_ms, cell, day_value};
 use sql::row;
 
@@ -79,10 +79,9 @@ pub fn rows(session: &Session, day: Date, firsts: Vec<(Counter, Register)>) -> R
     firsts.into_iter().map(row).collect()
 }
 
-/// Until an upgrade is finished there is no table, and no meter that pushes.
 pub async fn store(session: &mut Session, day: Date, firsts: Vec<(Counter, Register)>) -> Result<(), DatabaseError> {
     let rows = rows(session, day, firsts)?;
-    DAYS.insert(session, rows).await.or_else(|error| if error.is_missing_table() { Ok(()) } else { Err(error) })
+    DAYS.insert(session, rows).await
 }
 
 pub async fn load(

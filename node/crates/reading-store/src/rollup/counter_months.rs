@@ -66,7 +66,7 @@ pub async fn update(session: &mut Session, day: Date, changed: &[(Counter, u64)]
         let meters = Vec::from_iter(changed.iter().filter(|(of, _)| *of == counter).map(|(_, meter)| *meter));
         if !meters.is_empty() {
             let rows = rows(session, counter, &meters, day).await?;
-            sql::connection::if_table_exists(MONTHS.insert(session, rows).await)?;
+            MONTHS.insert(session, rows).await?;
         }
     }
     Ok(())

@@ -24,11 +24,11 @@ pub fn archived(reading: &archive::Reading) -> u64 {
     booked_at(Quality(reading.unsigned("quality") as u32), reading.key().1, reading.unsigned("read_at"))
 }
 
-/// Each with its meter, its slot and its true time. Until an upgrade is finished there is no table.
+/// Each with its meter, its slot and its true time.
 pub async fn note(session: &mut Session, late: Vec<(u64, u64, u64)>) -> Result<(), DatabaseError> {
     let row = |(meter_id, slot, at)| Ok(row! { meter_id, slot: session.moment(slot)?, read_at: session.moment(at)? });
     let rows = late.into_iter().map(row).collect::<Result<_, DatabaseError>>()?;
-    LATE.insert(session, rows).await.or_else(|error| if error.is_missing_table() { Ok(()) } else { Err(error) })
+    LATE.insert(session, rows).await
 }
 
 /// The meters and slots that are noted between two moments, with their times. `meters` is a list for SQL.

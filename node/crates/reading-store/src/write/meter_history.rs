@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use billing::{Device, Labels, Place, is_move};
 use jiff::civil::Date;
-use sql::connection::{DatabaseError, OnDuplicate, Session, Table, if_table_exists};
+use sql::connection::{DatabaseError, OnDuplicate, Session, Table};
 use sql::row;
 
 use crate::heat_requests::Request;
@@ -38,7 +38,7 @@ pub(super) async fn keep_former_labels(
     }
     if !additions.is_empty() {
         let sql = format!("REPLACE INTO label_addition (meter_id, added_at) VALUES {}", additions.join(", "));
-        if_table_exists(session.execute(&sql).await)?;
+        session.execute(&sql).await?;
     }
-    if_table_exists(HISTORY.insert(session, rows).await).map(|_| requests)
+    HISTORY.insert(session, rows).await.map(|()| requests)
 }

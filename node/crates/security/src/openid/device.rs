@@ -11,7 +11,7 @@ use super::provider::{Flow, Refusal};
 use super::{OpenId, OpenIdError, Person};
 
 const GRANT: &str = "urn:ietf:params:oauth:grant-type:device_code";
-/// Then the verifier, a dot and the provider's code. A node of an earlier release gives the code alone.
+/// Then the verifier, a dot and the provider's code.
 const WITH_VERIFIER: &str = "pkce.";
 /// Between two questions whether the person has entered the code, where the provider names no time, s.
 const INTERVAL: u32 = 5;
@@ -70,10 +70,9 @@ impl OpenId {
 
     pub async fn finish_device_login(&self, device_code: &str) -> Result<DeviceAnswer, OpenIdError> {
         let _turn = self.turn()?;
-        let form = match device_code.strip_prefix(WITH_VERIFIER).and_then(|rest| rest.split_once('.')) {
-            Some((verifier, code)) => vec![("grant_type", GRANT), ("device_code", code), ("code_verifier", verifier)],
-            None => vec![("grant_type", GRANT), ("device_code", device_code)],
-        };
+        let parts = device_code.strip_prefix(WITH_VERIFIER).and_then(|rest| rest.split_once('.'));
+        let (verifier, code) = parts.unwrap_or(("", device_code));
+        let form = [("grant_type", GRANT), ("device_code", code), ("code_verifier", verifier)];
         match self.provider.tokens(Flow::Device, &form).await? {
             Ok(tokens) => self.person(&tokens, None).await.map(DeviceAnswer::LoggedIn),
             Err(Refusal { error, .. }) if error == "authorization_pending" => Ok(DeviceAnswer::Pending),

@@ -7,7 +7,6 @@ use jsonwebtoken::{AlgorithmFamily, DecodingKey, Validation, decode, decode_head
 use serde_json::{Map, Value};
 
 use super::OpenIdError;
-use super::signatures::SIGNATURES;
 
 /// What is said about a person, by name.
 pub(super) type Claims = Map<String, Value>;
@@ -28,8 +27,6 @@ pub(super) fn check(
     settings: &config::OpenId,
     nonce: Option<&str>,
 ) -> Result<Claims, OpenIdError> {
-    // It is installed after the first call, which is no error.
-    let _ = SIGNATURES.install_default();
     let key = DecodingKey::from_jwk(key).map_err(|_| refused("its key is of an unknown kind"))?;
     // With a secret that both sides know, the public key could be taken for the secret.
     if key.family() == AlgorithmFamily::Hmac {
@@ -69,9 +66,9 @@ mod tests {
     use base::clock::wall_now;
     use base64::Engine as _;
     use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-    use ring::rand::SystemRandom;
-    use ring::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, KeyPair as _};
-    use ring::{digest, hmac};
+    use aws_lc_rs::rand::SystemRandom;
+    use aws_lc_rs::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, KeyPair as _};
+    use aws_lc_rs::{digest, hmac};
     use serde_json::json;
 
     use super::*;
@@ -88,7 +85,7 @@ mod tests {
             let random = SystemRandom::new();
             let method = &ECDSA_P256_SHA256_FIXED_SIGNING;
             let key = EcdsaKeyPair::generate_pkcs8(method, &random).expect("a key");
-            Self(EcdsaKeyPair::from_pkcs8(method, key.as_ref(), &random).expect("the same key"))
+            Self(EcdsaKeyPair::from_pkcs8(method, key.as_ref()).expect("the same key"))
         }
 
         fn public(&self) -> Jwk {

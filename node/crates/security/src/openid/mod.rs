@@ -12,7 +12,6 @@ mod device;
 mod id_token;
 mod person;
 mod provider;
-mod signatures;
 #[cfg(test)]
 mod tests;
 

@@ -96,7 +96,7 @@ pub fn pem(certificate: &CertificateDer<'_>) -> String {
 
 /// A SHA-256 in hexadecimal, as people compare fingerprints.
 pub fn hex(hash: &[u8; 32]) -> String {
-    hash.iter().map(|byte| format!("{byte:02x}")).collect()
+    data_encoding::HEXLOWER.encode(hash)
 }
 
 #[cfg(test)]

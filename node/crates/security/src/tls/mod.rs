@@ -29,7 +29,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 pub use pem::{TlsError, read_certificates};
-use rustls::crypto::{CryptoProvider, ring};
+use rustls::crypto::{CryptoProvider, aws_lc_rs};
 use rustls::{ClientConfig, RootCertStore};
 
 /// Connections to services that are no nodes. The file `authorities` has those that may have signed their certificates; without one
@@ -49,12 +49,8 @@ pub fn to_services(authorities: Option<&Path>) -> Result<ClientConfig, TlsError>
 }
 
 /// The cryptography of all TLS connections.
-#[expect(
-    deprecated,
-    reason = "ring has no post-quantum key exchange; the alternative, AWS-LC, is a large C library to build"
-)]
 pub fn provider() -> Arc<CryptoProvider> {
-    Arc::new(ring::default_provider())
+    Arc::new(aws_lc_rs::default_provider())
 }
 
 /// `thing` names the authorities in errors.

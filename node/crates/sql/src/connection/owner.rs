@@ -16,8 +16,7 @@ use super::error::{DatabaseError, NO_SUCH_TABLE};
 use super::session::Session;
 use super::values::only;
 
-/// Follows the id of a cluster that was recovered or restored. Former members of release 0.1.1 know nothing of recoveries, but
-/// then take the database for another cluster's.
+/// Releases up to 0.5.0 stored this behind the id of a cluster that was recovered or restored.
 const RECOVERED: &str = "-recovered";
 /// A condition for [`end_other_connections`].
 pub const SAME_USER: &str = "user = SUBSTRING_INDEX(USER(), '@', 1)";
@@ -49,17 +48,6 @@ pub async fn owner(session: &mut Session) -> Result<Option<Owner>, DatabaseError
     };
     let row = rows.first().and_then(|row| super::cell::<String>(row, "cluster").zip(super::cell(row, "name")));
     Ok(row.map(|(cluster, name)| Owner { cluster: cluster.trim_end_matches(RECOVERED).to_owned(), name }))
-}
-
-/// Locks out former members that do not compare their generation with the database's, and ends their connections.
-pub async fn fence_former_members(session: &mut Session) -> Result<(), DatabaseError> {
-    let this = session.settings.cluster.id.clone();
-    if session.query("SELECT 1 FROM database_owner WHERE id = 1 AND cluster = ?", (&this,)).await?.is_empty() {
-        return Ok(());
-    }
-    let fence = "UPDATE database_owner SET cluster = CONCAT(cluster, ?) WHERE id = 1 AND cluster = ?";
-    session.execute_with(fence, vec![RECOVERED.into(), this.into()]).await?;
-    end_other_connections(session, SAME_USER).await.map(drop)
 }
 
 /// Those to this database that meet `condition`. They checked the owner before it changed, and do so again when they connect anew.

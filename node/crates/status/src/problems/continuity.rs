@@ -60,7 +60,6 @@ fn commands_held(view: &ClusterView<'_>, reply: &StatusReply) -> Option<Problem>
     (is_away && commands > 0).then(|| warning(coded!(problem::CommandsHeld { commands }), what, remedy))
 }
 
-/// A node that reports no level runs an earlier release, which `versions-differ` says.
 fn level_held(reply: &StatusReply, node: &Node) -> Option<Problem> {
     let level = node.report.as_ref()?.feature_level;
     let what = format!("{} holds the cluster at feature level {level}: newer features are off", node_text(node));

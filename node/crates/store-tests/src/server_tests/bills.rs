@@ -54,17 +54,3 @@ async fn a_day_has_the_same_registers_before_and_after_its_rollup() {
     assert_eq!(store.registers(Counter::Energy, &[1], days, &zone).await.unwrap(), before);
 }
 
-#[tokio::test]
-async fn bills_need_no_table_of_billing_while_nodes_of_the_last_release_run() {
-    let Some(db) = TestDatabase::shared().await else { return };
-    let mut session = connect(&db.config(), SessionPurpose::Write).await.unwrap();
-    migrate_for(&mut session, FeatureLevel::LOWEST).await.unwrap();
-    move_to(&mut session, "401", date(2026, 11, 1)).await;
-    move_to(&mut session, "402", date(2026, 11, 2)).await;
-    let mut store = BillingStore::open(&Reader::new(db.config())).await.unwrap();
-    let days = Days { from: date(2026, 11, 1), to: date(2026, 12, 1) };
-    assert_eq!(store.meters(&[1]).await.unwrap()[0].labels["household"], "402");
-    assert_eq!(store.registers(Counter::Energy, &[1], days, &PlantZone::utc()).await.unwrap(), []);
-    assert!(store.meter_facts(&[1]).await.unwrap().is_empty() && store.edits_in_effect(&[1]).await.unwrap().is_empty());
-    assert!(store.add_run(None, days, "", 0).await.unwrap_err().is_missing_table());
-}

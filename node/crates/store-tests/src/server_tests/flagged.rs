@@ -13,7 +13,7 @@ use super::{NINE, QUARTER, WriteAll as _, miss, reading};
 use reading_store::testing::TestDatabase;
 use reading_store::{
     Correction, Reader, ReadingQuery, RecordWriter, SlotSpan, TelegramStore, forget_old_flags, index_older_flags,
-    migrate, migrate_for,
+    migrate,
 };
 
 const DAY: u64 = 96 * QUARTER;
@@ -126,19 +126,15 @@ async fn searches_find_what_a_scan_does_before_during_and_after_an_upgrade() {
         assert!(rows > 50 + 5 * times, "{rows} rows");
     };
     let mut writer = RecordWriter::connect(&db.config()).await.unwrap();
-    migrate_for(&mut writer.session, FeatureLevel::RECOVERY).await.unwrap();
+    migrate(&mut writer.session).await.unwrap();
     writer.write_all(&earlier).await.unwrap();
     // Dated by a wrong clock.
     writer.write_all(&[jump(1, NINE + 36_500 * DAY)]).await.unwrap();
-    let without_key = format!(
-        "SELECT 0, slot, meter_id, kind FROM reading WHERE quality & {} UNION SELECT 1, slot, meter_id, kind FROM missed \
-         WHERE raw IS NOT NULL EXCEPT SELECT * FROM flagged_slot",
-        DOUBTS.0
-    );
-    assert_eq!(db.sql(&without_key).await, [""; 0], "nodes of 0.2.0 search in this table");
+    // These rows are older than the index.
+    db.sql("DELETE FROM flag_bitmap").await;
+    db.sql("UPDATE keeper_progress SET day = '9000-01-01', after_meter = 1 WHERE duty IN ('reading-flags', 'missed-flags')").await;
     search(2).await;
 
-    migrate(&mut writer.session).await.unwrap();
     let mut session = maintenance(&db).await;
     while index_older_flags(&mut session).await.unwrap() {
         assert!(!forget_old_flags(&mut session, UnixMillis(NINE + 400 * DAY)).await.unwrap());

@@ -21,12 +21,10 @@ const DAY: u64 = 86_400_000;
 async fn a_migration_waits_for_its_feature_level() {
     let Some(db) = TestDatabase::shared().await else { return };
     let mut session = db.session().await;
-    for (level, applied, tables) in [(FeatureLevel::LOWEST, "0", 0), (FeatureLevel::RECOVERY, "1", 2)] {
+    for (level, newest) in [(FeatureLevel::LAST_RELEASE, 36), (FeatureLevel::NEWEST, sql::schema::MIGRATIONS.len())] {
         migrate_for(&mut session, level).await.unwrap();
-        assert_eq!(db.sql("SELECT COUNT(*) FROM hearth_migration WHERE version = 5").await, [applied]);
-        assert_eq!(db.sql("SHOW TABLES LIKE '%checkpoint'").await.len(), tables);
+        assert_eq!(db.sql("SELECT MAX(version) FROM hearth_migration").await, [newest.to_string()]);
     }
-    migrate(&mut session).await.unwrap();
     let tables = db.sql("SHOW TABLES").await;
     assert_eq!([&tables[0], tables.last().unwrap()], ["aa_checkpoint", "zz_checkpoint"], "a dump goes in this order");
 }

@@ -362,17 +362,11 @@ async fn tables_without_an_owner_belong_to_the_cluster_whose_ledger_they_hold() 
 }
 
 #[tokio::test]
-async fn a_fenced_database_serves_its_cluster_and_is_another_clusters_to_release_0_1_1() {
+async fn a_database_that_a_release_marked_as_recovered_serves_only_its_cluster() {
     let Some(db) = TestDatabase::shared().await else { return };
-    let mut former = migrated_by(&db, "one").await.unwrap();
-    let mut recovered = migrated_by(&db, "one").await.unwrap();
-    reading_store::fence_former_members(&mut recovered.session).await.unwrap();
-    former.write_all(&[reading(1, NINE, 100)]).await.unwrap_err();
-    let mut later = migrated_by(&db, "one").await.unwrap();
-    reading_store::fence_former_members(&mut recovered.session).await.unwrap();
-    later.write_all(&[reading(1, NINE, 100)]).await.unwrap();
-    // That release compares this with its cluster's id.
-    assert_eq!(db.sql("SELECT cluster FROM database_owner WHERE id = 1").await, ["one-recovered"]);
+    migrated_by(&db, "one").await.unwrap();
+    db.sql("UPDATE database_owner SET cluster = 'one-recovered'").await;
+    migrated_by(&db, "one").await.unwrap().write_all(&[reading(1, NINE, 100)]).await.unwrap();
     assert!(migrated_by(&db, "two").await.is_err());
 }
 

@@ -78,16 +78,13 @@ impl Checkpoints {
         )
     }
 
-    /// Checks the database of a new connection. Returns the feature level, and how to go on where that level has checkpoints.
+    /// Checks the database of a new connection. Returns the feature level, and how to go on.
     pub(super) async fn check(
         &mut self,
         session: &mut Session,
         metrics: &Metrics,
-    ) -> Result<(FeatureLevel, Option<CheckedDatabase>), DatabaseError> {
+    ) -> Result<(FeatureLevel, CheckedDatabase), DatabaseError> {
         let state = self.log.read().await.map_err(|error| not_logged(session, &error))?;
-        if state.level < FeatureLevel::RECOVERY {
-            return Ok((state.level, None));
-        }
         let written = state.database.checkpoint.number.max(self.last.number);
         let is_resumed = state.database.is_resumed(cluster_now());
         let is_accepted = is_resumed || written == 0;
@@ -108,7 +105,7 @@ impl Checkpoints {
         }
         let number = (written.max(found.number) / GENERATION_STEP + 1) * GENERATION_STEP;
         let first = of_members(StoredCheckpoint { number, at: cluster_now().0, ..found.clone() }, &state.membership);
-        Ok((state.level, Some(CheckedDatabase { found: (!is_accepted).then_some(found.number), first, replayed })))
+        Ok((state.level, CheckedDatabase { found: (!is_accepted).then_some(found.number), first, replayed }))
     }
 
     /// Begins a generation in a database that is checked and migrated.

@@ -12,6 +12,7 @@
 use std::future::ready;
 use std::time::Duration;
 
+use base::backoff::Backoff;
 use base::clock::cluster_now;
 use base::config;
 use base::metrics::Metrics;
@@ -47,7 +48,7 @@ pub(super) struct Connection {
     /// The preparation of each new connection. It and `checkpoints` are `None` without a replicated log.
     preparation: Option<Preparation>,
     checkpoints: Option<Checkpoints>,
-    pause: Duration,
+    backoff: Backoff,
 }
 
 impl Connection {
@@ -60,8 +61,9 @@ impl Connection {
         applied: watch::Receiver<Applied>,
     ) -> Self {
         let (registry, preparation, checkpoints) = Default::default();
-        let (config, pause) = (config.clone(), config.retry_min);
-        Self { config, metrics, report, applied, readings, archive, registry, preparation, checkpoints, pause }
+        let backoff = Backoff::new(config.retry_min, config.retry_max);
+        let config = config.clone();
+        Self { config, metrics, report, applied, readings, archive, registry, preparation, checkpoints, backoff }
     }
 
     pub(super) fn with_cluster(self, preparation: Preparation, checkpoints: Checkpoints) -> Self {
@@ -84,9 +86,8 @@ impl Connection {
             if Bug::SlowReconnect.is_planted() && self.report.has_committed() {
                 sleep(Duration::from_secs(40)).await;
             }
-            let pause = if error.needs_person() { self.config.retry_max } else { self.pause };
-            self.pause = (self.pause * 2).min(self.config.retry_max);
-            sleep(pause).await;
+            let pause = self.backoff.next_pause();
+            sleep(if error.needs_person() { self.config.retry_max } else { pause }).await;
         }
     }
 
@@ -96,7 +97,7 @@ impl Connection {
         let mut level = self.open(&mut writer).await?;
         self.readings.write_pending(&mut writer, &mut self.checkpoints, &mut self.report).await?;
         self.report.back(&writer.session);
-        self.pause = self.config.retry_min;
+        self.backoff.reset();
         let mut check_at = Instant::now() + CHECK_EVERY;
         loop {
             let state = self.applied.borrow().state.clone();

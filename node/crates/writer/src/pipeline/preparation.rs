@@ -36,14 +36,10 @@ impl Preparation {
     ) -> Result<Prepared, DatabaseError> {
         let (level, found) = checkpoints.check(session, &self.metrics).await?;
         reading_store::migrate_for(session, level).await?;
-        reading_store::withdraw_retired_sums(session, level).await?;
         reconcile::with_database(&self.cluster, &self.leader_status, session).await?;
         shared_ids::record_other_names(&self.cluster, session).await?;
-        let is_new_generation = found.is_some();
-        if let Some(found) = found {
-            checkpoints.begin(session, found).await?;
-        }
-        Ok(Prepared { level, is_new_generation })
+        checkpoints.begin(session, found).await?;
+        Ok(Prepared { level, is_new_generation: true })
     }
 }
 

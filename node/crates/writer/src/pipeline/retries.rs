@@ -1,7 +1,6 @@
 //! Which errors of the database are retried on the same connection, and which do not end it.
 
-use std::time::Duration;
-
+use base::backoff::Backoff;
 use base::config;
 use base::metrics::Metrics;
 use reading_store::DatabaseError;
@@ -11,13 +10,12 @@ use tokio::time::sleep;
 pub(super) struct Retries<'p> {
     metrics: &'p Metrics,
     left: u32,
-    pause: Duration,
-    pause_max: Duration,
+    backoff: Backoff,
 }
 
 impl<'p> Retries<'p> {
-    pub(super) const fn new(config: &config::Mysql, metrics: &'p Metrics) -> Self {
-        Self { metrics, left: config.retries, pause: config.retry_min, pause_max: config.retry_max }
+    pub(super) fn new(config: &config::Mysql, metrics: &'p Metrics) -> Self {
+        Self { metrics, left: config.retries, backoff: Backoff::new(config.retry_min, config.retry_max) }
     }
 
     /// Pauses before the next retry. Returns `error` instead if retrying cannot help, or no retry is left.
@@ -26,9 +24,8 @@ impl<'p> Retries<'p> {
             return Err(error);
         }
         self.metrics.write_failed();
-        sleep(self.pause).await;
+        sleep(self.backoff.next_pause()).await;
         self.left -= 1;
-        self.pause = (self.pause * 2).min(self.pause_max);
         Ok(())
     }
 }

@@ -14,6 +14,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use base::backoff::Backoff;
 use base::config::Config;
 use bytes::Bytes;
 use cluster::Applied;
@@ -217,20 +218,23 @@ impl SpoolPuller {
     }
 
     async fn pull_on(&mut self) {
-        let mut pause: Option<Duration> = None;
+        let mut backoff = Backoff::new(self.config.mysql.retry_min, self.config.mysql.retry_max);
+        let mut is_failing = false;
         loop {
             match self.step().await {
-                Ok(()) if pause.take().is_some() => tracing::info!(node = %self.node, "spool answers again"),
+                Ok(()) if is_failing => {
+ tracing::info!(node = %self.node, "spool answers again");
+ is_failing = false;
+ backoff.reset();
+ }
                 Ok(()) => {}
                 Err(PullError::WriteLoopGone) => return,
                 Err(PullError::CallFailed(status)) => {
-                    if pause.is_none() {
+                    if !is_failing {
                         tracing::warn!(node = %self.node, error = %status.message(), "spool cannot be pulled");
                     }
-                    let next =
-                        pause.map_or(self.config.mysql.retry_min, |last| last * 2).min(self.config.mysql.retry_max);
-                    pause = Some(next);
-                    sleep(next).await;
+                    is_failing = true;
+                    sleep(backoff.next_pause()).await;
                 }
             }
         }
