@@ -14,7 +14,7 @@ const DRIFT: u64 = 1000;
 const fn quality(target: Target) -> Quality {
     match target {
         Target::Meter(Quantity::Energy | Quantity::CoolingEnergy)
-        | Target::Room(ExtraQuantity::AllocatorUnits | ExtraQuantity::DueAllocatorUnits) => Quality::AMBIGUOUS_ENERGY,
+        | Target::Extra(ExtraQuantity::AllocatorUnits | ExtraQuantity::DueAllocatorUnits) => Quality::AMBIGUOUS_ENERGY,
         Target::Meter(Quantity::Volume) => Quality::AMBIGUOUS_VOLUME,
         _ => Quality::AMBIGUOUS_VALUE,
     }
@@ -34,7 +34,7 @@ pub(crate) fn flag(reading: &mut Reading, target: Target) {
     reading.history.retain(|kept| !kept.measurements.is_empty());
     if !is_billed(target) {
         reading.measurements.retain(|one| Target::Meter(one.quantity) != target);
-        reading.extras.retain(|one| Target::Room(one.quantity) != target);
+        reading.extras.retain(|one| Target::Extra(one.quantity) != target);
         reading.lacks_main_register |= reading.measurements.is_empty() && reading.extras.is_empty();
     }
 }

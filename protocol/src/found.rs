@@ -34,7 +34,7 @@ impl Found {
             Target::Meter(quantity) if self.measurements.iter().all(|one| one.quantity != quantity) => {
                 self.measurements.push(Measurement { quantity, value });
             }
-            Target::Room(quantity) if self.extras.iter().all(|one| one.quantity != quantity) => {
+            Target::Extra(quantity) if self.extras.iter().all(|one| one.quantity != quantity) => {
                 self.extras.push(Extra { quantity, value });
             }
             _ => return,

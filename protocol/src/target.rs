@@ -1,4 +1,4 @@
-//! A quantity of either kind, as the fields of a profile name it.
+//! The quantity that a field of a profile or a decoder gives a value to: a [`Quantity`] or an [`ExtraQuantity`].
 
 use crate::amount::{Amount, Dimension, Fixed};
 use crate::meter::{Declaration, ExtraQuantity, Quantity, Role};
@@ -6,22 +6,24 @@ use crate::meter::{Declaration, ExtraQuantity, Quantity, Role};
 /// The quantity of a field.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Target {
+    /// A quantity that a reading keeps among its measurements.
     Meter(Quantity),
-    Room(ExtraQuantity),
+    /// A quantity that a reading keeps among its extras, such as an allocator's units or a room's temperature.
+    Extra(ExtraQuantity),
 }
 
 impl Target {
     /// The quantities that a field can have.
     pub(crate) fn all() -> Vec<Self> {
-        let is_sent = |it: &ExtraQuantity| matches!(it.declaration().role, Role::Register | Role::Present);
-        let of_rooms = ExtraQuantity::DECLARED.into_iter().filter(is_sent).map(Self::Room);
-        Quantity::DECLARED.into_iter().map(Self::Meter).chain(of_rooms).collect()
+        let is_sent = |extra: &ExtraQuantity| matches!(extra.declaration().role, Role::Register | Role::Present);
+        let extras = ExtraQuantity::DECLARED.into_iter().filter(is_sent).map(Self::Extra);
+        Quantity::DECLARED.into_iter().map(Self::Meter).chain(extras).collect()
     }
 
     pub(crate) const fn declaration(self) -> &'static Declaration {
         match self {
             Self::Meter(quantity) => quantity.declaration(),
-            Self::Room(quantity) => quantity.declaration(),
+            Self::Extra(quantity) => quantity.declaration(),
         }
     }
 
@@ -29,7 +31,7 @@ impl Target {
         self.declaration().name
     }
 
-    /// An amount in the fixed unit of this quantity. One without a dimension is in the unit that is shown.
+    /// Converts `amount` to the fixed unit of this quantity. If the quantity has no dimension, `amount` is in the unit that is shown.
     pub(crate) fn fixed(self, amount: Amount) -> Option<Fixed> {
         let measure = self.declaration().measure;
         let places = if measure.dimension == Dimension::Plain { measure.shown.size.ilog10() } else { 0 };

@@ -74,7 +74,7 @@ impl<'r, 'a> Comparison<'_, 'r, 'a> {
     /// Compares the records that `hold` a quantity, if the reading has it.
     fn compare_extra(&mut self, quantity: ExtraQuantity, hold: impl Fn(&Record<'_>) -> bool + Copy) {
         if self.reading.extra(quantity).is_some() {
-            self.compare_all(Target::Room(quantity), occurrences(self.telegrams, hold));
+            self.compare_all(Target::Extra(quantity), occurrences(self.telegrams, hold));
         }
     }
 

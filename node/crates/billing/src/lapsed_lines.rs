@@ -6,22 +6,47 @@
 use jiff::civil::Date;
 
 use crate::households::{Household, Households};
+use crate::place::Place;
 use crate::statement::{Charge, Statement};
 use crate::tariff_choice::Tariffs;
 use crate::tariffs::Tariff;
 
 impl Statement {
-    /// Removes the lines that its account no longer owes on any of their days. Its totals stay as they were issued.
+    /// Removes the lines that the statement's account no longer owes on any of their days. The totals stay as they were issued.
     pub fn remove_lapsed_lines(&mut self, tariffs: &Tariffs, households: &Households) {
         let household = households.get(&self.place);
-        let has_home = |day: Date| household.and_then(|it| it.on(day)).map_or("", |it| &it.account) == self.account;
-        self.charges.retain(|line| {
-            let moves = household.into_iter().flat_map(Household::dates);
-            let parts = line.days.cut(tariffs.cuts(&self.place, line.days).chain(moves));
-            // A line whose tariff was deleted stays a part of its term.
-            let is_charged = |day: Date| tariffs.on(&self.place, day).is_none_or(|tariff| charges(tariff, line, day));
-            parts.iter().any(|days| has_home(days.from) && is_charged(days.from))
-        });
+        let debtor = Debtor { account: &self.account, place: &self.place, household, tariffs };
+        self.charges.retain(|line| debtor.owes_part_of(line));
+    }
+}
+
+/// The account of a statement, with the moves and tariffs of its home as they are entered now.
+struct Debtor<'a> {
+    /// The account; empty for the statement of a vacant home.
+    account: &'a str,
+    place: &'a Place,
+    household: Option<&'a Household>,
+    tariffs: &'a Tariffs,
+}
+
+impl Debtor<'_> {
+    /// Whether the account owes `line` on at least one of its days.
+    fn owes_part_of(&self, line: &Charge) -> bool {
+        let moves = self.household.into_iter().flat_map(Household::dates);
+        let changes = self.tariffs.cuts(self.place, line.days).chain(moves);
+        // Nothing changes within a part, so its first day stands for all.
+        let parts = line.days.cut(changes);
+        parts.iter().any(|part| self.has_home_on(part.from) && self.is_charged_on(line, part.from))
+    }
+
+    fn has_home_on(&self, day: Date) -> bool {
+        let tenancy = self.household.and_then(|household| household.on(day));
+        tenancy.map_or("", |tenancy| tenancy.account.as_str()) == self.account
+    }
+
+    /// Whether the home's tariff on `day` still charges `line`. A line whose tariff was deleted stays a part of its term.
+    fn is_charged_on(&self, line: &Charge, day: Date) -> bool {
+        self.tariffs.on(self.place, day).is_none_or(|tariff| charges(tariff, line, day))
     }
 }
 

@@ -80,7 +80,7 @@ pub(super) const fn due_of(target: Target) -> Option<ExtraQuantity> {
         Target::Meter(Quantity::Energy) => Some(ExtraQuantity::DueEnergy),
         Target::Meter(Quantity::CoolingEnergy) => Some(ExtraQuantity::DueCoolingEnergy),
         Target::Meter(Quantity::Volume) => Some(ExtraQuantity::DueVolume),
-        Target::Room(ExtraQuantity::AllocatorUnits) => Some(ExtraQuantity::DueAllocatorUnits),
+        Target::Extra(ExtraQuantity::AllocatorUnits) => Some(ExtraQuantity::DueAllocatorUnits),
         _ => None,
     }
 }

@@ -53,13 +53,13 @@ pub(super) const OF_FLUID: &[Rule] = &[
     (Target::Meter(Quantity::OnTime), "on_time", HOURS),
 ];
 pub(super) const OF_ALLOCATOR: &[Rule] = &[
-    (Target::Room(ExtraQuantity::AllocatorUnits), "current consumption current_consumption", UNITS),
-    (Target::Room(ExtraQuantity::RoomTemp), "temp_room current_room_temp external_temperature", CELSIUS),
-    (Target::Room(ExtraQuantity::RadiatorTemp), "temp_radiator current_temp flow_temperature", CELSIUS),
+    (Target::Extra(ExtraQuantity::AllocatorUnits), "current consumption current_consumption", UNITS),
+    (Target::Extra(ExtraQuantity::RoomTemp), "temp_room current_room_temp external_temperature", CELSIUS),
+    (Target::Extra(ExtraQuantity::RadiatorTemp), "temp_radiator current_temp flow_temperature", CELSIUS),
 ];
 pub(super) const OF_ROOM: &[Rule] = &[
-    (Target::Room(ExtraQuantity::RoomTemp), "temperature current_temperature", CELSIUS),
-    (Target::Room(ExtraQuantity::Humidity), "relative_humidity current_relative_humidity", &[("rh", 0, Unit::Plain)]),
+    (Target::Extra(ExtraQuantity::RoomTemp), "temperature current_temperature", CELSIUS),
+    (Target::Extra(ExtraQuantity::Humidity), "relative_humidity current_relative_humidity", &[("rh", 0, Unit::Plain)]),
 ];
 
 /// The text and the unit of each of the `stems` that is there and not null.

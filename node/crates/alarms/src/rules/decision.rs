@@ -11,12 +11,12 @@ use super::watch::{Watch, WatchedRule};
 use super::wording::{self, limit_of, limit_of_alarm};
 use super::{QUIET_AWAITED_MS, QUIET_MS, WINDOW_MS};
 
-/// Open alarms of one rule, and of all rules, at most.
+/// The most open alarms that one rule may have, and that all rules together may have.
 const OF_RULE_MAX: usize = 100;
 const OF_RULES_MAX: usize = 250;
 /// Further room in both limits that only places get, so that single meters never crowd out a station.
 const ROOM_OF_PLACES: usize = 50;
-/// Counts and values in open alarms are written so often at most, ms.
+/// The shortest time between two updates of the counts and values in an open alarm, ms.
 const UPDATE_EVERY_MS: u64 = 5_000;
 
 /// Ends the alarms whose rule is gone, or has another limit or severity now.
@@ -35,6 +35,7 @@ const fn end_now(number: u64) -> AlarmChange {
     AlarmChange::End { number, part_of: String::new() }
 }
 
+/// Returns the changes that bring the alarms of all rules up to date.
 pub(super) fn decide(watch: &mut Watch, alarms: &Alarms, now: UnixMillis) -> Vec<AlarmChange> {
     let mut rules = std::mem::take(&mut watch.rules);
     // Critical rules get the room first.
@@ -67,79 +68,120 @@ struct Decision<'a> {
     changes: &'a mut Vec<AlarmChange>,
 }
 
+/// What is left to decide once the open alarms of a rule have been compared with its causes.
+#[derive(Default)]
+struct Review<'c> {
+    /// The causes that have no open alarm.
+    new_causes: HashMap<&'c Scope, &'c Cause>,
+    /// The numbers of the open alarms that have become a part of a larger cause, each with that cause.
+    absorbed: Vec<(u64, &'c Cause)>,
+    nearby: NearbyPlaces,
+}
+
 /// The places that bear on whether a new alarm has to wait.
 #[derive(Default)]
 struct NearbyPlaces {
-    /// Most of their meters break the limit, though not yet for the duration.
+    /// Places where most meters break the limit, though not yet for the duration.
     failing: Vec<Scope>,
-    /// Their alarms have ended with these slots.
+    /// Places whose alarms have ended, each with the slot of the end.
     recovered: Vec<(Scope, u64)>,
-    /// Their alarms stay open, since nothing is known of their meters.
+    /// Places whose alarms stay open, since nothing is known of their meters.
     unknown: Vec<Scope>,
 }
 
+/// The new causes that have got no alarm.
+#[derive(Default)]
+struct Unopened {
+    /// The causes that have to wait, each with the time since which it does.
+    withheld: HashMap<Scope, u64>,
+    /// The number of causes for which there is no room.
+    unlisted: usize,
+}
+
+/// Whether an alarm on `scope` may open beside `rule_open` alarms of its rule and `all_open` of all rules.
+const fn has_room(scope: &Scope, rule_open: usize, all_open: usize) -> bool {
+    let further = if scope.is_meter() { 0 } else { ROOM_OF_PLACES };
+    rule_open < OF_RULE_MAX + further && all_open < OF_RULES_MAX + further
+}
+
 impl<'a> Decision<'a> {
-    /// Returns since when each alarm that has to wait does so. `all_open` counts the open alarms of all rules.
+    /// Makes the rule's alarms follow its causes, and returns since when each withheld alarm waits. `all_open` counts the open alarms
+    /// of all rules.
     fn follow_causes(&mut self, all_open: &mut usize) -> HashMap<Scope, u64> {
         let causes = self.rule.standing.causes(&self.watch.plant.tree);
-        let mut new: HashMap<&Scope, &Cause> = causes.iter().map(|cause| (&cause.scope, cause)).collect();
-        let mut around = NearbyPlaces::default();
-        let mut absorbed = Vec::new();
-        let mut open = 0;
-        for (number, alarm) in
-            self.own_alarms().filter(|(_, alarm)| alarm.end.is_none() && alarm.trouble.is_broken_rule())
-        {
-            open += 1;
-            let Some(scope) = self.scope_of(alarm) else {
-                self.changes.push(end_now(number));
-                continue;
-            };
-            if let Some(cause) = new.get(&scope).filter(|_| !self.is_new_event(&scope, alarm)) {
-                self.keep(number, alarm, self.trouble(cause));
-                self.correct_times(number, alarm, cause);
-                new.remove(&scope);
-            } else if let Some(larger) = causes.iter().find(|cause| scope.is_below(&cause.scope)) {
-                absorbed.push((number, larger));
-            } else if let Some(ended_at) = self.end_of(&scope, alarm) {
-                self.changes.push(AlarmChange::EndAt { number, ended_at: UnixMillis(ended_at) });
-                around.recovered.push((scope, ended_at));
-            } else {
-                self.keep(number, alarm, alarm.trouble.clone());
-                around.unknown.push(scope);
+        let review = self.review_open_alarms(&causes);
+        let Unopened { withheld, unlisted } = self.open_new_alarms(&review, all_open);
+        // An absorbed alarm ends only after the larger one has opened, so that people are told of the larger one first.
+        for (number, larger) in review.absorbed {
+            if !withheld.contains_key(&larger.scope) {
+                self.changes.push(AlarmChange::End { number, part_of: self.trouble(larger).what });
             }
-        }
-        if !new.is_empty() {
-            around.failing = self.rule.standing.failing_places(&self.watch.plant.tree);
-            around.recovered.extend(self.recovered_places());
-        }
-
-        let mut withheld = HashMap::new();
-        let mut unlisted = 0;
-        let mut waiting = Vec::from_iter(new.values().copied());
-        waiting.sort_by_key(|cause| (cause.scope.depth, cause.opened_at, cause.scope.meters.start));
-        for cause in waiting {
-            let since = self.rule.withheld.get(&cause.scope).copied().unwrap_or(self.now.0);
-            let room = if cause.scope.is_meter() { 0 } else { ROOM_OF_PLACES };
-            let replaces_others = absorbed.iter().any(|(_, larger)| larger.scope == cause.scope);
-            if self.has_to_wait(cause, &around, self.now.0.saturating_sub(since)) {
-                withheld.insert(cause.scope.clone(), since);
-            } else if replaces_others || open < OF_RULE_MAX + room && *all_open < OF_RULES_MAX + room {
-                self.open(self.trouble(cause), UnixMillis(cause.opened_at));
-                new.remove(&cause.scope);
-                open += 1;
-                *all_open += 1;
-            } else {
-                unlisted += 1;
-            }
-        }
-        // People are told of the larger alarm first.
-        for (number, larger) in absorbed.into_iter().filter(|(_, larger)| !new.contains_key(&larger.scope)) {
-            self.changes.push(AlarmChange::End { number, part_of: self.trouble(larger).what });
         }
         self.count_unlisted(unlisted, withheld.is_empty());
         withheld
     }
 
+    /// Keeps or ends each open alarm, unless a larger cause absorbs it.
+    fn review_open_alarms<'c>(&mut self, causes: &'c [Cause]) -> Review<'c> {
+        let new_causes = causes.iter().map(|cause| (&cause.scope, cause)).collect();
+        let mut review = Review { new_causes, ..Review::default() };
+        for (number, alarm) in self.open_alarms() {
+            let Some(scope) = self.scope_of(alarm) else {
+                self.changes.push(end_now(number));
+                continue;
+            };
+            if let Some(cause) = review.new_causes.get(&scope).copied()
+                && !self.is_new_event(&scope, alarm)
+            {
+                self.keep(number, alarm, self.trouble(cause));
+                self.correct_times(number, alarm, cause);
+                review.new_causes.remove(&scope);
+            } else if let Some(larger) = causes.iter().find(|cause| scope.is_below(&cause.scope)) {
+                review.absorbed.push((number, larger));
+            } else if let Some(ended_at) = self.end_of(&scope, alarm) {
+                self.changes.push(AlarmChange::EndAt { number, ended_at: UnixMillis(ended_at) });
+                review.nearby.recovered.push((scope, ended_at));
+            } else {
+                self.keep(number, alarm, alarm.trouble.clone());
+                review.nearby.unknown.push(scope);
+            }
+        }
+        if !review.new_causes.is_empty() {
+            review.nearby.failing = self.rule.standing.failing_places(&self.watch.plant.tree);
+            review.nearby.recovered.extend(self.recovered_places());
+        }
+        review
+    }
+
+    /// Opens an alarm for each new cause that need not wait and has room: the widest places first, and among them the oldest cause.
+    /// A cause that absorbs open alarms needs no room.
+    fn open_new_alarms(&mut self, review: &Review<'_>, all_open: &mut usize) -> Unopened {
+        let mut new_causes = Vec::from_iter(review.new_causes.values().copied());
+        new_causes.sort_by_key(|cause| (cause.scope.depth, cause.opened_at, cause.scope.meters.start));
+        let mut rule_open = self.open_alarms().count();
+        let mut unopened = Unopened::default();
+        for cause in new_causes {
+            let waits_since = self.rule.withheld.get(&cause.scope).copied().unwrap_or(self.now.0);
+            let absorbs_others = review.absorbed.iter().any(|(_, larger)| larger.scope == cause.scope);
+            if self.has_to_wait(&cause.scope, &review.nearby, self.now.0.saturating_sub(waits_since)) {
+                unopened.withheld.insert(cause.scope.clone(), waits_since);
+            } else if absorbs_others || has_room(&cause.scope, rule_open, *all_open) {
+                self.open(self.trouble(cause), UnixMillis(cause.opened_at));
+                rule_open += 1;
+                *all_open += 1;
+            } else {
+                unopened.unlisted += 1;
+            }
+        }
+        unopened
+    }
+
+    /// The rule's open alarms on meters and places, by number. The alarm that counts the unlisted ones is not among them.
+    fn open_alarms(&self) -> impl Iterator<Item = (u64, &'a Alarm)> + use<'a> {
+        self.own_alarms().filter(|(_, alarm)| alarm.end.is_none() && alarm.trouble.is_broken_rule())
+    }
+
+    /// All alarms of the rule, open or ended, by number.
     fn own_alarms(&self) -> impl Iterator<Item = (u64, &'a Alarm)> + use<'a> {
         let name = self.rule.name.as_str();
         let alarms = self.alarms.alarms.iter().map(|(number, alarm)| (*number, alarm));
@@ -176,13 +218,13 @@ impl<'a> Decision<'a> {
         })
     }
 
-    /// Whether all readings of `meter` that bear on `alarm` were judged. Those of a long alarm may have left the table.
+    /// Whether all readings of `meter` that bear on `alarm` were judged. Those of an old alarm may have left the table.
     fn knows_past_of(&self, meter: u32, alarm: &Alarm) -> bool {
         self.rule.standing.has_cleared(meter) || alarm.trouble.since.plus(WINDOW_MS) > self.now
     }
 
-    /// Gives an open alarm the times that late readings have moved. Those of a place also move as its meters recover, so it takes
-    /// only earlier ones.
+    /// Gives an open alarm the times that late readings have moved. The times of a place also move as its meters recover, so
+    /// its alarm takes only earlier ones.
     fn correct_times(&mut self, number: u64, alarm: &Alarm, cause: &Cause) {
         let may_be_later = cause.scope.is_meter() && self.knows_past_of(cause.scope.meters.start, alarm);
         let corrected =
@@ -194,6 +236,7 @@ impl<'a> Decision<'a> {
         }
     }
 
+    /// The places whose alarms on the present limit have ended by themselves, each with the time of the end.
     fn recovered_places(&self) -> impl Iterator<Item = (Scope, u64)> {
         let of_places = self.own_alarms().filter(|(_, it)| it.trouble.is_broken_rule() && it.trouble.meter().is_none());
         of_places.filter_map(|(_, alarm)| {
@@ -203,21 +246,28 @@ impl<'a> Decision<'a> {
         })
     }
 
-    /// Whether the next readings may still show that `cause` is a part of something larger, or is over.
-    fn has_to_wait(&self, cause: &Cause, around: &NearbyPlaces, waited_ms: u64) -> bool {
-        let scope = &cause.scope;
-        let is_unread_since = |slot: u64| {
-            let slots =
-                Vec::from_iter(self.rule.standing.open_in(scope).map(|(meter, _)| self.watch.newest_slot(meter)));
-            slots.iter().filter(|newest| **newest < slot).count() * 2 > slots.len()
-        };
-        let is_unsettled = || {
-            around.failing.iter().any(|place| scope.is_below(place))
-                || around.recovered.iter().any(|(place, slot)| scope.is_below(place) && is_unread_since(*slot))
-        };
-        around.unknown.iter().any(|place| scope == place || scope.is_below(place))
-            || waited_ms < QUIET_AWAITED_MS && !self.is_quiet(scope)
-            || waited_ms < WITHHELD_MAX && is_unsettled()
+    /// Whether the next readings may still show that the cause at `scope` is a part of something larger, or is over.
+    fn has_to_wait(&self, scope: &Scope, nearby: &NearbyPlaces, waited_ms: u64) -> bool {
+        if nearby.unknown.iter().any(|place| scope == place || scope.is_below(place)) {
+            return true;
+        }
+        if waited_ms < QUIET_AWAITED_MS && !self.is_quiet(scope) {
+            return true;
+        }
+        waited_ms < WITHHELD_MAX && self.is_unsettled(scope, nearby)
+    }
+
+    /// Whether a place above `scope` is about to fail, or has recovered with a slot that `scope` has yet to report.
+    fn is_unsettled(&self, scope: &Scope, nearby: &NearbyPlaces) -> bool {
+        nearby.failing.iter().any(|place| scope.is_below(place))
+            || nearby.recovered.iter().any(|(place, slot)| scope.is_below(place) && self.is_unread_since(scope, *slot))
+    }
+
+    /// Whether most of the meters that break the limit in `scope` have no reading of `slot` or a later one.
+    fn is_unread_since(&self, scope: &Scope, slot: u64) -> bool {
+        let breaking = Vec::from_iter(self.rule.standing.open_in(scope).map(|(meter, _)| meter));
+        let unread = breaking.iter().filter(|meter| self.watch.newest_slot(**meter) < slot).count();
+        unread * 2 > breaking.len()
     }
 
     /// Whether no backlog arrives for `scope` and, below a station, no neighbour has just completed the duration.
@@ -246,7 +296,7 @@ impl<'a> Decision<'a> {
         }
     }
 
-    /// Keeps the one alarm that counts those without room. It ends only if the count `is_complete`.
+    /// Keeps the one alarm that counts the causes without room. It ends only if the count `is_complete`.
     fn count_unlisted(&mut self, unlisted: usize, is_complete: bool) {
         let known = self.own_alarms().find(|(_, alarm)| alarm.end.is_none() && !alarm.trouble.is_broken_rule());
         let trouble = wording::unlisted(&self.rule.name, &self.rule.rule, unlisted, self.now);

@@ -44,32 +44,45 @@ pub(super) fn listed(points: BTreeSet<PointDescription>) -> Vec<api::AlarmRuleQu
 
 /// The subject of a rule on `name`, for meters that have these `points`. `state` is empty for a rule with a limit.
 pub(super) fn named(name: &str, state: &str, points: BTreeSet<PointDescription>) -> Result<Subject, Message> {
-    let alike = Vec::from_iter(points.iter().filter(|point| point.name == name));
+    let namesakes = Vec::from_iter(points.iter().filter(|point| point.name == name));
     let is_quantity = Subject::quantities().any(|quantity| quantity.name == name);
-    let first = match alike.first() {
-        Some(first) => (*first).clone(),
-        None if is_quantity => PointDescription::default(),
-        None => {
-            let quantities = Vec::from_iter(listed(points).into_iter().map(|it| it.name)).join(", ");
-            return Err(coded!(error::QuantityNotPresent { quantity: escaped(name), quantities }));
-        }
-    };
-    let has_state = |point: &PointDescription| point.states.iter().flatten().any(|word| word == state);
-    match &first.states {
-        Some(states) if !has_state(&first) => {
-            return Err(coded!(error::RuleNeedsState { point: name, states: states.join(", ") }));
-        }
-        None if !state.is_empty() => return Err(coded!(error::RuleNeedsLimit { quantity: name })),
-        _ => {}
+    if namesakes.is_empty() && !is_quantity {
+        let quantities = Vec::from_iter(listed(points).into_iter().map(|quantity| quantity.name)).join(", ");
+        return Err(coded!(error::QuantityNotPresent { quantity: escaped(name), quantities }));
     }
-    let fits = |point: &PointDescription| match point.states {
-        Some(_) => has_state(point),
-        None => state.is_empty() && factor(&point.unit, &first.unit).is_some(),
-    };
-    if let Some(other) = alike.into_iter().find(|point| !fits(point)) {
-        let kind =
-            |point: &PointDescription| point.states.as_ref().map_or_else(|| point.unit.clone(), |it| it.join("/"));
-        return Err(coded!(error::PointDiffers { point: name, one: kind(&first), other: kind(other) }));
+    // A quantity gets the empty description: like a point without states, it needs a limit.
+    let first = namesakes.first().copied().cloned().unwrap_or_default();
+    if let Some(states) = &first.states
+        && !has_state(&first, state)
+    {
+        return Err(coded!(error::RuleNeedsState { point: name, states: states.join(", ") }));
+    }
+    if first.states.is_none() && !state.is_empty() {
+        return Err(coded!(error::RuleNeedsLimit { quantity: name }));
+    }
+    if let Some(other) = namesakes.into_iter().find(|point| !fits_rule(point, state, &first.unit)) {
+        return Err(coded!(error::PointDiffers {
+            point: name,
+            one: unit_or_states(&first),
+            other: unit_or_states(other)
+        }));
     }
     Ok(Subject::new(name, &first.unit, state))
+}
+
+fn has_state(point: &PointDescription, state: &str) -> bool {
+    point.states.iter().flatten().any(|word| word == state)
+}
+
+/// Whether a rule on `state` can judge `point`. If `state` is empty, the rule has a limit in `unit`.
+fn fits_rule(point: &PointDescription, state: &str, unit: &str) -> bool {
+    match point.states {
+        Some(_) => has_state(point, state),
+        None => state.is_empty() && factor(&point.unit, unit).is_some(),
+    }
+}
+
+/// What an error says of `point` to tell it from another of its name, such as `bar` or `off/on`.
+fn unit_or_states(point: &PointDescription) -> String {
+    point.states.as_ref().map_or_else(|| point.unit.clone(), |states| states.join("/"))
 }

@@ -26,10 +26,11 @@ use crate::sorting::order;
 use crate::{Admin, run_blocking};
 
 const FINDINGS_MAX: u32 = 1_000;
-/// Of the entered homes that a selector names, so many are looked at.
+/// The most entered homes that are looked at for one selector.
 const ENTERED_MAX: u32 = 100;
 
 impl Admin {
+    /// Returns the home that `request` selects: whether it is heated and why, its tenancies, statements and history.
     pub(super) async fn home(&self, request: api::GetHomeRequest) -> Result<api::Home, Status> {
         let state = self.read().await?.state;
         let place = self.named_home(&state, &request.selector).await?;
@@ -45,9 +46,7 @@ impl Admin {
         let building = Building::read(&mut store, &state, &place, &in_order, now).await.map_err(failed)?;
         let household = self.household_at(&mut store, &place).await?;
         let entered = household.as_ref().map(|household| household.message(&place));
-        let accounts = entered.iter().flat_map(|it| &it.tenancies).map(|tenancy| tenancy.account.as_str());
-        // A vacant home has statements too.
-        let keys = Vec::from_iter(accounts.chain([""]).map(|account| place.statement_key(account)));
+        let keys = statement_keys(&place, entered.as_ref());
         let statements = self.statements_with_keys(&mut store, &keys).await?;
         let past = Past::read(&mut store, &self.conditions(Some(&place.to_selector())), &place, &own).await?;
         drop(store);
@@ -55,28 +54,19 @@ impl Admin {
         let ordered = BTreeSet::from_iter(building.meters().chain(past.meters()));
         let orders = self.orders(&state, &Vec::from_iter(ordered)).await?;
         let supplies = self.supplies(&state, &place).await?;
-        let mut findings = self.findings_in(&place, "all").await?;
-        findings.retain(|finding| Place::of(&finding.labels) == place && !is_of_building(finding));
-        let history = past.events(entered.as_ref(), &orders, &findings, &self.zone());
-        findings.retain(|finding| finding.closed_at == 0);
-        findings.extend(self.findings_in(&outermost, "open").await?.into_iter().filter(is_of_building));
-        let mut alarms = self.seen(&state).await?;
-        let affected = self.affected().await?;
-        let is_of_home = |meter: &Meter| own.iter().any(|own| own.id == meter.id);
-        // As it is stored: a caller with an area is not told all its parameters.
-        let is_concerned = |alarm: &Alarm| {
-            let has_own_meter = affected.has_one(&state.registry, alarm, is_of_home);
-            alarm.end.is_none() && has_own_meter.unwrap_or_else(|| concerns(&alarm.trouble, &building, &own))
-        };
-        alarms.retain(|(number, _)| state.alarms.alarms.get(number).is_some_and(is_concerned));
-        alarms.sort_by_key(|(_, alarm)| Reverse(alarm.trouble.severity));
+        let own_findings = self.findings_of_home(&place).await?;
+        let history = past.events(entered.as_ref(), &orders, &own_findings, &self.zone());
+        let mut open_findings = Vec::from_iter(own_findings.into_iter().filter(|finding| finding.closed_at == 0));
+        open_findings.extend(self.open_findings_of_building(&outermost).await?);
+        let alarms = self.open_alarms_of_home(&state, &building, &own).await?;
+
         let troubles = Vec::from_iter(alarms.iter().map(|(_, alarm)| &alarm.trouble));
         let calendar = &state.plant.calendar;
         let known = Circumstances {
             orders: &orders,
             supplies: &supplies,
             alarms: &troubles,
-            findings: &findings,
+            findings: &open_findings,
             suspension: household.iter().flat_map(Household::suspensions).find(|days| days.contains(self.today())),
             calendar,
             now,
@@ -86,7 +76,7 @@ impl Admin {
             tenancy: entered.as_ref().and_then(|entered| self.tenancy_today(entered)).cloned(),
             household: entered,
             alarms: alarms.iter().map(|(number, alarm)| alarm_message(&state, *number, alarm)).collect(),
-            findings,
+            findings: open_findings,
             statements,
             history,
             ..judged
@@ -172,6 +162,40 @@ impl Admin {
         Ok(supplies)
     }
 
+    /// Returns the open alarms that concern the home and that the caller may see, the most severe first. `own` are its meters.
+    async fn open_alarms_of_home(
+        &self,
+        state: &State,
+        building: &Building,
+        own: &[&Meter],
+    ) -> Result<Vec<(u64, Alarm)>, Status> {
+        let mut alarms = self.seen(state).await?;
+        let affected = self.affected().await?;
+        let is_of_home = |meter: &Meter| own.iter().any(|own| own.id == meter.id);
+        let concerns_home = |alarm: &Alarm| {
+            let has_own_meter = affected.has_one(&state.registry, alarm, is_of_home);
+            alarm.end.is_none() && has_own_meter.unwrap_or_else(|| concerns(&alarm.trouble, building, own))
+        };
+        // The stored alarm decides, since a caller with an area is not told all its parameters.
+        alarms.retain(|(number, _)| state.alarms.alarms.get(number).is_some_and(concerns_home));
+        alarms.sort_by_key(|(_, alarm)| Reverse(alarm.trouble.severity));
+        Ok(alarms)
+    }
+
+    /// Returns the open and closed findings about `home` itself, without the kinds that are about a whole building.
+    async fn findings_of_home(&self, home: &Place) -> Result<Vec<api::Finding>, Status> {
+        let mut findings = self.findings_in(home, "all").await?;
+        findings.retain(|finding| Place::of(&finding.labels) == *home && !is_of_building(finding));
+        Ok(findings)
+    }
+
+    /// Returns the open findings about `building` as a whole.
+    async fn open_findings_of_building(&self, building: &Place) -> Result<Vec<api::Finding>, Status> {
+        let mut findings = self.findings_in(building, "open").await?;
+        findings.retain(is_of_building);
+        Ok(findings)
+    }
+
     async fn findings_in(&self, place: &Place, state: &str) -> Result<Vec<api::Finding>, Status> {
         let request = api::ListFindingsRequest {
             selector: place.to_selector().to_string(),
@@ -181,6 +205,13 @@ impl Admin {
         };
         Ok(self.findings(request).await?.findings)
     }
+}
+
+/// Returns the keys of the statements that `home` can have: one for each tenancy, and one for its vacant days.
+fn statement_keys(home: &Place, household: Option<&api::Household>) -> Vec<String> {
+    let tenancies = household.into_iter().flat_map(|household| &household.tenancies);
+    let accounts = tenancies.map(|tenancy| tenancy.account.as_str());
+    accounts.chain([""]).map(|account| home.statement_key(account)).collect()
 }
 
 fn is_of_building(finding: &api::Finding) -> bool {

@@ -16,19 +16,27 @@ pub struct EarlierDevice {
     pub has_successor: bool,
 }
 
-/// Returns such devices of `meters`. A meter that is older than the ledger has none, since the ledger does not know its first duty.
+/// Returns the earlier devices of `meters`. A meter that is older than the ledger has none, since the ledger does not know its first
+/// duty.
 pub async fn earlier_devices(
     session: &mut Session,
     meters: RangeInclusive<u64>,
 ) -> Result<Vec<EarlierDevice>, DatabaseError> {
-    let later = "SELECT 1 FROM reading l WHERE l.meter_id = e.meter_id AND l.read_at >= e.since";
+    let first_duties =
+        "SELECT meter_id, MIN(due_from) AS first_due FROM duty WHERE meter_id BETWEEN ? AND ? GROUP BY meter_id";
+    let devices_read_before = format!(
+        "SELECT DISTINCT first_duty.meter_id, first_duty.first_due, reading.identity \
+         FROM ({first_duties}) first_duty \
+         STRAIGHT_JOIN reading ON reading.meter_id = first_duty.meter_id \
+           AND reading.slot < first_duty.first_due AND reading.read_at < first_duty.first_due \
+         WHERE reading.identity <> '' AND first_duty.first_due > (SELECT MIN(begins) FROM ledger_horizon)"
+    );
+    let later_readings =
+        "SELECT 1 FROM reading later WHERE later.meter_id = device.meter_id AND later.read_at >= device.first_due";
     let sql = format!(
-        "SELECT e.meter_id, e.identity, EXISTS ({later}) AS has_successor FROM ( \
-           SELECT DISTINCT d.meter_id, d.since, r.identity FROM ( \
-             SELECT meter_id, MIN(due_from) AS since FROM duty WHERE meter_id BETWEEN ? AND ? GROUP BY meter_id) d \
-           STRAIGHT_JOIN reading r ON r.meter_id = d.meter_id AND r.slot < d.since AND r.read_at < d.since \
-           WHERE r.identity <> '' AND d.since > (SELECT MIN(begins) FROM ledger_horizon)) e \
-         WHERE NOT EXISTS ({later} AND l.identity = e.identity)"
+        "SELECT device.meter_id, device.identity, EXISTS ({later_readings}) AS has_successor \
+         FROM ({devices_read_before}) device \
+         WHERE NOT EXISTS ({later_readings} AND later.identity = device.identity)"
     );
     let read = |row: &Row| {
         Some(EarlierDevice {
