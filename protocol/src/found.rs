@@ -24,7 +24,7 @@ pub(crate) struct Found {
 impl Found {
     /// Adds a value in its fixed unit; `None` if it is invalid.
     pub(crate) fn add(&mut self, target: Target, fixed: Option<Fixed>) {
-        let Some(Fixed { value, rounded }) = fixed.filter(|fixed| target.can_show(fixed.value)) else {
+        let Some(Fixed { value, rounded }) = fixed.filter(|fixed| target.keeps(fixed.value)) else {
             if !target.is_accessory() {
                 self.gathering.doubt(Quality::INVALID_VALUE);
             }

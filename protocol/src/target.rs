@@ -42,8 +42,9 @@ impl Target {
         matches!(self, Self::Meter(quantity) if quantity.is_accessory())
     }
 
-    /// Whether a value is kept. An impossible one of a quantity with a column is, and gets its flag later.
-    pub(crate) fn can_show(self, value: i64) -> bool {
+    /// Whether a decoder keeps `value`. A quantity with a column in the table `reading` keeps even an implausible value, which is
+    /// flagged when the reading is validated. Any other quantity keeps only plausible values.
+    pub(crate) fn keeps(self, value: i64) -> bool {
         self.declaration().has_column() || self.declaration().plausible.contains(&value)
     }
 }

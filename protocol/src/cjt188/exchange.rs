@@ -40,7 +40,7 @@ pub struct Dialogue {
 }
 
 #[derive(Debug, Clone)]
-#[expect(clippy::large_enum_variant, reason = "it is taken apart at once, and released programs match its reading")]
+#[expect(clippy::large_enum_variant, reason = "each running dialogue has only one: a box would save little")]
 enum Stage {
     Asking(Box<Transaction>),
     Over(Answer),

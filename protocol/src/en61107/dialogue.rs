@@ -25,7 +25,7 @@ const ANSWER: Duration = Duration::from_millis(2_500);
 const TURNAROUND: Duration = Duration::from_millis(250);
 
 #[derive(Debug, Clone)]
-#[expect(clippy::large_enum_variant, reason = "it is taken apart at once, and released programs match its reading")]
+#[expect(clippy::large_enum_variant, reason = "each running dialogue has only one: a box would save little")]
 enum Stage {
     /// So many pieces were sent.
     WakeUp(u8),

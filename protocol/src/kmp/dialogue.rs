@@ -68,7 +68,7 @@ impl Question {
 }
 
 #[derive(Debug, Clone)]
-#[expect(clippy::large_enum_variant, reason = "it is taken apart at once, and released programs match its reading")]
+#[expect(clippy::large_enum_variant, reason = "each running dialogue has only one: a box would save little")]
 enum Stage {
     Ask,
     Listen,

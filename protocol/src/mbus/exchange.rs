@@ -96,7 +96,7 @@ enum Stage {
 
 /// Whose turn it is.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[expect(clippy::large_enum_variant, reason = "it is taken apart at once, and released programs match its reading")]
+#[expect(clippy::large_enum_variant, reason = "each running dialogue has only one: a box would save little")]
 enum Phase {
     Speak,
     Listen {

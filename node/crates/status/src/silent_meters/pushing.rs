@@ -9,8 +9,8 @@ use roaring::RoaringTreemap;
 
 use super::{NodeReply, UnservedLine};
 
-/// Those of `missed` that `state` has, as if a node had replied with them; `None` if there are none. The meters of `unserved` lines
-/// are silent anyway.
+/// Returns the `missed` meters in the form of a node's reply, so that they are listed like polled ones; `None` if there are none.
+/// Meters that are removed or disabled are left out, and so are the meters of `unserved` lines, which count as silent anyway.
 pub fn reply(state: &State, missed: &[MissedMeters], unserved: &[UnservedLine]) -> Option<NodeReply> {
     let unserved: BTreeSet<_> = unserved.iter().map(|unserved| unserved.line).collect();
     let mut by_line = BTreeMap::<LineId, Vec<SilentMeter>>::new();
