@@ -17,7 +17,7 @@ IN_CONSOLE = cd node/console
 # Arguments for the demo: make demo ARGS="--exit-after 60s"
 ARGS ?=
 FUZZ_SECONDS ?= 600
-# The commit of the release that `make bench-compare` measures against.
+# The commit of the last release: `make test-upgrade` and `make chaos` upgrade from it, and `make bench-compare` measures against it.
 PREVIOUS_RELEASE ?= 592e1062
 # The corpus: telegrams of real meters, which are not part of the project.
 HEARTH_FRAMES ?= ../shared/frames
@@ -250,8 +250,10 @@ test-s3: needs-compiler needs-mariadb needs-s3 ## the archive in a real S3 serve
 	$(TEST) --test suite billing::archive:: -- --ignored
 
 .PHONY: test-upgrade
-test-upgrade: needs-mariadb build-tests ## builds earlier releases from the git history, and upgrades three nodes of each under load
-	bash .ci/test-upgrade env $(TEST) --test chaos
+test-upgrade: needs-mariadb needs-chaos needs-mosquitto programs build-tests ## builds the last release from the git history, and upgrades three nodes of it: under load, and under random faults (MINUTES=10)
+	released=$$(bash .ci/build-release $(PREVIOUS_RELEASE))/hearth && \
+	HEARTH_RELEASED=$$released $(TEST) --test chaos rolling_upgrade:: -- --ignored --nocapture && \
+	$(TARGET)/debug/chaos run --minutes $(or $(MINUTES),10) --released "$$released"
 
 .PHONY: interop
 interop: needs-compiler ## simulated meters read by foreign masters, and a foreign slave read by us; fetches both into .tools
@@ -332,7 +334,7 @@ simulate: needs-compiler ## the consensus and the lease in virtual time, with 10
 
 .PHONY: chaos
 chaos: needs-mariadb needs-chaos needs-mosquitto release ## the pinned schedules, then random faults with several seeds and mixed versions (about 3.5 hours; SEEDS="7" MINUTES=5; as root for all faults)
-	bash .ci/chaos $(TARGET)/release $(or $(MINUTES),20) $(or $(SEEDS),1 2 3 4 5 6 7 8)
+	bash .ci/chaos $(TARGET)/release $(PREVIOUS_RELEASE) $(or $(MINUTES),20) $(or $(SEEDS),1 2 3 4 5 6 7 8)
 
 .PHONY: chaos-bugs
 chaos-bugs: needs-mariadb needs-chaos needs-mosquitto programs ## plants each bug, and measures how soon the chaos suite finds it (about 40 minutes; needs root)

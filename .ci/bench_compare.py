@@ -52,7 +52,7 @@ BENCHMARKS = {
             "peak memory, MB": lambda report: max(report["peak_mb"].values()),
         },
     ),
-    "billing": Benchmark("billing --without-homes", RUN_FIGURES),
+    "billing": Benchmark("billing", RUN_FIGURES),
     "sharing": Benchmark("billing --homes 100000", RUN_FIGURES),
 }
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, anyhow, ensure};
 use chaos::suite::fault::Fault;
-use chaos::suite::generate::{MIXED_VERSIONS, generate, generate_all};
+use chaos::suite::generate::{generate, generate_all, generate_upgrade};
 use chaos::suite::reduce::reduce;
 use chaos::suite::report::Summary;
 use chaos::suite::schedule::{NODES, Schedule};
@@ -73,7 +73,7 @@ pub struct RunArgs {
     /// How many nodes
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u8).range(i64::from(*NODES.start())..=i64::from(*NODES.end())))]
     nodes: u8,
-    /// The faults to draw from, separated by commas; else all, and with --released those that the last release can take part in
+    /// The faults to draw from, separated by commas; else all, which with --released strike a rolling upgrade
     #[arg(long, value_delimiter = ',', value_name = "FAULTS")]
     faults: Vec<Fault>,
     /// Only print the schedule
@@ -142,7 +142,7 @@ impl RunArgs {
         );
         let (seed, length, nodes) = (self.seed, Duration::from_secs_f64(minutes * 60.0), self.nodes);
         Ok(match (self.faults.as_slice(), &self.common.released) {
-            ([], Some(_)) => generate(seed, length, nodes, &MIXED_VERSIONS),
+            ([], Some(_)) => generate_upgrade(seed, length, nodes),
             ([], None) => generate_all(seed, length, nodes),
             (named, _) => generate(seed, length, nodes, named),
         })
@@ -182,6 +182,10 @@ impl Common {
         let (runner, dir) = self.runner()?;
         let (mut runs, mut promise) = (0, None);
         let mut fails = async |tried: &Schedule| {
+            // Some steps cannot be played without the finish-upgrade before them.
+            if tried.check().is_err() {
+                return Ok(false);
+            }
             for _ in 0..tries {
                 runs += 1;
                 let summary = runner.run(tried, &dir.join(runs.to_string())).await?;

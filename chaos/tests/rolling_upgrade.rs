@@ -1,4 +1,4 @@
-//! Three nodes of an earlier release are upgraded one by one while they read meters. `make test-upgrade` builds the releases.
+//! Three nodes of the last release are upgraded one by one while they read meters. `make test-upgrade` builds that release.
 
 use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
@@ -18,7 +18,6 @@ const LOOK_EVERY: Duration = Duration::from_millis(250);
 const SETTINGS: &str = "\n[assigner]\nimbalance_for = \"500ms\"\n[alarms]\nopen_after = \"2s\"\n";
 const NODES: [&str; 3] = ["node-1", "node-2", "node-3"];
 const METERS: u32 = 90;
-const NEW_LEVEL: u32 = 8;
 
 struct Upgrade {
     site: Site,
@@ -37,7 +36,7 @@ async fn a_rolling_upgrade_with_an_alarm_and_a_rollback_misses_no_slot() {
     let mut upgrade = Upgrade::start(&dir, &old).await;
     // The slot in which the meters were imported may have ended before they could be read.
     let began = Stamp::now().wall / 1_000;
-    let old_level: u32 = std::env::var("HEARTH_RELEASED_LEVEL").expect("the old program's level").parse().unwrap();
+    let old_level = upgrade.until("the old feature level", has_level_of_all_nodes).await.feature_level;
 
     upgrade.restart("node-1", &new).await;
     upgrade.lead("node-1").await;
@@ -54,7 +53,7 @@ async fn a_rolling_upgrade_with_an_alarm_and_a_rollback_misses_no_slot() {
 
     upgrade.restart("node-1", &new).await;
     upgrade.restart("node-3", &new).await;
-    upgrade.until("the new feature level", |status| status.feature_level == NEW_LEVEL).await;
+    upgrade.until("the new feature level", has_level_of_all_nodes).await;
     upgrade.commit_everywhere("after-the-upgrade").await;
 
     let site = upgrade.site;
@@ -74,38 +73,6 @@ async fn a_rolling_upgrade_with_an_alarm_and_a_rollback_misses_no_slot() {
     println!("{}", checks.table());
     assert!(checks.all_held());
     std::fs::remove_dir_all(dir).unwrap();
-}
-
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "make test-upgrade builds the release that it needs"]
-async fn the_database_refuses_a_quorum_of_former_members_of_release_0_1_1() {
-    let old = PathBuf::from(std::env::var_os("HEARTH_RELEASED").expect("HEARTH_RELEASED names the old program"));
-    let new = crate::support::hearth().expect("hearth is built");
-    let dir = tempfile::tempdir().unwrap();
-    let mut upgrade = Upgrade::start(dir.path(), &old).await;
-    upgrade.site.cluster.kill_all().await.unwrap();
-    upgrade.install(&new);
-    let survivor = upgrade.site.cluster.node("node-1").unwrap();
-    survivor.command("recover", &["--yes"]).await.unwrap();
-    survivor.start().unwrap();
-    let is_fenced = "SELECT COUNT(*) FROM database_owner WHERE cluster LIKE '%-recovered'";
-    eventually("the fence", async || upgrade.site.number(is_fenced).await.unwrap().filter(|rows| *rows == 1)).await;
-    upgrade.site.until_stored(METERS.into()).await.unwrap();
-    upgrade.site.cluster.node("node-1").unwrap().stop().await.unwrap();
-
-    let rows = "SELECT (SELECT COUNT(*) FROM reading) + (SELECT COUNT(*) FROM missed) + (SELECT COUNT(*) FROM audit)";
-    let before = upgrade.site.number(rows).await.unwrap();
-    upgrade.install(&old);
-    for name in ["node-2", "node-3"] {
-        upgrade.site.cluster.node(name).unwrap().start().unwrap();
-    }
-    let is_refused = |status: &StatusReply| {
-        let spooled: u64 = status.nodes.iter().filter_map(|node| Some(node.report.as_ref()?.spool_records)).sum();
-        spooled > METERS.into() && status.problems.iter().any(|problem| problem.what.contains("-recovered"))
-    };
-    upgrade.until("they are refused, and keep their readings", is_refused).await;
-    assert_eq!(upgrade.site.number(rows).await.unwrap(), before);
-    upgrade.site.cluster.kill_all().await.unwrap();
 }
 
 impl Upgrade {
@@ -180,6 +147,12 @@ impl Upgrade {
         eprint!("{}", String::from_utf8_lossy(&output.stderr));
         output.status.success().then_some(output.stdout)
     }
+}
+
+/// Whether the cluster's feature level is the highest that each of its nodes accepts.
+fn has_level_of_all_nodes(status: &StatusReply) -> bool {
+    let mut reports = status.nodes.iter().map(|node| node.report.as_ref());
+    status.leader != 0 && reports.all(|report| report.is_some_and(|it| it.feature_level == status.feature_level))
 }
 
 async fn import_dead_line(cluster: &Cluster, endpoint: String) {

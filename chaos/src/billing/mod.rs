@@ -51,9 +51,6 @@ pub struct Options {
     /// Fail if 10,000 of their PDF files take longer
     #[arg(long, value_name = "SECONDS", requires = "homes")]
     pdf_seconds_max: Option<f64>,
-    /// Do not time the search and the page of a home, which release 0.4.0 lacks
-    #[arg(long)]
-    without_homes: bool,
     /// The buffer pool of the private server, MiB
     #[arg(long, default_value_t = 1024)]
     pool_mib: u32,
@@ -85,7 +82,7 @@ pub async fn run(hearth: &Path, options: &Options, dir: &Path) -> Result<Report>
         let measured = if options.homes.is_some() {
             share(&cluster, meters, database.url()).await
         } else {
-            bill(&cluster, meters, database.url(), options).await
+            bill(&cluster, meters, database.url()).await
         };
         let (row, truth) = measured.with_context(|| format!("size {meters}"))?;
         failures.extend(row.failures(truth, options));
@@ -109,7 +106,7 @@ fn with_reason<T>(message: T) -> tonic::Request<T> {
     request
 }
 
-async fn bill(cluster: &Cluster, meters: u32, url: String, options: &Options) -> Result<(Row, Truth)> {
+async fn bill(cluster: &Cluster, meters: u32, url: String) -> Result<(Row, Truth)> {
     let plant = Plant::new(meters, url.clone()).await?;
     prepare(
         cluster,
@@ -123,10 +120,7 @@ async fn bill(cluster: &Cluster, meters: u32, url: String, options: &Options) ->
     history::issue(node(cluster)?, plant.earlier_periods()).await?;
     let (mut row, run) = draft(node(cluster)?, plant.period(), meters).await?;
     let console = node(cluster)?.console();
-    let mut calls = Pages::of_runs(&console);
-    if !options.without_homes {
-        calls = calls.and(Pages::of_homes(&console, run).await?);
-    }
+    let calls = Pages::of_runs(&console).and(Pages::of_homes(&console, run).await?);
     for _ in 0..CALL_ROUNDS {
         calls.open_once(&mut row.calls).await;
     }

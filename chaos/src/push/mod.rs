@@ -28,8 +28,6 @@ use crate::programs::{Cluster, MariaDb, Node, cpu_time, peak_bytes};
 use crate::radio::Flood;
 
 const NODES: usize = 3;
-/// The feature level from which lines can listen.
-const LISTENS_FROM: u32 = 6;
 /// What a heartbeat says of a spool may be so old, ms.
 const REPORT_AGE_MS: u64 = 1_000;
 /// For the cluster to form, to take the plant, and to empty its spools.
@@ -106,10 +104,6 @@ pub async fn run(hearth: &Path, options: &Options, seed: u64, dir: &Path) -> Res
 /// Gives the delivery token, once the database has all meters.
 async fn register(cluster: &Cluster, server: &MariaDb, options: &Options, seed: u64) -> Result<String> {
     let node = cluster.nodes().first().context("a cluster without nodes")?;
-    until("the feature level has risen", async || {
-        Ok(node.status(false).await.is_some_and(|it| it.feature_level >= LISTENS_FROM))
-    })
-    .await?;
     let token = traffic::source(options, seed).register(node.console()).await?;
     let mut conn = Conn::from_url(server.url()).await.context("the database")?;
     let count = "SELECT LEAST((SELECT COUNT(*) FROM duty), (SELECT COUNT(*) FROM meter))";

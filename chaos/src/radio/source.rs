@@ -20,7 +20,7 @@ pub struct Source {
 impl Source {
     /// Gives a delivery token. It is made last, so a node that accepts it knows all meters and keys.
     ///
-    /// This fails until a new cluster has raised its feature level, and may be repeated.
+    /// After a failure it may be repeated.
     pub async fn register(&self, console: Console) -> Result<String> {
         add_line(console.clone(), self.name, "push://").await?;
         for part in self.meters.chunks(IMPORT_ROWS) {

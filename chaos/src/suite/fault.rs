@@ -91,6 +91,8 @@ pub enum Fault {
     BrokerKill,
     /// A node is upgraded from the last release, or rolled back to it
     SwitchVersion,
+    /// The nodes that still run the last release are upgraded one by one, and the feature level rises
+    FinishUpgrade,
 }
 
 /// What a fault strikes.
@@ -138,7 +140,7 @@ impl Fault {
             | DumpWhilePartitioning
             | ArchiveUnmounted => Group::Database,
             Join | Drain | Remove | TransferLeader | RotateAuthority | Restore | RestorePlant | Recover
-            | SwitchVersion => Group::Operator,
+            | SwitchVersion | FinishUpgrade => Group::Operator,
             LateReplies | DoubledReplies | GarbledReplies | SilentLine | Redial => Group::Meters,
             BrokerKill => Group::Broker,
         }
@@ -149,7 +151,7 @@ impl Fault {
             Self::PowerLoss | Self::PowerLossAll | Self::DiskFull => Some(Need::Disks),
             Self::ClockJump => Some(Need::Faketime),
             Self::FsyncError => Some(Need::Strace),
-            Self::SwitchVersion => Some(Need::Release),
+            Self::SwitchVersion | Self::FinishUpgrade => Some(Need::Release),
             _ if matches!(self.group(), Group::Network) => Some(Need::Network),
             _ => None,
         }
@@ -157,7 +159,10 @@ impl Fault {
 
     /// Whether its step names a node.
     pub const fn has_node(self) -> bool {
-        let is_of_all = matches!(self, Self::PowerLossAll | Self::Join | Self::TransferLeader | Self::RotateAuthority);
+        let is_of_all = matches!(
+            self,
+            Self::PowerLossAll | Self::Join | Self::TransferLeader | Self::RotateAuthority | Self::FinishUpgrade
+        );
         !is_of_all && !matches!(self.group(), Group::Database | Group::Meters | Group::Broker)
     }
 
@@ -177,6 +182,11 @@ impl Fault {
     /// Whether it takes the replicated state back in time.
     pub const fn reverts_state(self) -> bool {
         matches!(self, Self::Restore | Self::RestorePlant | Self::Recover)
+    }
+
+    /// Whether a founder can cease to be a member. If no other member runs the last release, the feature level then rises.
+    pub const fn removes_founder(self) -> bool {
+        self.reverts_state() || matches!(self, Self::Remove | Self::FlipLog)
     }
 
     /// Whether it takes the database back in time.

@@ -1,5 +1,6 @@
 //! Draws a schedule from a seed.
 
+use std::iter::repeat_n;
 use std::ops::Range;
 use std::time::Duration;
 
@@ -22,24 +23,8 @@ const STEPS: [usize; 7] = [1, 1, 1, 2, 2, 3, 3];
 /// Of so many episodes with several steps, one kills the broker.
 const BROKER_KILL_EVERY: usize = 8;
 const ROLES: [Role; 4] = [Role::Leader, Role::Leader, Role::Follower, Role::OtherFollower];
-
-/// What the last release can take part in.
-pub const MIXED_VERSIONS: [Fault; 14] = [
-    Fault::SwitchVersion,
-    Fault::SwitchVersion,
-    Fault::SwitchVersion,
-    Fault::SwitchVersion,
-    Fault::Kill,
-    Fault::Stop,
-    Fault::Freeze,
-    Fault::PowerLoss,
-    Fault::CutPeers,
-    Fault::CutInbound,
-    Fault::DatabaseKill,
-    Fault::Drain,
-    Fault::TransferLeader,
-    Fault::Redial,
-];
+/// Added to the deck while versions are mixed, so that about every fourth step is one.
+const MORE_SWITCHES: usize = 10;
 
 /// A schedule of about this length. A longer one of the same seed begins with the same episodes.
 pub fn generate(seed: u64, length: Duration, nodes: u8, faults: &[Fault]) -> Schedule {
@@ -56,7 +41,7 @@ pub fn generate(seed: u64, length: Duration, nodes: u8, faults: &[Fault]) -> Sch
 /// The same with all faults that need no earlier release. The broker is killed beside the other faults, by a deck of its own, so it has
 /// no part in which of them a seed gives.
 pub fn generate_all(seed: u64, length: Duration, nodes: u8) -> Schedule {
-    let is_dealt = |fault: &Fault| !matches!(fault, Fault::SwitchVersion | Fault::BrokerKill);
+    let is_dealt = |fault: &Fault| !matches!(fault, Fault::SwitchVersion | Fault::FinishUpgrade | Fault::BrokerKill);
     let faults: Vec<_> = Fault::all().iter().copied().filter(is_dealt).collect();
     let mut schedule = generate(seed, length, nodes, &faults);
     let mut deck = Deck { random: Random::new(!seed), faults: &[], left: Vec::new() };
@@ -67,6 +52,28 @@ pub fn generate_all(seed: u64, length: Duration, nodes: u8) -> Schedule {
         steps.sort_by_key(|step| step.after);
     }
     schedule
+}
+
+/// A rolling upgrade from the last release. The versions are mixed for two thirds of `length`, and then the feature level rises.
+pub fn generate_upgrade(seed: u64, length: Duration, nodes: u8) -> Schedule {
+    let is_dealt = |fault: &Fault| *fault != Fault::FinishUpgrade && !fault.removes_founder();
+    let faults = Fault::all().iter().copied().filter(is_dealt);
+    let faults = Vec::from_iter(faults.chain(repeat_n(Fault::SwitchVersion, MORE_SWITCHES)));
+    // With three nodes, these let each version lead the other, however short the run is.
+    let mut episodes = vec![
+        instant_episode(Fault::SwitchVersion, Some(Role::Follower)),
+        instant_episode(Fault::SwitchVersion, Some(Role::OtherFollower)),
+        instant_episode(Fault::TransferLeader, None),
+    ];
+    episodes.extend(generate(seed, length * 2 / 3, nodes, &faults).episodes);
+    episodes.push(instant_episode(Fault::FinishUpgrade, None));
+    episodes.extend(generate_all(seed, length / 3, nodes).episodes);
+    Schedule { seed, nodes, mixed_versions: true, episodes }
+}
+
+fn instant_episode(fault: Fault, node: Option<Role>) -> Episode {
+    let step = Step { fault, node, line: None, amount: None, after: Duration::ZERO, lasts: Duration::ZERO };
+    Episode { steps: vec![step] }
 }
 
 /// Deals every fault once before any comes again.
@@ -105,7 +112,12 @@ impl Deck<'_> {
         let length = self.random.pick(&lengths).cloned().unwrap_or(SHORT);
         let is_instant = matches!(
             fault,
-            Fault::TransferLeader | Fault::RotateAuthority | Fault::Recover | Fault::Redial | Fault::SwitchVersion
+            Fault::TransferLeader
+                | Fault::RotateAuthority
+                | Fault::Recover
+                | Fault::Redial
+                | Fault::SwitchVersion
+                | Fault::FinishUpgrade
         );
         Step {
             fault,
@@ -148,7 +160,7 @@ mod tests {
     #[test]
     fn every_schedule_is_valid_and_survives_its_file() {
         for seed in 0..200 {
-            for schedule in [generate_all(seed, 10 * MINUTE, 3), generate(seed, 10 * MINUTE, 3, &MIXED_VERSIONS)] {
+            for schedule in [generate_all(seed, 10 * MINUTE, 3), generate_upgrade(seed, 10 * MINUTE, 3)] {
                 assert_eq!(Schedule::parse(&schedule.to_string()).expect("a valid schedule"), schedule, "seed {seed}");
             }
         }
@@ -167,7 +179,7 @@ mod tests {
             let schedule = generate_all(seed, 10 * MINUTE, 3);
             let faults: BTreeSet<_> = schedule.steps().map(|step| step.fault).collect();
             let lacking: Vec<_> = Fault::all().iter().filter(|fault| !faults.contains(fault)).collect();
-            assert_eq!(lacking, [&Fault::SwitchVersion], "seed {seed}");
+            assert_eq!(lacking, [&Fault::SwitchVersion, &Fault::FinishUpgrade], "seed {seed}");
             let overlaps = |pair: &[Step]| matches!(pair, [one, next] if next.after < one.after + one.lasts);
             assert!(schedule.episodes.iter().any(|episode| episode.steps.windows(2).any(overlaps)), "seed {seed}");
         }

@@ -71,6 +71,8 @@ pub struct History {
     pub nodes: BTreeMap<String, String>,
     #[serde(default)]
     pub has_mixed_versions: bool,
+    /// With mixed versions: when the feature level was seen to have risen.
+    pub upgraded_at: Option<Ms>,
     pub episodes: Vec<PlayedEpisode>,
     pub faults: Vec<Injected>,
     /// Faults of the schedule that this machine cannot inject, with what they need.
@@ -93,7 +95,6 @@ pub struct History {
     pub residents: Residents,
     #[serde(default)]
     pub archive: Archive,
-    /// Empty with mixed versions.
     #[serde(default)]
     pub radio: Record,
     /// Receipts that count a telegram as neither stored nor skipped, and when it was posted.
@@ -106,7 +107,7 @@ pub struct History {
     #[serde(default)]
     pub spool_losses: BTreeMap<usize, u64>,
 
-    /// What the nodes have offered to their spools. One of the last release records nothing.
+    /// What the nodes have offered to their spools.
     pub spooled: Vec<SpoolEntry>,
     pub tables: Tables,
     /// The slots that ended by then are closed.
@@ -123,10 +124,9 @@ pub struct History {
     /// What `hearth database verify` has found after the last fault.
     #[serde(default)]
     pub derived: Vec<ComparedTables>,
-    /// Empty with mixed versions.
     #[serde(default)]
     pub feed: Feed,
-    /// The alarms of rules that are open at the end; `None` with mixed versions.
+    /// The alarms of rules that are open at the end; `None` if they could not be listed.
     #[serde(default)]
     pub rule_alarms: Option<Vec<RuleAlarm>>,
 }
@@ -271,6 +271,8 @@ pub struct ClusterStatus {
     pub at: Ms,
     /// Empty if there is none.
     pub leader: String,
+    #[serde(default)]
+    pub feature_level: u32,
     pub members: Vec<Member>,
     /// The codes of problems and of the causes of silence, each with the node or line that it names.
     pub problems: Vec<(String, String)>,
@@ -285,6 +287,11 @@ pub struct Member {
     /// Records in its spool, and the time of the oldest.
     pub spooled: u64,
     pub oldest_spooled: Ms,
+    /// The version of its program, and the highest feature level that this accepts. Empty and 0 until it has reported.
+    #[serde(default)]
+    pub version: String,
+    #[serde(default)]
+    pub feature_level: u32,
 }
 
 /// What a node says of itself.
@@ -295,7 +302,6 @@ pub struct NodeState {
     pub term: u64,
     pub is_leader: bool,
     pub applied: u64,
-    /// Empty if it runs another release.
     pub digest: String,
 }
 
@@ -437,6 +443,11 @@ impl History {
             let healed = self.episodes.get(fault.episode).and_then(|episode| episode.healed);
             span.meets(Span::new(fault.span.from, healed.unwrap_or(Ms::MAX)))
         })
+    }
+
+    /// Returns the time from which the cluster had the feature level of this build.
+    pub fn at_newest_level_since(&self) -> Ms {
+        if self.has_mixed_versions { self.upgraded_at.unwrap_or(Ms::MAX) } else { Ms::MIN }
     }
 
     /// The readings that a spool has synced.

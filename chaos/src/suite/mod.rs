@@ -97,8 +97,7 @@ pub fn judge(dir: &Path, is_safety_only: bool) -> Result<Summary> {
     let evidence = Evidence::new(&history, &ledger);
     let released = if schedule.mixed_versions { " --released HEARTH" } else { "" };
     let replay = format!("chaos replay {}{released}", dir.join(SCHEDULE).display());
-    // The last release kept other limits on time.
-    let summary = Summary::of(&evidence, schedule.seed, is_safety_only || schedule.mixed_versions, replay);
+    let summary = Summary::of(&evidence, schedule.seed, is_safety_only, replay);
     let path: PathBuf = dir.join(REPORT);
     std::fs::write(&path, report::page(&summary, &evidence, &schedule)).with_context(|| path.display().to_string())?;
     Ok(summary)

@@ -62,9 +62,17 @@ fn summary(at: Ms, reply: StatusReply) -> ClusterStatus {
         lines: node.lines_held,
         spooled: node.report.as_ref().map_or(0, |report| report.spool_records),
         oldest_spooled: node.report.as_ref().map_or(0, |report| report.oldest_spooled_at as Ms),
+        version: node.report.as_ref().map(|report| report.version.clone()).unwrap_or_default(),
+        feature_level: node.report.as_ref().map_or(0, |report| report.feature_level),
         name: node.name,
     });
-    ClusterStatus { at, leader: leader.unwrap_or_default(), members: members.collect(), problems: problems.collect() }
+    ClusterStatus {
+        at,
+        leader: leader.unwrap_or_default(),
+        feature_level: reply.feature_level,
+        members: members.collect(),
+        problems: problems.collect(),
+    }
 }
 
 async fn watch_state(bed: &Testbed, server: &Server) {
@@ -76,16 +84,13 @@ async fn watch_state(bed: &Testbed, server: &Server) {
         let Some(reply) = status(bed, &server.name, StatusRequest { local: true, digest: true }).await else {
             continue;
         };
-        let program = server.machine.try_lock().map(|machine| machine.node.hearth == bed.programs.hearth);
-        let is_current = program.unwrap_or(bed.programs.released.is_none());
         let state = NodeState {
             at,
             node: server.name.clone(),
             term: reply.term,
             is_leader: reply.leader == reply.answered_by && reply.leader != 0,
             applied: reply.applied_index,
-            // Each release has a digest of its own.
-            digest: if is_current { reply.state_digest } else { String::new() },
+            digest: reply.state_digest,
         };
         bed.recorder.with(|history| history.states.push(state));
     }

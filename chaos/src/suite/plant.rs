@@ -51,13 +51,11 @@ pub fn lines_for(fault: Fault) -> Vec<&'static str> {
 }
 
 /// `listeners` are the addresses that DTUs call.
-pub fn config(dir: &Path, seed: u64, listeners: &[SocketAddr], has_mixed_versions: bool) -> Result<Config> {
+pub fn config(dir: &Path, seed: u64, listeners: &[SocketAddr]) -> Result<Config> {
     let line = |(place, (name, kind, dialect)): (usize, (&str, LineKind, Mix))| {
-        // The last release knows neither of them.
-        let is_too_new = has_mixed_versions && matches!(kind, LineKind::Rfc2217 | LineKind::Udp);
         LineConfig {
             name: name.to_owned(),
-            kind: if is_too_new { LineKind::Tcp } else { kind },
+            kind,
             dialect,
             meters: METERS_PER_LINE,
             // Such a server sends a response in one piece.

@@ -43,12 +43,11 @@ pub async fn play(schedule: &Schedule, programs: &Programs, dir: &Path) -> Resul
 }
 
 async fn play_on(bed: &Testbed, field: Field, schedule: &Schedule) -> Result<()> {
-    let (has_billing, has_planted_bug) = (!schedule.mixed_versions, std::env::var_os(bugs::VARIABLE).is_some());
-    // With a planted bug, a refusal can be right.
-    let must_bill = has_billing && !has_planted_bug;
+    // With a planted bug, a refusal to bill can be right.
+    let has_planted_bug = std::env::var_os(bugs::VARIABLE).is_some();
     until_healed(bed, now(), false).await.context("the cluster does not come up")?;
-    let prepared = workload::prepare(bed, &field, schedule.mixed_versions).await?;
-    if must_bill {
+    let prepared = workload::prepare(bed, &field).await?;
+    if !has_planted_bug {
         workload::bill_first_day(bed).await?;
     }
     // A planted bug is to lose recent writes. One that loses the cluster's founding leaves nothing to judge.
@@ -63,7 +62,7 @@ async fn play_on(bed: &Testbed, field: Field, schedule: &Schedule) -> Result<()>
         tokio::join!(play_episodes(bed, &field, schedule), sleep(LENGTH_MIN));
         stop.cancel();
     };
-    tokio::join!(faults, workload::run(bed, schedule.steps().map(|step| step.lasts).sum(), prepared.as_ref(), &stop));
+    tokio::join!(faults, workload::run(bed, schedule.steps().map(|step| step.lasts).sum(), &prepared, &stop));
 
     let note = |result: Result<()>| {
         bed.recorder.with(|history| history.unfinished.extend(result.err().map(|error| format!("{error:#}"))));
@@ -74,18 +73,14 @@ async fn play_on(bed: &Testbed, field: Field, schedule: &Schedule) -> Result<()>
     bed.recorder.with(|history| history.span.to = ended);
     note(until_closed(bed, ended).await);
     workload::read_broker_log(bed).await?;
-    if has_billing {
-        note(workload::until_all_archived(bed).await);
-    }
+    note(workload::until_all_archived(bed).await);
     read_tables(bed).await?;
     read_acceptance_logs(bed)?;
-    if let Some(prepared) = &prepared {
-        note(workload::compare_counts(bed, prepared.past).await);
-        note(workload::note_alarms(bed).await);
-        note(workload::compare_feed(bed, &prepared.followers).await);
-    }
-    if has_billing && bed.recorder.with(|history| history.unfinished.is_empty()) {
-        if must_bill {
+    note(workload::compare_counts(bed, prepared.past).await);
+    note(workload::note_alarms(bed).await);
+    note(workload::compare_feed(bed, &prepared.followers).await);
+    if bed.recorder.with(|history| history.unfinished.is_empty()) {
+        if !has_planted_bug {
             note(workload::bill_last_day(bed).await);
         }
         note(workload::issued_runs(bed).await);
@@ -105,7 +100,7 @@ async fn play_episodes(bed: &Testbed, field: &Field, schedule: &Schedule) {
         let began = now();
         join_all(episode.steps.iter().map(|step| inject::play(bed, field, place, step))).await;
         let span = Span::since(began);
-        let healed = until_healed(bed, span.to, !schedule.mixed_versions).await;
+        let healed = until_healed(bed, span.to, true).await;
         let remaining = healed.as_ref().err().map(|error| format!("{error:#}")).unwrap_or_default();
         let outcome = healed
             .as_ref()

@@ -13,7 +13,7 @@ use std::time::Duration;
 use anyhow::{Context, Result, bail, ensure};
 use serde::{Deserialize, Serialize};
 
-use super::fault::{Fault, Group};
+use super::fault::{Fault, Group, Need};
 use super::plant;
 
 /// Fewer than three do not survive the loss of one.
@@ -76,14 +76,29 @@ impl Schedule {
 
     pub fn parse(text: &str) -> Result<Self> {
         let schedule: Self = toml::from_str(text)?;
-        let nodes = schedule.nodes;
+        schedule.check()?;
+        Ok(schedule)
+    }
+
+    /// Refuses a schedule that cannot be played, and names the step.
+    pub fn check(&self) -> Result<()> {
+        let nodes = self.nodes;
         ensure!(NODES.contains(&nodes), "nodes = {nodes}: use {} to {}", NODES.start(), NODES.end());
-        for (number, episode) in (1..).zip(&schedule.episodes) {
+        let mut is_mixed = self.mixed_versions;
+        for (number, episode) in (1..).zip(&self.episodes) {
             for step in &episode.steps {
-                step.check(schedule.mixed_versions).with_context(|| format!("episode {number}, {}", step.fault))?;
+                step.check(is_mixed).with_context(|| format!("episode {number}, {}", step.fault))?;
+            }
+            if episode.steps.iter().any(|step| step.fault == Fault::FinishUpgrade) {
+                let changes = episode.steps.iter().filter(|step| step.fault.need() == Some(Need::Release));
+                ensure!(
+                    changes.count() == 1,
+                    "episode {number}: no version changes beside finish-upgrade: move that step"
+                );
+                is_mixed = false;
             }
         }
-        Ok(schedule)
+        Ok(())
     }
 
     pub fn save(&self, path: &Path) -> Result<()> {
@@ -128,7 +143,7 @@ impl fmt::Display for Schedule {
 }
 
 impl Step {
-    fn check(&self, has_mixed_versions: bool) -> Result<()> {
+    fn check(&self, is_mixed: bool) -> Result<()> {
         let Self { fault, node, line, amount, after, lasts } = self;
         let lines = plant::lines_for(*fault);
         match (fault.has_node(), node) {
@@ -152,11 +167,11 @@ impl Step {
             *after.max(lasts) <= STEP_MAX,
             "after = {after:?}, lasts = {lasts:?}: use at most {STEP_MAX:?} for each"
         );
-        ensure!(has_mixed_versions || *fault != Fault::SwitchVersion, "it needs mixed_versions = true");
         ensure!(
-            !has_mixed_versions || *fault != Fault::BrokerKill,
-            "no line can listen with mixed versions: leave the step out"
+            is_mixed || fault.need() != Some(Need::Release),
+            "it needs mixed_versions = true, and no finish-upgrade before it"
         );
+        ensure!(!(is_mixed && fault.removes_founder()), "it can raise the feature level: put it after finish-upgrade");
         Ok(())
     }
 }
@@ -181,5 +196,21 @@ mod tests {
                 Schedule::parse(&format!("seed = 1\nnodes = 3\n[[episode]]\nsteps = [{{ {step} }}]")).expect_err(step);
             assert!(format!("{error:#}").contains(words), "{error:#}");
         }
+    }
+
+    #[test]
+    fn versions_are_switched_only_before_the_upgrade_is_finished_and_founders_are_removed_only_after_it() {
+        let finish = r#"{ fault = "finish-upgrade" }"#;
+        let switch = r#"{ fault = "switch-version", node = "leader" }"#;
+        let remove = r#"{ fault = "remove", node = "leader" }"#;
+        let is_valid = |episodes: &[&str]| {
+            let episodes = episodes.join("]\n[[episode]]\nsteps = [");
+            let text = format!("seed = 1\nnodes = 3\nmixed_versions = true\n[[episode]]\nsteps = [{episodes}]");
+            Schedule::parse(&text).is_ok()
+        };
+        assert!(is_valid(&[switch, finish, remove]));
+        assert!(!is_valid(&[finish, switch]));
+        assert!(!is_valid(&[remove, finish]));
+        assert!(!is_valid(&[&format!("{finish}, {switch}")]));
     }
 }

@@ -313,15 +313,6 @@ fn a_node_that_drops_sound_answers_keeps_no_promise_on_any_machine() {
 }
 
 #[test]
-fn a_node_of_the_last_release_loses_no_reading_at_a_kill() {
-    let mut run = Run::with(Fault::Kill);
-    run.history.has_mixed_versions = true;
-    run.history.spooled.clear();
-    assert_eq!(run.outcomes("stored-once"), [Outcome::Kept; 2]);
-    run.lose("no-owner", |row| row.slot_ms == FAULT.from - SLOT).assert_breaks("stored-once");
-}
-
-#[test]
 fn an_outdated_count_is_rebuilt_in_time() {
     let mut run = Run::healthy();
     run.history.derived = vec![ComparedTables { tables: Vec::new(), entries: 100, wrong: 0, outdated: 1 }];

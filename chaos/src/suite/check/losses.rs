@@ -29,7 +29,7 @@ pub fn find(history: &History) -> Vec<Loss<'_>> {
             (Some(row), Origin::Polled) if is_row_of(row, entry) => {}
             (Some(row), Origin::Polled) => {
                 let is_other_poll = history.spooled.iter().any(|other| is_row_of(row, other));
-                let exemption = (is_other_poll || history.has_mixed_versions).then_some(Excuse::PolledTwice);
+                let exemption = is_other_poll.then_some(Excuse::PolledTwice);
                 losses.push(Loss { entry, is_reported: false, exemption: exemption.map(Exemption::Excused) });
             }
             _ => {

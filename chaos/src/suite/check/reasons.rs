@@ -53,8 +53,6 @@ impl Slot<'_> {
             self.evidence.on_line_of(&self.mark.meter, self.span.widened(CLOCK_TOLERANCE, MEMORY)).iter();
         let is_unasked = requests.all(|it| it.request.meter.as_ref().is_some_and(|meter| *meter != self.mark.meter));
         match self.mark.reason.as_str() {
-            // The last release gave reasons by its own rules.
-            _ if self.evidence.history.has_mixed_versions => Some(Exemption::TimeLimit),
             "spool-damaged" => None,
             "no-answer" if is_unasked && !self.evidence.is_under(around, |_| true) => self.evidence.stall(around),
             _ => self.evidence.time_limit(self.span.widened(AFTER_STALL, 0)),

@@ -70,9 +70,8 @@ pub fn nothing_deleted(evidence: &Evidence, findings: &mut Findings) {
     let history = evidence.history;
     let rollbacks = history.faults.iter().filter(|it| it.fault.reverts_database() || it.fault.reverts_state());
     let losing_acts: Vec<_> = rollbacks.clone().collect();
-    // Commands are replayed into a database that went back, except at the feature level of the last release.
-    let losing_commands: Vec<_> =
-        rollbacks.filter(|it| it.fault.reverts_state() || history.has_mixed_versions).collect();
+    // Commands are replayed into a database that went back.
+    let losing_commands: Vec<_> = rollbacks.filter(|it| it.fault.reverts_state()).collect();
     let copied_at = |rollback: &Injected| rollback.copied_at.unwrap_or(rollback.span.from);
     let lost_until =
         |it: &Injected| if it.fault.reverts_database() { Some(it.span.to) } else { it.reversions.last().copied() };
@@ -87,8 +86,7 @@ pub fn nothing_deleted(evidence: &Evidence, findings: &mut Findings) {
     };
     for call in history.commands.iter().filter(|call| !call.ids.is_empty() && is_safe(&losing_commands, call.span)) {
         // The cluster also answers from its memory for a while. The table has to have the command for good.
-        // The last release moves it there only after ten minutes.
-        let is_archived = history.has_mixed_versions || history.command_rows.iter().any(|(_, key)| *key == call.key);
+        let is_archived = history.command_rows.iter().any(|(_, key)| *key == call.key);
         let is_due = call.end.as_ref().is_none_or(|end| end.at < history.horizon.min(history.span.to) - ARCHIVING);
         findings.expect_or(
             call.end.is_some() && (is_archived || !is_due),

@@ -2,12 +2,8 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::evidence::{CLOCK_TOLERANCE, Exchange, MEMORY, PRECISION};
+use super::evidence::{Exchange, MEMORY, PRECISION};
 use super::{Evidence, Findings};
-use crate::judge::answers::{self, Fate, Given};
-use crate::judge::{Options, rows};
-use crate::ledger::AnswerKind;
-use crate::suite::fault::Fault;
 use crate::suite::history::{COMMAND_LIFE, Span};
 
 pub fn check(evidence: &Evidence, findings: &mut Findings) {
@@ -25,49 +21,6 @@ pub fn check(evidence: &Evidence, findings: &mut Findings) {
         }
     }
     sound_answers_are_accepted(evidence, findings);
-    if history.has_mixed_versions {
-        unrecorded_readings_are_stored(evidence, findings);
-    }
-}
-
-/// The rule for a node of the last release, which records nothing: it has accepted an answer if it went on to its next request.
-fn unrecorded_readings_are_stored(evidence: &Evidence, findings: &mut Findings) {
-    let tables = &evidence.history.tables;
-    let facts = &evidence.facts;
-    let mut given = answers::collect(evidence.ledger, facts, AnswerKind::Reading);
-    let matched = rows::Matched::of(tables, &given, facts, Options::default());
-    for answer in given.iter_mut().filter(|it| it.fate == Fate::Accepted && !proves_acceptance(evidence, it)) {
-        answer.fate = Fate::InFlight;
-    }
-    findings.checked += given.iter().filter(|answer| answer.fate == Fate::Accepted).count();
-    for missing in rows::unstored(&given, &matched, tables, facts).missing {
-        let text = format!("meter {}: {}", missing.subject, missing.text);
-        findings.failure(evidence.stall(Span::at(missing.at_ms)), missing.at_ms, text);
-    }
-}
-
-/// Whether the request after `answer` shows that a node has it in a spool that has lasted.
-fn proves_acceptance(evidence: &Evidence, answer: &Given) -> bool {
-    let history = evidence.history;
-    let Some((asked, sent)) = answer.asked_ms.first().zip(answer.sent_ms.last()) else { return false };
-    let span = Span::new(*asked, *sent);
-    let line = evidence.line_of(&answer.meter);
-    let slot = evidence.facts.slot(&answer.meter, *asked).begin;
-    let mut marks = history.tables.missed.iter().filter(|mark| mark.slot_ms == slot && mark.meter == answer.meter);
-    let nodes = HashSet::<&str>::from_iter(evidence.with_meter(&answer.meter, span).map(|exchange| exchange.node));
-    let mut of_its_node = history.faults.iter().filter(|injected| nodes.contains(injected.target.as_str()));
-    let may_be_lost = of_its_node.any(|injected| match injected.fault {
-        Fault::Isolate | Fault::CutMeters | Fault::SlowLink => injected.span.widened(0, CLOCK_TOLERANCE).meets(span),
-        fault => {
-            fault.damages_spool()
-                && Span::new(history.unconfirmed_since(injected.episode), injected.span.to).meets(span)
-        }
-    });
-    answer.values.volume_millilitre.is_some()
-        && !is_read_back(evidence, &answer.meter, span)
-        && !may_be_lost
-        && !history.influences(span).any(|injected| injected.target == line)
-        && !marks.any(|mark| mark.reason == "no-lease")
 }
 
 /// Whether a command for the meter's valve was open at some time of `span`.
@@ -82,8 +35,7 @@ fn is_read_back(evidence: &Evidence, meter: &str, span: Span) -> bool {
 fn sound_answers_are_accepted(evidence: &Evidence, findings: &mut Findings) {
     let history = evidence.history;
     let mut readings = HashMap::<&str, Vec<Span>>::new();
-    // A node of the last release records nothing.
-    for row in history.tables.rows.iter().chain(history.accepted_readings().map(|entry| &entry.row)) {
+    for row in history.accepted_readings().map(|entry| &entry.row) {
         readings.entry(&row.meter).or_default().push(Span::new(row.slot_ms, row.read_at_ms));
     }
     for exchange in evidence.answers.values().flatten().filter(|exchange| is_owed(evidence, exchange)) {

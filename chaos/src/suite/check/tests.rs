@@ -145,6 +145,12 @@ fn an_older_valve_command_neither_starts_nor_is_sent_nor_moves_the_valve_after_a
         ledger.push(Event::Valve { at, meter, line, state: ValveIs::Closed, cause: 1 });
         let found = violations("newest-valve-command", &history, &ledger);
         assert_eq!(found, usize::from(!is_kept), "{started}, {sent}, {closed}");
+        // With mixed versions, the promise holds for the commands that come after the feature level has risen.
+        history.has_mixed_versions = true;
+        for (upgraded_at, expected) in [(Some(2_000), found), (Some(4_000), 0), (None, 0)] {
+            history.upgraded_at = upgraded_at;
+            assert_eq!(violations("newest-valve-command", &history, &ledger), expected, "{upgraded_at:?}");
+        }
     }
 }
 

@@ -32,8 +32,7 @@ pub fn check(evidence: &Evidence, findings: &mut Findings) {
     history.spooled.iter().for_each(|entry| spooled.entry(entry.row.key()).or_default().push(entry));
     for row in &history.tables.rows {
         let entries = spooled.get(&row.key()).map_or(&[][..], Vec::as_slice);
-        // A node of the last release records nothing.
-        let is_spooled = history.has_mixed_versions || entries.iter().any(|entry| is_row_of(row, entry));
+        let is_spooled = entries.iter().any(|entry| is_row_of(row, entry));
         findings.expect(is_spooled, row.slot_ms, || format!("no node has spooled {row:?}; its slot has {entries:?}"));
         if !evidence.radio_meters.contains_key(&row.meter) {
             check_polled(evidence, findings, &intervals, row);

@@ -7,12 +7,10 @@ use crate::ledger::{Event, ValveIs};
 use crate::suite::history::{CommandCall, CommandEnd, Ms, Span};
 
 pub fn check(evidence: &Evidence, findings: &mut Findings) {
-    // The last release replaces no command.
-    if evidence.history.has_mixed_versions {
-        return;
-    }
+    // At the feature level of the last release, no command replaces another.
+    let since = evidence.history.at_newest_level_since();
     let calls = Vec::from_iter(evidence.history.commands.iter().filter(|call| wanted_valve(call).is_some()));
-    for (place, call) in calls.iter().enumerate() {
+    for (place, call) in calls.iter().enumerate().filter(|(_, call)| call.span.from >= since) {
         let Some(end) = &call.end else { continue };
         let is_of_meter = |other: &&&CommandCall| other.meter == call.meter;
         let next = calls.iter().skip(place + 1).find(is_of_meter);

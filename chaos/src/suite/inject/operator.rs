@@ -2,6 +2,8 @@
 //! repeated until it succeeds.
 
 use anyhow::{Context, Result, bail, ensure};
+use protocol::api::admin::StatusRequest;
+use protocol::api::admin::cluster_client::ClusterClient;
 use serde_json::Value;
 
 use super::Injection;
@@ -43,6 +45,7 @@ pub async fn inject(injection: &Injection<'_>) -> Result<()> {
             hearth(bed, &["authority", "remove-old", "--yes"]).await
         }
         Fault::SwitchVersion => switch_version(injection).await,
+        Fault::FinishUpgrade => finish_upgrade(bed).await,
         other => bail!("{other} is no action of an operator"),
     }
 }
@@ -131,7 +134,7 @@ pub async fn join(bed: &Testbed, server: &Server, machine: &mut Machine, keeps_s
     Ok(())
 }
 
-/// The first server stays on the last release: once no node does, the feature level rises, and there is no way back.
+/// The first server stays on the last release until [`finish_upgrade`]: once no node does, the feature level rises, and there is no way back.
 async fn switch_version(injection: &Injection<'_>) -> Result<()> {
     let (bed, server) = (injection.bed, injection.server()?);
     let released = bed.programs.released.as_ref().context("this run has no earlier release")?;
@@ -140,4 +143,34 @@ async fn switch_version(injection: &Injection<'_>) -> Result<()> {
     let is_upgrade = machine.node.hearth == *released && server.number > 1;
     machine.node.hearth.clone_from(if is_upgrade { &bed.programs.hearth } else { released });
     machine.start(&bed.recorder)
+}
+
+/// Upgrades the remaining nodes one by one, and records when the feature level has risen.
+async fn finish_upgrade(bed: &Testbed) -> Result<()> {
+    for server in bed.founders() {
+        let mut machine = server.machine.lock().await;
+        if machine.node.hearth != bed.programs.hearth {
+            machine.stop(&bed.recorder).await;
+            machine.node.hearth.clone_from(&bed.programs.hearth);
+            machine.start(&bed.recorder)?;
+            drop(machine);
+            until_answers(bed, server).await?;
+        }
+    }
+    let has_risen =
+        |status: &ClusterStatus| status.members.iter().all(|node| node.feature_level == status.feature_level);
+    until(bed, "the feature level is that of every node", has_risen).await?;
+    bed.recorder.with(|history| history.upgraded_at = Some(now()));
+    Ok(())
+}
+
+/// Waits until a node that has been started answers, and knows a leader.
+async fn until_answers(bed: &Testbed, server: &Server) -> Result<()> {
+    retry("the node answers", async || {
+        let ask = async |console| ClusterClient::new(console).status(StatusRequest::default()).await;
+        let status = bed.api.call(&server.name, ask).await?;
+        ensure!(status.leader != 0, "{} knows no leader", server.name);
+        Ok(())
+    })
+    .await
 }

@@ -2,6 +2,7 @@
 
 mod page;
 mod timeline;
+mod upgrade;
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -35,6 +36,8 @@ pub struct Summary {
     pub stalled_ms: Ms,
     /// How often each excuse was used.
     pub excuses: BTreeMap<Excuse, usize>,
+    /// With mixed versions: sentences on what each version did before the feature level rose.
+    pub upgrade: Vec<String>,
     pub verdicts: Vec<Verdict>,
     /// The command that plays the same schedule.
     pub replay: String,
@@ -67,6 +70,7 @@ impl Summary {
             heal_ms,
             stalled_ms: history.stalls.iter().map(|stall| stall.to - stall.from).sum(),
             excuses: Excuse::all().iter().map(|excuse| (*excuse, uses(excuse))).collect(),
+            upgrade: upgrade::facts(history),
             verdicts,
             replay,
         }
@@ -104,6 +108,7 @@ impl Summary {
             format!("Missed slots: {missed}."),
             format!("Excuses: {}.", excuses.join(", ")),
         ];
+        facts.extend_from_slice(&self.upgrade);
         if let Some((median, most)) = self.heal_ms.get(self.heal_ms.len() / 2).zip(self.heal_ms.last()) {
             facts.push(format!(
                 "Time to heal: median {:.1} s, longest {:.1} s.",

@@ -118,10 +118,8 @@ impl Testbed {
             address => Ok(SocketAddr::new(address.ip(), DTU_PORT)),
         };
         let listeners: Vec<_> = hosts.iter().map(listener).collect::<Result<_>>()?;
-        let settings: Vec<_> = listeners
-            .iter()
-            .map(|listener| settings(&database, &archive, *listener, &alarms, schedule.mixed_versions))
-            .collect();
+        let settings: Vec<_> =
+            listeners.iter().map(|listener| settings(&database, &archive, *listener, &alarms)).collect();
 
         let has_clocks = schedule.steps().any(|step| step.fault == Fault::ClockJump);
         let (mut disks, mut clocks) = (Vec::new(), Vec::new());
@@ -139,9 +137,9 @@ impl Testbed {
         cluster.until_all_vote(PATIENCE).await?;
 
         let called = listeners.get(..usize::from(schedule.nodes)).unwrap_or_default();
-        let config = plant::config(&dir.join("field"), schedule.seed, called, schedule.mixed_versions)?;
+        let config = plant::config(&dir.join("field"), schedule.seed, called)?;
         let field = Field::open_at(&config, own(network::METERS)).await?;
-        // Nodes of the release before cannot store that UTC itself is chosen.
+        // At the feature level of the last release, "UTC" counts as no choice.
         cluster.choose_zone("Etc/UTC").await?;
         cluster.import_lines(import::lines(&config, field.endpoints())).await?;
         cluster.import_meters(plant::meter_specs(&config).0).await?;
@@ -208,30 +206,19 @@ impl Testbed {
 /// a valve, moving an ended command to the database, sealing a segment of the replay window, asking a silent meter again, and
 /// rolling up a day that has got a late reading, and then its month.
 /// Slots are listed only minutes ahead: two days of them would be nearly all of a dump.
-fn settings(
-    database: &Database,
-    archive: &Path,
-    dtu_listener: SocketAddr,
-    alarms: &AlarmReceiver,
-    has_mixed_versions: bool,
-) -> String {
-    // The last release does not know these.
-    let newer = format!(
-        "keep_ended = \"3s\"\n\n[spool]\nsegment_records = 50\n\n\
-         [archive]\nurl = \"{}\"\nafter = \"7days\"\nevery = \"2s\"\n\n\
-         [alarms]\nretry_max = \"2s\"\n\n[alarms.webhook]\nurl = \"{}\"\n",
-        archive.display(),
-        alarms.url()
-    );
-    let newer = if has_mixed_versions { "" } else { &newer };
-    // As in a plant of thousands of meters.
-    let counts_ahead = if has_mixed_versions { "" } else { "count_ahead_meters = 0\n" };
+/// Open hours are counted ahead, as in a plant of thousands of meters. The last release has to know every key.
+fn settings(database: &Database, archive: &Path, dtu_listener: SocketAddr, alarms: &AlarmReceiver) -> String {
     format!(
         "silent_probe_slots = 4\n\n\
          [mysql]\nendpoints = {:?}\nconnect_timeout = \"1s\"\nrollup_settle = \"2s\"\n\n\
-         [lease]\nclock_limit = \"5s\"\n\n[raft]\npropose_timeout = \"5s\"\n\n[ledger]\nevery = \"1s\"\ngrace = \"10s\"\nahead = \"10m\"\n{counts_ahead}\n\
-         [commands]\nvalve_travel = \"6s\"\n{newer}\n\
+         [lease]\nclock_limit = \"5s\"\n\n[raft]\npropose_timeout = \"5s\"\n\n\
+         [ledger]\nevery = \"1s\"\ngrace = \"10s\"\nahead = \"10m\"\ncount_ahead_meters = 0\n\n\
+         [commands]\nvalve_travel = \"6s\"\nkeep_ended = \"3s\"\n\n[spool]\nsegment_records = 50\n\n\
+         [archive]\nurl = \"{}\"\nafter = \"7days\"\nevery = \"2s\"\n\n\
+         [alarms]\nretry_max = \"2s\"\n\n[alarms.webhook]\nurl = \"{}\"\n\n\
          [[dialin]]\nlisten = \"{dtu_listener}\"\nregister = [\"{{id:8d}}{{phone:11d}}\"]\nheartbeat = [\"FE\"]\n",
-        database.urls
+        database.urls,
+        archive.display(),
+        alarms.url()
     )
 }

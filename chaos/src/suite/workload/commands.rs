@@ -47,8 +47,8 @@ pub async fn send_telegrams(mut client: Client<'_>) {
     }
 }
 
-/// Closes and opens the valves in turn. With `has_batches`, some commands come while an older one waits for its turn.
-pub async fn move_valves(mut client: Client<'_>, has_batches: bool) {
+/// Closes and opens the valves in turn. Some commands come while an older one waits for its turn.
+pub async fn move_valves(mut client: Client<'_>) {
     let meters = plant::first_meters(&client.bed.config).filter(|meter| meter.valve && meter.dialect == "cjt188");
     let mut meters: Vec<_> = meters.collect();
     meters.sort_by_key(|meter| (!meter.fault.jammed_valve, meter.name.rsplit('-').next()));
@@ -59,7 +59,7 @@ pub async fn move_valves(mut client: Client<'_>, has_batches: bool) {
             return;
         }
         submit(&mut client, format!("valve-{serial}"), &meter.name, action.to_owned()).await;
-        if has_batches && serial % BATCH_EVERY == 1 {
+        if serial % BATCH_EVERY == 1 {
             call_off_paced_batch(&mut client, serial).await;
         }
     }

@@ -15,7 +15,7 @@ mod tokens;
 use std::time::Duration;
 
 use anyhow::Result;
-use futures::future::{OptionFuture, join_all};
+use futures::future::join_all;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
@@ -67,23 +67,20 @@ pub struct Prepared {
     pub followers: feed::Followers,
 }
 
-/// Gives the cluster what the clients need. With mixed versions there is no billing, archive, radio, feed or alarm rule.
-pub async fn prepare(bed: &Testbed, field: &Field, has_mixed_versions: bool) -> Result<Option<Prepared>> {
+/// Gives the cluster what the clients need.
+pub async fn prepare(bed: &Testbed, field: &Field) -> Result<Prepared> {
     registers::prepare(bed).await?;
     tokens::prepare(bed).await?;
-    if has_mixed_versions {
-        return Ok(None);
-    }
     alarms::prepare(bed).await?;
     billing::prepare(bed, field).await?;
     residents::prepare(bed).await?;
     archive::prepare(bed).await?;
     let token = radio::prepare(bed).await?;
-    Ok(Some(Prepared { token, past: backlog::prepare(bed).await?, followers: feed::prepare(bed).await? }))
+    Ok(Prepared { token, past: backlog::prepare(bed).await?, followers: feed::prepare(bed).await? })
 }
 
 /// Runs all clients until `stop`. `length` is about how long that will be.
-pub async fn run(bed: &Testbed, length: Duration, prepared: Option<&Prepared>, stop: &CancellationToken) {
+pub async fn run(bed: &Testbed, length: Duration, prepared: &Prepared, stop: &CancellationToken) {
     let client = |kind: u64, number: u64| Client {
         bed,
         number,
@@ -93,15 +90,15 @@ pub async fn run(bed: &Testbed, length: Duration, prepared: Option<&Prepared>, s
     tokio::join!(
         join_all((0..REGISTER_CLIENTS).map(|number| registers::run(client(1, number), REGISTER_CLIENTS))),
         commands::send_telegrams(client(2, 0)),
-        commands::move_valves(client(3, 0), prepared.is_some()),
+        commands::move_valves(client(3, 0)),
         imports::add_meters(client(4, 0), length),
         imports::change_schedules(client(5, 0)),
         tokens::run(client(6, 0)),
         join_all((0..BILLING_CLIENTS).map(|number| billing::run(client(7, number), length))),
         archive::run(client(8, 0), length),
-        OptionFuture::from(prepared.map(|it| radio::run(|number| client(9, number), &it.token))),
-        OptionFuture::from(prepared.map(|_| residents::run(client(10, 0), length))),
-        OptionFuture::from(prepared.map(|it| backlog::run(client(11, 0), it.past, &it.token, length))),
-        OptionFuture::from(prepared.map(|it| feed::run(client(12, 0), &it.followers))),
+        radio::run(|number| client(9, number), &prepared.token),
+        residents::run(client(10, 0), length),
+        backlog::run(client(11, 0), prepared.past, &prepared.token, length),
+        feed::run(client(12, 0), &prepared.followers),
     );
 }
