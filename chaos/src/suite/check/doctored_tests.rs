@@ -133,7 +133,7 @@ impl Run {
         self
     }
 
-    fn verdict(&self, promise: &str, is_safety_only: bool) -> Verdict {
+    fn verdict(&self, promise: &str, is_safety_only: bool) -> JudgedPromise {
         let verdicts = check(&Evidence::new(&self.history, &self.ledger), is_safety_only);
         verdicts.into_iter().find(|verdict| verdict.promise.name == promise).expect("a promise")
     }

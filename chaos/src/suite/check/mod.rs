@@ -108,8 +108,9 @@ pub enum Outcome {
     NotJudged,
 }
 
+/// A promise, whether a run has kept it, and the cases that show so.
 #[derive(Debug, Clone, Serialize)]
-pub struct Verdict {
+pub struct JudgedPromise {
     #[serde(flatten)]
     pub promise: Promise,
     pub outcome: Outcome,
@@ -118,7 +119,7 @@ pub struct Verdict {
 }
 
 /// Judges every promise. With `is_safety_only`, one that misses a limit on time is not judged, instead of broken.
-pub fn check(evidence: &Evidence, is_safety_only: bool) -> Vec<Verdict> {
+pub fn check(evidence: &Evidence, is_safety_only: bool) -> Vec<JudgedPromise> {
     let verdict = |promise: Promise| {
         let mut findings = Findings::new(is_safety_only);
         (promise.check)(evidence, &mut findings);
@@ -129,7 +130,7 @@ pub fn check(evidence: &Evidence, is_safety_only: bool) -> Vec<Verdict> {
             0 => Outcome::NotExercised,
             _ => Outcome::Kept,
         };
-        Verdict { promise, outcome, findings }
+        JudgedPromise { promise, outcome, findings }
     };
     PROMISES.into_iter().map(verdict).collect()
 }

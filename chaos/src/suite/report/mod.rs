@@ -11,7 +11,7 @@ use serde::Serialize;
 
 pub use page::page;
 
-use super::check::{Evidence, Excuse, Findings, Outcome, Promise, Verdict, Violation, check};
+use super::check::{Evidence, Excuse, Findings, JudgedPromise, Outcome, Promise, Violation, check};
 use super::fault::Fault;
 use super::history::Ms;
 
@@ -38,7 +38,7 @@ pub struct Summary {
     pub excuses: BTreeMap<Excuse, usize>,
     /// With mixed versions: sentences on what each version did before the feature level rose.
     pub upgrade: Vec<String>,
-    pub verdicts: Vec<Verdict>,
+    pub verdicts: Vec<JudgedPromise>,
     /// The command that plays the same schedule.
     pub replay: String,
 }
@@ -76,7 +76,7 @@ impl Summary {
         }
     }
 
-    pub fn broken(&self) -> impl Iterator<Item = &Verdict> {
+    pub fn broken(&self) -> impl Iterator<Item = &JudgedPromise> {
         self.verdicts.iter().filter(|verdict| verdict.outcome == Outcome::Broken)
     }
 
@@ -130,7 +130,7 @@ impl Summary {
 
     pub fn table(&self) -> String {
         let mut text = self.facts().join("\n") + "\n\n";
-        for Verdict { promise, outcome, findings } in &self.verdicts {
+        for JudgedPromise { promise, outcome, findings } in &self.verdicts {
             let excused = Some(findings.excused_cases()).filter(|cases| *cases > 0);
             let excused = excused.map(|cases| format!(" ({cases} excused)")).unwrap_or_default();
             let Promise { name, claim, .. } = promise;

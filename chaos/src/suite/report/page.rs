@@ -1,7 +1,7 @@
 //! The HTML page. It has no script, and loads nothing.
 
 use super::{Summary, escape, failures, timeline, word};
-use crate::suite::check::{Evidence, Outcome, Verdict};
+use crate::suite::check::{Evidence, JudgedPromise, Outcome};
 use crate::suite::schedule::Schedule;
 
 /// Violations of one promise that the page shows.
@@ -37,7 +37,7 @@ pub fn page(summary: &Summary, evidence: &Evidence, schedule: &Schedule) -> Stri
     )
 }
 
-fn row(Verdict { promise, outcome, findings }: &Verdict, evidence: &Evidence) -> String {
+fn row(JudgedPromise { promise, outcome, findings }: &JudgedPromise, evidence: &Evidence) -> String {
     let class = match outcome {
         Outcome::Kept => "kept",
         Outcome::Broken => "broken",

@@ -200,12 +200,12 @@ fn due_by_temperature(rule: &TemperatureRule, term: Sums, own: Sums, day: Date) 
     due.message.figure = shown(figure);
     due.message.reference = shown(reference);
     due.message.supply = supply.map(shown).unwrap_or_default();
-    if let Some(verdict) = rule.judge(figure, reference, mean_return) {
-        due.amount = verdict.amount(rule.unit.amount(own.quantity), own.heat_charge);
-        due.price = verdict.side.rate;
-        due.message.degrees = shown(verdict.degrees);
-        due.message.is_limited = verdict.is_limited();
-        due.message.heat_charge = if verdict.side.is_percent { shown(own.heat_charge) } else { String::new() };
+    if let Some(adjustment) = rule.judge(figure, reference, mean_return) {
+        due.amount = adjustment.amount(rule.unit.amount(own.quantity), own.heat_charge);
+        due.price = adjustment.side.rate;
+        due.message.degrees = shown(adjustment.degrees);
+        due.message.is_limited = adjustment.is_limited();
+        due.message.heat_charge = if adjustment.side.is_percent { shown(own.heat_charge) } else { String::new() };
     }
     Some(due)
 }

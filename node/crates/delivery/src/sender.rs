@@ -24,7 +24,7 @@ use tokio_util::sync::CancellationToken;
 use crate::letters::{Letter, Letters};
 use crate::pace::Pace;
 use crate::plant::Plant;
-use crate::triage::{Triage, Verdict};
+use crate::triage::{LetterAction, Triage};
 use crate::{links, mail, outbox};
 
 const LOOK_EVERY: Duration = Duration::from_secs(1);
@@ -254,10 +254,10 @@ impl Sender {
         let has_sent_others = self.plant.state().inventory.mail.sent_of(&queued.mailing.to_string()) > 0;
         let waiting = attempt(MessageState::Waiting, email, &refusal.to_string());
         match self.triage.judge(queued, refusal, has_sent_others) {
-            Verdict::Refuse => Ok(Attempt { state: MessageState::Refused, ..waiting }),
-            Verdict::Defer(deferral) => Ok(Attempt { deferral: Some(deferral), ..waiting }),
-            Verdict::Retry => Ok(waiting),
-            Verdict::Pause(why) => Err(why),
+            LetterAction::Refuse => Ok(Attempt { state: MessageState::Refused, ..waiting }),
+            LetterAction::Defer(deferral) => Ok(Attempt { deferral: Some(deferral), ..waiting }),
+            LetterAction::Retry => Ok(waiting),
+            LetterAction::Pause(why) => Err(why),
         }
     }
 

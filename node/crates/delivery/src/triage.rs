@@ -22,8 +22,9 @@ const DEFERRALS_MAX: u32 = 22;
 
 type LetterId = (Mailing, String);
 
+/// What the sender does with a letter that the server has refused.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) enum Verdict {
+pub(crate) enum LetterAction {
     Refuse,
     Defer(Duration),
     /// After the other letters.
@@ -49,16 +50,16 @@ impl Triage {
     }
 
     /// `has_sent_others`: the server has taken a letter of the same mailing.
-    pub(crate) fn judge(&mut self, queued: &Queued, refusal: &Refusal, has_sent_others: bool) -> Verdict {
+    pub(crate) fn judge(&mut self, queued: &Queued, refusal: &Refusal, has_sent_others: bool) -> LetterAction {
         match refusal.concern {
-            Concern::Sender(_) => Verdict::Pause(refusal.answer.clone()),
+            Concern::Sender(_) => LetterAction::Pause(refusal.answer.clone()),
             Concern::Recipient => of_one_letter(queued, refusal, has_sent_others),
             Concern::Unclear if self.concerns_sender => of_all_letters(refusal),
             Concern::Unclear => self.judge_unclear(queued, refusal, has_sent_others),
         }
     }
 
-    fn judge_unclear(&mut self, queued: &Queued, refusal: &Refusal, has_sent_others: bool) -> Verdict {
+    fn judge_unclear(&mut self, queued: &Queued, refusal: &Refusal, has_sent_others: bool) -> LetterAction {
         let letter = (queued.mailing, queued.key.clone());
         let was_deferred = queued.deferrals > 0 && refusal.is_temporary();
         // It has come round again, so no letter is left that could tell more.
@@ -68,7 +69,7 @@ impl Triage {
         }
         self.streak.push((letter, refusal.code));
         if self.streak.iter().filter(|(_, code)| *code == refusal.code).count() < ALIKE_MAX {
-            return Verdict::Retry;
+            return LetterAction::Retry;
         }
         self.streak.clear();
         self.concerns_sender = true;
@@ -76,21 +77,21 @@ impl Triage {
     }
 }
 
-fn of_one_letter(queued: &Queued, refusal: &Refusal, has_sent_others: bool) -> Verdict {
+fn of_one_letter(queued: &Queued, refusal: &Refusal, has_sent_others: bool) -> LetterAction {
     let [shortest, longest] = DEFERRAL;
     if !refusal.is_temporary() {
-        Verdict::Refuse
+        LetterAction::Refuse
     } else if queued.deferrals < DEFERRALS_MAX {
-        Verdict::Defer(longest.min(shortest * 2_u32.pow(queued.deferrals)))
+        LetterAction::Defer(longest.min(shortest * 2_u32.pow(queued.deferrals)))
     } else if has_sent_others {
-        Verdict::Refuse
+        LetterAction::Refuse
     } else {
         of_all_letters(refusal)
     }
 }
 
-fn of_all_letters(refusal: &Refusal) -> Verdict {
-    Verdict::Pause(format!(
+fn of_all_letters(refusal: &Refusal) -> LetterAction {
+    LetterAction::Pause(format!(
         "{}: it refuses one message after another: ask whoever runs it why; `hearth mail list` shows which",
         refusal.answer
     ))
@@ -126,9 +127,9 @@ mod tests {
             };
             let fate = match refusal.map(|refusal| triage.judge(&queued(key, 0), &refusal, fates.contains(&'s'))) {
                 None => 's',
-                Some(Verdict::Refuse) => 'r',
-                Some(Verdict::Defer(_)) => 'd',
-                Some(Verdict::Retry | Verdict::Pause(_)) => 'w',
+                Some(LetterAction::Refuse) => 'r',
+                Some(LetterAction::Defer(_)) => 'd',
+                Some(LetterAction::Retry | LetterAction::Pause(_)) => 'w',
             };
             match fate {
                 's' => triage.accepted(),
@@ -161,10 +162,10 @@ mod tests {
         let judge = |deferrals, has_sent_others| {
             Triage::default().judge(&queued(0, deferrals), &refusal(450, Concern::Recipient), has_sent_others)
         };
-        let wait = |deferrals| if let Verdict::Defer(wait) = judge(deferrals, true) { Some(wait) } else { None };
+        let wait = |deferrals| if let LetterAction::Defer(wait) = judge(deferrals, true) { Some(wait) } else { None };
         let waits = Vec::from_iter((0..).map_while(wait));
         assert_eq!((waits.first(), waits.iter().sum::<Duration>().as_secs() / 86_400), (DEFERRAL.first(), 4));
-        assert_eq!(judge(DEFERRALS_MAX, true), Verdict::Refuse);
-        assert!(matches!(judge(DEFERRALS_MAX, false), Verdict::Pause(_)));
+        assert_eq!(judge(DEFERRALS_MAX, true), LetterAction::Refuse);
+        assert!(matches!(judge(DEFERRALS_MAX, false), LetterAction::Pause(_)));
     }
 }

@@ -31,8 +31,9 @@ pub struct Doubt {
     pub range: Range,
 }
 
+/// How the amount of a row compares with the expected ranges, and what else holds the row.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub struct Verdict {
+pub struct RangeCheck {
     /// The range that the row is outside of, or else the narrowest. Its basis is `Capacity` if there is nothing to compare with.
     pub range: Range,
     pub doubt: Option<Doubt>,
@@ -46,13 +47,13 @@ pub struct Verdict {
     pub is_unlike_old_device: bool,
 }
 
-impl Verdict {
+impl RangeCheck {
     pub const fn holds(&self) -> bool {
         self.is_stuck || self.is_unsupported || self.doubt.is_some()
     }
 }
 
-pub fn check(row: &Row, references: &References<'_>) -> Verdict {
+pub fn check(row: &Row, references: &References<'_>) -> RangeCheck {
     let (series, length) = (references.own, days(row.span));
     let slack = SLACK_KWH + series.resolution;
     let seasons = [(references.peers, Basis::Neighbours), (references.weather, Basis::Weather)];
@@ -83,7 +84,7 @@ pub fn check(row: &Row, references: &References<'_>) -> Verdict {
     let doubt = doubt.or(of_new_device);
     let still_since = still_since(row, &own);
     let is_stuck = still_since.is_some_and(|since| days((since, row.span.1)) >= (length / 2.0).max(ABSENCE_DAYS));
-    Verdict { range, doubt, still_since, is_stuck, is_unsupported, is_unlike_old_device: of_new_device.is_some() }
+    RangeCheck { range, doubt, still_since, is_stuck, is_unsupported, is_unlike_old_device: of_new_device.is_some() }
 }
 
 /// The narrower range of a row whose register has misbehaved, and whether it lacks one.

@@ -24,7 +24,7 @@ mod tests;
 #[cfg(test)]
 mod trial;
 
-pub use check::{Doubt, Verdict, check};
+pub use check::{Doubt, RangeCheck, check};
 pub use premises::Premises;
 pub use range::{Basis, Range};
 pub use row::{References, Row, Water};

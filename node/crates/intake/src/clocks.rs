@@ -66,9 +66,9 @@ pub(crate) struct Sighting {
     pub(crate) has_counter: bool,
 }
 
-/// What a comparison says of a gateway's clock.
+/// How far a comparison shows a gateway's clock to be behind; 0 if the clock is right.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Verdict {
+pub(crate) struct ClockLag {
     pub(crate) gateway: u16,
     pub(crate) behind_ms: u64,
 }
@@ -83,8 +83,8 @@ pub(crate) struct Sightings {
 }
 
 impl Sightings {
-    /// The verdicts on the clocks of `seen` and of the gateway that has delivered the same telegram, if there is one.
-    pub(crate) fn compare(&mut self, seen: Sighting) -> Vec<Verdict> {
+    /// The lags of the clocks of `seen` and of the gateway that has delivered the same telegram, if there is one.
+    pub(crate) fn compare(&mut self, seen: Sighting) -> Vec<ClockLag> {
         let is_copy = |known: &Sighting| known.telegram == seen.telegram && known.gateway != seen.gateway;
         let Some((known, _)) = self.newest.as_mut().filter(|(known, _)| is_copy(known)) else { return Vec::new() };
         let (early, late) = if seen.heard_at < known.heard_at { (seen, *known) } else { (*known, seen) };
@@ -92,12 +92,12 @@ impl Sightings {
         let behind_ms = u64::from(late.heard_at - early.heard_at) * 1_000;
         if behind_ms <= TOLERANCE_MS {
             let right = [early, late].into_iter().filter(|sighting| sighting.has_clock);
-            return right.map(|sighting| Verdict { gateway: sighting.gateway, behind_ms: 0 }).collect();
+            return right.map(|sighting| ClockLag { gateway: sighting.gateway, behind_ms: 0 }).collect();
         }
         let was_lower = self.lower.is_some_and(|(at, gateway)| at >= early.heard_at && gateway != early.gateway);
         let arrived_together = seen.has_counter && early.arrived_at.abs_diff(late.arrived_at) <= ARRIVAL_SPREAD_S;
         let is_proven = early.has_clock && (was_lower || arrived_together);
-        Vec::from_iter(is_proven.then_some(Verdict { gateway: early.gateway, behind_ms }))
+        Vec::from_iter(is_proven.then_some(ClockLag { gateway: early.gateway, behind_ms }))
     }
 
     pub(crate) fn add(&mut self, seen: Sighting, level: Level) {
@@ -138,16 +138,16 @@ mod tests {
         kwh: u32,
     }
 
-    fn slow_gateways(deliveries: &[Delivered]) -> Vec<Verdict> {
+    fn slow_gateways(deliveries: &[Delivered]) -> Vec<ClockLag> {
         let mut sightings = Sightings::default();
-        let mut verdicts = Vec::new();
+        let mut lags = Vec::new();
         for &Delivered { gateway, heard_at, kwh } in deliveries {
             let seen =
                 Sighting { telegram: kwh, gateway, heard_at, arrived_at: 0, has_clock: true, has_counter: false };
-            verdicts.extend(sightings.compare(seen).into_iter().filter(|verdict| verdict.behind_ms > 0));
+            lags.extend(sightings.compare(seen).into_iter().filter(|lag| lag.behind_ms > 0));
             sightings.add(seen, Level::new(1, kwh.into()).expect("a register"));
         }
-        verdicts
+        lags
     }
 
     #[test]
@@ -156,7 +156,7 @@ mod tests {
         let right = Delivered { gateway: 0, heard_at: 8 * HOUR, kwh: 120 };
         let slow = Delivered { gateway: 1, heard_at: 6 * HOUR, kwh: 120 };
         for order in [[before, right, slow], [before, slow, right], [slow, before, right], [right, before, slow]] {
-            assert_eq!(slow_gateways(&order), [Verdict { gateway: 1, behind_ms: 7_200_000 }], "{order:?}");
+            assert_eq!(slow_gateways(&order), [ClockLag { gateway: 1, behind_ms: 7_200_000 }], "{order:?}");
         }
     }
 
@@ -170,13 +170,13 @@ mod tests {
             has_clock: true,
             has_counter: true,
         };
-        let verdicts = |arrived_at| {
+        let lags = |arrived_at| {
             let mut sightings = Sightings::default();
             sightings.add(first, Level::new(1, 100).expect("a register"));
             sightings.compare(Sighting { gateway: 1, heard_at: arrived_at, arrived_at, ..first })
         };
-        assert_eq!(verdicts(2 * HOUR), [Verdict { gateway: 0, behind_ms: 3_600_000 }]);
-        assert_eq!(verdicts(3 * HOUR), [], "a replay blames no clock");
+        assert_eq!(lags(2 * HOUR), [ClockLag { gateway: 0, behind_ms: 3_600_000 }]);
+        assert_eq!(lags(3 * HOUR), [], "a replay blames no clock");
     }
 
     proptest! {

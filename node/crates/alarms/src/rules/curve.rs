@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use heat::limits::{Limit, Verdict};
+use heat::limits::{Limit, LimitOutcome};
 use protocol::api::admin as api;
 use raft_store::state::State;
 use raft_store::state::alarms::Alarm;
@@ -52,7 +52,7 @@ pub async fn read(
     let mut before = LastVolume::default();
     while let Some(page) = pages.next(session).await? {
         for row in page {
-            let is_standing = limit.judge(&season.next_reading(&row, &mut before)) == Verdict::NotFlowing;
+            let is_standing = limit.judge(&season.next_reading(&row, &mut before)) == LimitOutcome::NotFlowing;
             let Some(value) = limit.subject.value(&row.values).filter(|_| !is_standing) else { continue };
             let empty = Bucket { last_slot: row.slot, lowest: value, highest: value, values: BTreeMap::new() };
             let bucket = buckets.entry(row.slot.saturating_sub(from) / width).or_insert(empty);

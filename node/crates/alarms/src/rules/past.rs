@@ -1,8 +1,8 @@
-//! One rule's verdicts on a past period, and the alarms that they give.
+//! One rule's outcomes in a past period, and the alarms that they give.
 
 use std::ops::Range;
 
-use heat::limits::{Episode, Judged, Limit, Standing, Verdict, replay};
+use heat::limits::{Episode, Judged, Limit, LimitOutcome, Standing, replay};
 use reading_store::{DatabaseError, PresentPages, Session};
 use roaring::RoaringBitmap;
 
@@ -18,7 +18,7 @@ pub(super) struct Past {
     /// The meters that were read, and those of them that sent a value which the rule can judge.
     pub judged: RoaringBitmap,
     pub with_values: RoaringBitmap,
-    verdicts: Vec<Judged>,
+    outcomes: Vec<Judged>,
 }
 
 impl Past {
@@ -43,12 +43,12 @@ impl Past {
                         return Ok(past);
                     }
                     readings += 1;
-                    let verdict = limit.judge(&plant.season.next_reading(&row, &mut before));
+                    let outcome = limit.judge(&plant.season.next_reading(&row, &mut before));
                     let Some(meter) = plant.tree.position(row.meter) else { continue };
-                    if verdict != Verdict::Unknown && limit.subject.value(&row.values).is_some() {
+                    if outcome != LimitOutcome::Unknown && limit.subject.value(&row.values).is_some() {
                         past.with_values.insert(meter);
                     }
-                    past.keep(Judged { at: row.slot, meter, verdict });
+                    past.keep(Judged { at: row.slot, meter, outcome });
                 }
             }
             past.judged.extend(meters);
@@ -56,17 +56,17 @@ impl Past {
         Ok(past)
     }
 
-    /// Keeps a verdict, unless it only repeats the last one of its meter and so changes nothing.
+    /// Keeps an outcome, unless it only repeats the last one of its meter and so changes nothing.
     fn keep(&mut self, next: Judged) {
         let is_repeat =
-            self.verdicts.last().is_some_and(|last| last.meter == next.meter && last.verdict == next.verdict);
-        if !is_repeat || matches!(next.verdict, Verdict::Breaks(_)) {
-            self.verdicts.push(next);
+            self.outcomes.last().is_some_and(|last| last.meter == next.meter && last.outcome == next.outcome);
+        if !is_repeat || matches!(next.outcome, LimitOutcome::Breaks(_)) {
+            self.outcomes.push(next);
         }
     }
 
     /// The alarms, in the order in which they open. Those of the `selected` meters that were not read count as sound.
     pub fn episodes(self, plant: &Plant, limit: &Limit, selected: RoaringBitmap) -> Vec<Episode> {
-        replay(&plant.tree, Standing::new(selected), limit.duration_ms, self.verdicts)
+        replay(&plant.tree, Standing::new(selected), limit.duration_ms, self.outcomes)
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use heat::limits::{Limit, Reading, Scope, Standing, Verdict};
+use heat::limits::{Limit, LimitOutcome, Reading, Scope, Standing};
 use raft_store::state::State;
 use raft_store::state::alarm_rules::{AlarmRule, AlarmRules};
 use reading_store::{CLOCK_TOLERANCE_MS, PresentRow, SlotKey};
@@ -220,8 +220,8 @@ impl WatchedRule {
         }
     }
 
-    fn note_backlog(&mut self, meter: u32, slot: u64, verdict: Verdict, now: u64) {
-        if matches!(verdict, Verdict::Breaks(_)) {
+    fn note_backlog(&mut self, meter: u32, slot: u64, outcome: LimitOutcome, now: u64) {
+        if matches!(outcome, LimitOutcome::Breaks(_)) {
             let empty =
                 || Backlog { meters: RoaringBitmap::new(), oldest_slot: slot, first_seen_at: now, last_seen_at: now };
             let backlog = self.backlog.get_or_insert_with(empty);

@@ -53,9 +53,9 @@ pub(crate) struct Side {
     pub limit: Option<Decimal>,
 }
 
-/// What a figure comes to.
+/// The bonus or the surcharge that a temperature figure comes to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Verdict {
+pub(crate) struct TemperatureAdjustment {
     pub side: Side,
     /// The degrees that count; negative for a bonus.
     pub degrees: Decimal,
@@ -90,17 +90,23 @@ impl TemperatureRule {
     }
 
     /// Returns the side and the degrees that `figure` comes to; `None` for neither bonus nor surcharge.
-    pub fn judge(&self, figure: Decimal, reference: Decimal, mean_return: Option<Decimal>) -> Option<Verdict> {
+    pub fn judge(
+        &self,
+        figure: Decimal,
+        reference: Decimal,
+        mean_return: Option<Decimal>,
+    ) -> Option<TemperatureAdjustment> {
         let worse_by = if self.measure == Measure::Return { figure - reference } else { reference - figure };
         let is_worse = worse_by > Decimal::ZERO;
         let is_exempt = self.exempt_return.is_some_and(|most| mean_return.is_none_or(|mean| mean <= most));
         let side = if is_worse { self.surcharge.filter(|_| !is_exempt) } else { self.bonus }?;
         let degrees = worse_by.abs() - if self.counts_from_edge { side.neutral } else { Decimal::ZERO };
-        (worse_by.abs() > side.neutral).then_some(Verdict { side, degrees: if is_worse { degrees } else { -degrees } })
+        (worse_by.abs() > side.neutral)
+            .then_some(TemperatureAdjustment { side, degrees: if is_worse { degrees } else { -degrees } })
     }
 }
 
-impl Verdict {
+impl TemperatureAdjustment {
     pub fn is_limited(self) -> bool {
         self.side.limit.is_some_and(|limit| (self.degrees * self.side.rate).abs() > limit)
     }

@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use billing::{Counter, Days, Device, Household, Place};
 use billing_store::MeterFault;
 use billing_store::{BillingStore, Change};
-use high_low::{KWH, Peer, Premises, Row, Season, Series, Verdict, Water, check};
+use high_low::{KWH, Peer, Premises, RangeCheck, Row, Season, Series, Water, check};
 use protocol::codes::Message;
 use raft_store::state::plant::Selector;
 use reading_store::DatabaseError;
@@ -47,7 +47,7 @@ pub(super) struct References {
 /// What the references say of a row.
 #[derive(Debug, Default)]
 pub(super) struct Checked {
-    pub verdict: Option<Verdict>,
+    pub range_check: Option<RangeCheck>,
     pub faults: Vec<MeterFault>,
     /// Why the year of an allocator is not known.
     pub due_date: Option<Message>,
@@ -60,7 +60,7 @@ pub(super) struct Checked {
 impl Checked {
     pub fn holds(&self) -> bool {
         let is_unknown = self.due_date.is_some() || self.exchange.is_some() || !self.moved_devices.is_empty();
-        !self.faults.is_empty() || is_unknown || self.verdict.is_some_and(|verdict| verdict.holds())
+        !self.faults.is_empty() || is_unknown || self.range_check.is_some_and(|range_check| range_check.holds())
     }
 }
 
@@ -187,7 +187,7 @@ impl Calculator {
             .zip(part.end)
             .map(|(begin, end)| (begin.at, end.at))
             .filter(|(from, to)| from + PART_MIN_MS <= *to);
-        let verdict = span.zip(part.used).map(|(span, used)| {
+        let range_check = span.zip(part.used).map(|(span, used)| {
             let (moved_in, moved_out) = stretch.occupancy.tenancy;
             let midnight = |day| self.zone.bounds(day).0;
             let row = Row {
@@ -213,7 +213,7 @@ impl Calculator {
             };
             check(&row, &references)
         });
-        Checked { verdict, faults, ..Checked::default() }
+        Checked { range_check, faults, ..Checked::default() }
     }
 
     /// Returns those of `all` of which a row in the period is held, or would be if nobody had settled it.

@@ -48,11 +48,11 @@ impl Calculator {
         messages.extend(checked.due_date.clone());
         messages.extend(checked.exchange.clone());
         messages.extend(checked.moved_devices.iter().cloned());
-        if let Some(verdict) = checked.verdict {
+        if let Some(range_check) = checked.range_check {
             let day = |at| self.zone.day_of(UnixMillis(at));
             let is_row =
                 |doubt: &Doubt| part.begin.zip(part.end).is_some_and(|(begin, end)| doubt.span == (begin.at, end.at));
-            match verdict.doubt {
+            match range_check.doubt {
                 Some(doubt) => {
                     let [amount, low, high] = [doubt.kwh, doubt.range.low, doubt.range.high].map(whole);
                     let (before, after) = (day(doubt.span.0), day(doubt.span.1));
@@ -64,17 +64,17 @@ impl Calculator {
                         coded!(remark::DayOutsideRange { amount, high, before, after })
                     });
                     messages.push(basis(doubt.range.basis).1);
-                    messages.extend(verdict.is_unlike_old_device.then(|| coded!(remark::UnlikeOldDevice)));
+                    messages.extend(range_check.is_unlike_old_device.then(|| coded!(remark::UnlikeOldDevice)));
                 }
-                None if verdict.is_unsupported && part.status() != Status::Held => {
+                None if range_check.is_unsupported && part.status() != Status::Held => {
                     messages.push(coded!(remark::Unsupported));
                 }
-                None if verdict.range.basis == Basis::Capacity && part.status() != Status::Held => {
+                None if range_check.range.basis == Basis::Capacity && part.status() != Status::Held => {
                     messages.push(coded!(remark::Uncorroborated));
                 }
                 None => {}
             }
-            messages.extend(verdict.still_since.map(|at| coded!(remark::StandsStill { day: day(at) })));
+            messages.extend(range_check.still_since.map(|at| coded!(remark::StandsStill { day: day(at) })));
         }
         messages.dedup();
         messages

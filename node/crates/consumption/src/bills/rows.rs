@@ -115,7 +115,7 @@ impl Calculator {
         };
         let first = note.or(is_held.then(|| coded!(remark::Held)));
         let messages = first.into_iter().chain(self.remarks(part, registers, checked));
-        let range = checked.verdict.map(|verdict| verdict.range);
+        let range = checked.range_check.map(|range_check| range_check.range);
         let joules = |kwh: f64| (kwh.round() * KWH) as i64;
         Row {
             meter_id: meter.place.id,

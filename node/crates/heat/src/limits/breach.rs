@@ -1,6 +1,6 @@
 //! How the readings of one meter open and end an alarm.
 
-use super::limit::Verdict;
+use super::limit::LimitOutcome;
 use crate::DAILY;
 
 /// A run of readings that break a limit, and the alarm that it becomes. Times are the slots of readings.
@@ -17,12 +17,12 @@ pub struct Breach {
 
 impl Breach {
     /// The state of a meter after its next reading. A run that is no alarm yet begins again after a gap of more than 26 hours.
-    pub fn after(before: Option<Self>, at: u64, verdict: Verdict, duration_ms: u64) -> Option<Self> {
-        match verdict {
-            Verdict::Unknown => before,
-            Verdict::Clears => None,
-            Verdict::InDeadBand | Verdict::NotFlowing => before.filter(Self::is_open),
-            Verdict::Breaks(value) => {
+    pub fn after(before: Option<Self>, at: u64, outcome: LimitOutcome, duration_ms: u64) -> Option<Self> {
+        match outcome {
+            LimitOutcome::Unknown => before,
+            LimitOutcome::Clears => None,
+            LimitOutcome::InDeadBand | LimitOutcome::NotFlowing => before.filter(Self::is_open),
+            LimitOutcome::Breaks(value) => {
                 let run = before.filter(|run| run.is_open() || at.saturating_sub(run.last_at) <= DAILY);
                 let since = run.map_or(at, |run| run.since);
                 let has_lasted = at.saturating_sub(since) >= duration_ms;

@@ -70,7 +70,7 @@ impl Reading<'_> {
 
 /// What one reading means for one limit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Verdict {
+pub enum LimitOutcome {
     /// This value is beyond the limit.
     Breaks(i64),
     /// The value is between the limit and the value that clears.
@@ -91,19 +91,19 @@ impl Limit {
         self.side == Side::Below && HEATING_QUANTITIES.contains(&quantity.name) && !guards_frost
     }
 
-    pub fn judge(&self, reading: &Reading<'_>) -> Verdict {
+    pub fn judge(&self, reading: &Reading<'_>) -> LimitOutcome {
         if self.only_in_season && !reading.is_in_season || reading.is_suspended && self.reports_cold() {
-            return Verdict::Clears;
+            return LimitOutcome::Clears;
         }
-        let Some(value) = self.subject.value(reading.values) else { return Verdict::Unknown };
+        let Some(value) = self.subject.value(reading.values) else { return LimitOutcome::Unknown };
         if !self.side.is_beyond(value, self.clears_at) {
-            return Verdict::Clears;
+            return LimitOutcome::Clears;
         }
         match if self.only_while_flowing { reading.is_flowing() } else { Some(true) } {
-            None => Verdict::Unknown,
-            Some(false) => Verdict::NotFlowing,
-            Some(true) if self.side.is_beyond(value, self.value) => Verdict::Breaks(value),
-            Some(true) => Verdict::InDeadBand,
+            None => LimitOutcome::Unknown,
+            Some(false) => LimitOutcome::NotFlowing,
+            Some(true) if self.side.is_beyond(value, self.value) => LimitOutcome::Breaks(value),
+            Some(true) => LimitOutcome::InDeadBand,
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The meaning of an alarm rule (docs/operate/alarm-rules.md). The live rule, a new leader and a dry run all use it.
 //!
 //! ```text
-//!   reading --Limit--> Verdict --Breach::after--> each meter's Breach --Standing--> causes: the meters and places with an alarm
+//!   reading --Limit--> LimitOutcome --Breach::after--> each meter's Breach --Standing--> causes: the meters and places with an alarm
 //! ```
 
 mod breach;
@@ -12,7 +12,7 @@ mod standing;
 mod subject;
 
 pub use breach::Breach;
-pub use limit::{Limit, Reading, Side, Verdict};
+pub use limit::{Limit, LimitOutcome, Reading, Side};
 pub use places::{PlaceTree, Scope};
 pub use replay::{Episode, Judged, replay};
 pub use standing::{Cause, Standing, WITHHELD_MAX};

@@ -2,17 +2,17 @@
 
 use std::collections::HashMap;
 
-use super::limit::Verdict;
+use super::limit::LimitOutcome;
 use super::places::{PlaceTree, Scope};
 use super::standing::{Cause, Standing, WITHHELD_MAX};
 
-/// The verdict on one reading.
+/// The outcome of one reading.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Judged {
     pub at: u64,
     /// The meter's position.
     pub meter: u32,
-    pub verdict: Verdict,
+    pub outcome: LimitOutcome,
 }
 
 /// One alarm from its opening to its end.
@@ -34,7 +34,7 @@ pub fn replay(tree: &PlaceTree, mut standing: Standing, duration_ms: u64, mut re
     for slot in readings.chunk_by(|one, other| one.at == other.at) {
         let mut now = 0;
         for reading in slot {
-            standing.take(reading.meter, reading.at, reading.verdict, duration_ms);
+            standing.take(reading.meter, reading.at, reading.outcome, duration_ms);
             now = reading.at;
         }
         let causes = standing.causes(tree);

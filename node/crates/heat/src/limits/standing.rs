@@ -6,7 +6,7 @@ use protocol::place::STATION;
 use roaring::RoaringBitmap;
 
 use super::breach::Breach;
-use super::limit::Verdict;
+use super::limit::LimitOutcome;
 use super::places::{PlaceTree, Scope};
 use crate::HOUR;
 
@@ -66,15 +66,15 @@ impl Standing {
     }
 
     /// Takes the next reading of `meter`.
-    pub fn take(&mut self, meter: u32, at: u64, verdict: Verdict, duration_ms: u64) {
+    pub fn take(&mut self, meter: u32, at: u64, outcome: LimitOutcome, duration_ms: u64) {
         let before = self.breaches.get(&meter).copied();
-        let breach = Breach::after(before, at, verdict, duration_ms);
+        let breach = Breach::after(before, at, outcome, duration_ms);
         if breach != before {
             self.set_breach(meter, breach);
         }
-        let has_say = breach.is_some() || !matches!(verdict, Verdict::Unknown | Verdict::NotFlowing);
+        let has_say = breach.is_some() || !matches!(outcome, LimitOutcome::Unknown | LimitOutcome::NotFlowing);
         set(&mut self.counted, meter, has_say);
-        if verdict == Verdict::Clears {
+        if outcome == LimitOutcome::Clears {
             self.cleared.insert(meter);
         }
     }

@@ -30,7 +30,7 @@ fn reading(supply: Option<i64>, flow: Option<i64>) -> Reading {
 /// The start, opening and end of each alarm of one meter.
 fn alarms(limit: &Limit, readings: &[(u64, Reading)]) -> Vec<(u64, u64, Option<u64>)> {
     let tree = PlaceTree::new([(1, PlaceRef::default())].into_iter());
-    let judged = readings.iter().map(|(at, reading)| Judged { at: *at, meter: 0, verdict: limit.judge(reading) });
+    let judged = readings.iter().map(|(at, reading)| Judged { at: *at, meter: 0, outcome: limit.judge(reading) });
     let episodes = replay(&tree, Standing::new([0].into()), limit.duration_ms, judged.collect());
     episodes.into_iter().map(|episode| (episode.cause.since, episode.cause.opened_at, episode.ended_at)).collect()
 }
@@ -110,8 +110,10 @@ proptest! {
         let tree = PlaceTree::new(meters.iter().zip(1..).map(|((path, _), id)| (id, PlacePath(*path))));
         let mut standing = Standing::new(tree.plant().meters.collect());
         for ((_, state), id) in meters.iter().zip(1..) {
-            let verdict = [Verdict::Breaks(1), Verdict::Breaks(1), Verdict::Clears, Verdict::Unknown][usize::from(*state)];
-            standing.take(tree.position(id).expect("a meter"), 5, verdict, 0);
+            let outcomes =
+                [LimitOutcome::Breaks(1), LimitOutcome::Breaks(1), LimitOutcome::Clears, LimitOutcome::Unknown];
+            let outcome = outcomes[usize::from(*state)];
+            standing.take(tree.position(id).expect("a meter"), 5, outcome, 0);
         }
         let causes = standing.causes(&tree);
         for position in tree.plant().meters.filter(|position| standing.is_open(*position)) {
@@ -152,9 +154,9 @@ fn grouped(buildings: &[&str]) -> Vec<String> {
     let mut standing = Standing::new(tree.plant().meters.filter(|position| meter(*position).1 != '-').collect());
     for position in tree.plant().meters {
         match meter(position).1 {
-            'c' => standing.take(position, 5, Verdict::Breaks(30_000), 0),
-            'w' => standing.take(position, 5, Verdict::Clears, 0),
-            'n' => standing.take(position, 5, Verdict::NotFlowing, 0),
+            'c' => standing.take(position, 5, LimitOutcome::Breaks(30_000), 0),
+            'w' => standing.take(position, 5, LimitOutcome::Clears, 0),
+            'n' => standing.take(position, 5, LimitOutcome::NotFlowing, 0),
             _ => {}
         }
     }
@@ -193,7 +195,7 @@ fn a_failure_that_spreads_through_a_station_is_one_alarm() {
         Judged {
             at: step * 15 * MINUTE,
             meter,
-            verdict: if is_cold { Verdict::Breaks(30_000) } else { Verdict::Clears },
+            outcome: if is_cold { LimitOutcome::Breaks(30_000) } else { LimitOutcome::Clears },
         }
     };
     let readings = (0..10).flat_map(|step| (0..9).map(move |meter| judged(step, meter)));

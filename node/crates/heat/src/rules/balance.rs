@@ -2,10 +2,10 @@
 
 use std::ptr;
 
-use super::check::{Check, Verdict};
+use super::check::{Check, DayGrade};
+use super::conclusion::conclude;
 use super::loss::Loss;
 use super::mains::{Circuit, windows_of};
-use super::verdict::conclude;
 use super::window::{RECENT_DAYS, Window};
 use crate::finding::{Finding, Kind};
 use crate::statistics::median;
@@ -89,8 +89,8 @@ impl Building<'_> {
             let (least, usual, most) = self.losses(day, main, usual);
             let (loss, margin) = (main - homes, CHANGE_MAX / 4.0 * main);
             let is_within = |margin: f64| (least - explained + margin..=most + explained - margin).contains(&loss);
-            let verdict = Verdict::of(!is_within(0.0), is_within(margin));
-            let check = Check::new((main.max(homes) > 0.0).then_some(verdict), main, Some(homes), (loss - usual).abs());
+            let grade = DayGrade::of(!is_within(0.0), is_within(margin));
+            let check = Check::new((main.max(homes) > 0.0).then_some(grade), main, Some(homes), (loss - usual).abs());
             let check =
                 self.risen.get(day).copied().flatten().map_or(check, |cost| Check { cost, ..check.confirmed() });
             Some(if loss > usual && check.cost < stopped { check.excused() } else { check })

@@ -3,7 +3,7 @@
 use jiff::ToSpan as _;
 
 use super::check::Check;
-use super::verdict::evidence;
+use super::conclusion::evidence;
 use super::window::Window;
 use crate::finding::{Finding, Kind};
 use crate::statistics::mean;

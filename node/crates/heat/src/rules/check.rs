@@ -8,14 +8,15 @@ pub(super) const USUAL_DAYS: usize = 2;
 /// J a day: more than a home uses, so that a day on which its tenant is away opens nothing.
 pub(super) const URGENT_COST: f64 = 200.0 * KWH;
 
+/// Whether a day speaks against a fault, for it, or neither.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Verdict {
+pub(super) enum DayGrade {
     Good,
     Between,
     Bad,
 }
 
-impl Verdict {
+impl DayGrade {
     /// For a finding whose earlier days are out of sight: good once `value` is back, nearer to what was expected than to what it was.
     pub fn without_reference(open: &Finding, value: f64) -> Option<Self> {
         ((value - open.expected as f64).abs() < (value - open.value as f64).abs()).then_some(Self::Good)
@@ -33,7 +34,7 @@ impl Verdict {
 /// One day, as one rule sees it. The fields are those of a [`Finding`].
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Check {
-    pub verdict: Option<Verdict>,
+    pub grade: Option<DayGrade>,
     pub value: Option<f64>,
     pub expected: Option<f64>,
     pub cost: f64,
@@ -44,23 +45,23 @@ pub(super) struct Check {
 }
 
 impl Check {
-    pub fn new(verdict: Option<Verdict>, value: f64, expected: Option<f64>, cost: f64) -> Self {
-        Self { verdict, value: Some(value), expected, cost, days_needed: USUAL_DAYS, ..Self::default() }
+    pub fn new(grade: Option<DayGrade>, value: f64, expected: Option<f64>, cost: f64) -> Self {
+        Self { grade, value: Some(value), expected, cost, days_needed: USUAL_DAYS, ..Self::default() }
     }
 
     /// Of a day on which there is nothing to measure.
     pub fn good() -> Self {
-        Self { verdict: Some(Verdict::Good), ..Self::default() }
+        Self { grade: Some(DayGrade::Good), ..Self::default() }
     }
 
     /// It opens no finding.
     pub fn excused(self) -> Self {
-        if self.is_bad() { Self { verdict: Some(Verdict::Between), ..self } } else { self }
+        if self.is_bad() { Self { grade: Some(DayGrade::Between), ..self } } else { self }
     }
 
     /// It is one of several days that together have shown a fault, and opens a finding.
     pub fn confirmed(self) -> Self {
-        Self { verdict: Some(Verdict::Bad), days_needed: 1, ..self }
+        Self { grade: Some(DayGrade::Bad), days_needed: 1, ..self }
     }
 
     /// One day is enough if a second day of waiting would cost more than a visit.
@@ -69,6 +70,6 @@ impl Check {
     }
 
     pub fn is_bad(&self) -> bool {
-        self.verdict == Some(Verdict::Bad)
+        self.grade == Some(DayGrade::Bad)
     }
 }

@@ -1,10 +1,10 @@
 //! The rooms of a building: all too cold, all too warm, or some of either. Single homes that are [`cold`] follow.
 
-use super::check::{Check, USUAL_DAYS, Verdict};
+use super::check::{Check, DayGrade, USUAL_DAYS};
 use super::cold;
+use super::conclusion::conclude;
 use super::devices::{Building, Room, holder};
 use super::past::OwnPast;
-use super::verdict::conclude;
 use super::window::Window;
 use crate::finding::{Finding, Indication, Kind};
 use crate::physics::KELVIN;
@@ -125,7 +125,7 @@ impl Building<'_> {
             };
             let may_be_away = kind == Kind::ColdBuilding && exceeded(COLD_WARM, |it| -it.high, spread) < 0.0;
             Check {
-                verdict: Some(Verdict::of(is_heating && beyond > 0.0, !is_heating || beyond < -MARGIN)),
+                grade: Some(DayGrade::of(is_heating && beyond > 0.0, !is_heating || beyond < -MARGIN)),
                 indication: causes.get(day).copied().flatten(),
                 days_needed: if may_be_away { cold::UNEXPLAINED_DAYS } else { USUAL_DAYS },
                 ..check

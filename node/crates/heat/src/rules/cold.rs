@@ -1,10 +1,10 @@
 //! A cold home. Most cold homes are so by choice, so its heat meter has to show that it is not, or it has to last.
 
 use super::blockage;
-use super::check::{Check, Verdict};
+use super::check::{Check, DayGrade};
+use super::conclusion::conclude;
 use super::devices::{COLD, PlaceDevices, Room, holder};
 use super::past::OwnPast;
-use super::verdict::conclude;
 use super::window::Window;
 use crate::finding::{Finding, Indication, Kind};
 use crate::neighbours::Medians;
@@ -88,7 +88,7 @@ impl Home<'_> {
         Check {
             indication: open.and_then(|open| open.indication).or(indication),
             days_needed: days_needed.unwrap_or(UNEXPLAINED_DAYS),
-            ..Check::new(Some(Verdict::of(is_bad, is_good)), room.temperature, Some(room.target), cost)
+            ..Check::new(Some(DayGrade::of(is_bad, is_good)), room.temperature, Some(room.target), cost)
         }
     }
 

@@ -1,7 +1,7 @@
 //! Poor cooling: a meter takes more water than its heat needs, by its own past, by its target, or else by its neighbours.
 
 use super::bypass::{self, RelativeDay};
-use super::check::{Check, URGENT_COST, USUAL_DAYS, Verdict};
+use super::check::{Check, DayGrade, URGENT_COST, USUAL_DAYS};
 use super::cross_checks::CrossChecks;
 use super::past::OwnPast;
 use super::window::{REFERENCE_DAYS, Window};
@@ -46,7 +46,7 @@ pub(super) fn checks(window: &Window<'_>, cross_checks: CrossChecks<'_>) -> Vec<
         Some(match (by_target, bypass) {
             (Some(check), _) if check.is_bad() || bypass.is_none() => check,
             (_, Some(open)) => {
-                by_past.unwrap_or(Check { verdict: Verdict::without_reference(open, cooling), ..unjudged })
+                by_past.unwrap_or(Check { grade: DayGrade::without_reference(open, cooling), ..unjudged })
             }
             _ if open.is_some() || is_always_poor => {
                 let check = by_neighbours.unwrap_or(unjudged);
@@ -91,8 +91,8 @@ fn against_past(window: &Window<'_>, cross_checks: CrossChecks<'_>) -> Vec<Optio
         let check = against(window, number, usual? * index(number)?)?;
         // The days together have shown it, whatever the rounding of each.
         let is_bypass =
-            first.is_some_and(|first| number >= first) && check.verdict.is_some() && check.water >= EXCESS_MIN;
-        let bad = Check { verdict: Some(Verdict::Bad), indication: Some(Indication::NewBypass), ..check };
+            first.is_some_and(|first| number >= first) && check.grade.is_some() && check.water >= EXCESS_MIN;
+        let bad = Check { grade: Some(DayGrade::Bad), indication: Some(Indication::NewBypass), ..check };
         Some(if is_bypass { bad } else { check })
     })
 }
@@ -103,8 +103,8 @@ fn against(window: &Window<'_>, day: usize, target: f64) -> Option<Check> {
     let water = (volume - physics::volume(energy, target)?).max(0.0);
     let at_best = physics::cooling(energy + window.energy_step, volume - window.volume_step).unwrap_or(f64::MAX);
     let is_bad = at_best < POOR * target && water >= EXCESS_MIN;
-    let verdict = Verdict::of(is_bad, cooling >= GOOD * target || water < EXCESS_MIN / 2.0);
+    let grade = DayGrade::of(is_bad, cooling >= GOOD * target || water < EXCESS_MIN / 2.0);
     // Chilled water carries no heat.
     let is_heating = window.day(day)?.difference().is_none_or(|difference| difference >= -KELVIN);
-    Some(Check { water, ..Check::new(is_heating.then_some(verdict), cooling, Some(target), water * WATER_COST) })
+    Some(Check { water, ..Check::new(is_heating.then_some(grade), cooling, Some(target), water * WATER_COST) })
 }

@@ -1,7 +1,7 @@
 //! A drifting temperature sensor. The calculator believes it, so energy, volume and temperatures still fit one another. A
 //! [miscount](super::miscount) opens its finding, which lasts until the cooling is back at the meter's [own past](super::past).
 
-use super::check::{Check, Verdict};
+use super::check::{Check, DayGrade};
 use super::miscount::{DRIFT_MIN, Miscount};
 use super::past::OwnPast;
 use super::window::Window;
@@ -27,7 +27,7 @@ pub(super) fn checks(window: &Window<'_>, miscount: Option<&Miscount>) -> Vec<Ch
         let day = window.heated(number)?;
         let (water, value) = (day.volume, day.cooling()?);
         let Some((residual, expected)) = cooling.residual(number).zip(cooling.expected(number).map(f64::exp)) else {
-            return Some(Check::new(open.and_then(|open| Verdict::without_reference(open, value)), value, None, 0.0));
+            return Some(Check::new(open.and_then(|open| DayGrade::without_reference(open, value)), value, None, 0.0));
         };
         let (off, of_supply) = (value - expected, supply.residual(number));
         let is_supply = of_supply.map(|of_supply| of_supply / off > SUPPLY_SHARE);
@@ -38,7 +38,7 @@ pub(super) fn checks(window: &Window<'_>, miscount: Option<&Miscount>) -> Vec<Ch
         let is_bad = open.is_some() && !is_good && off * was.signum() >= DRIFT_MIN;
         Some(Check {
             indication: is_supply.map(|it| if it { Indication::SupplySensor } else { Indication::ReturnSensor }),
-            ..Check::new(Some(Verdict::of(is_bad, is_good)), value, Some(expected), physics::energy(water, off.abs()))
+            ..Check::new(Some(DayGrade::of(is_bad, is_good)), value, Some(expected), physics::energy(water, off.abs()))
         })
     });
     if let Some(drift) = drift {

@@ -4,7 +4,7 @@
 
 use std::cell::LazyCell;
 
-use super::check::{Check, USUAL_DAYS, Verdict};
+use super::check::{Check, DayGrade, USUAL_DAYS};
 use super::fit::Fit;
 use super::miscount::Miscount;
 use super::past::OwnPast;
@@ -87,7 +87,7 @@ pub(super) fn checks(window: &Window<'_>, miscount: Option<&Miscount>) -> Vec<Ch
     };
     let mut checks = window.checks(|number, day| {
         let (counted, implied) = (day.counted_energy? as f64, day.implied_energy? as f64);
-        let verdict = ratios.get(number)?.and_then(|Ratio { log, rounding }| {
+        let grade = ratios.get(number)?.and_then(|Ratio { log, rounding }| {
             let is_sparse = day.is_sparse();
             if is_sparse && !is_open && own.is_none_or(|own| own > SPARSE_SCATTER_MAX) {
                 return None;
@@ -101,20 +101,20 @@ pub(super) fn checks(window: &Window<'_>, miscount: Option<&Miscount>) -> Vec<Ch
                 Some(usual) => distance(log, usual) / limit(tolerance),
                 None => log.abs() / limit(if is_open { tolerance } else { bias_max }),
             };
-            Some(Verdict::of(off > 1.0, off <= 0.75))
+            Some(DayGrade::of(off > 1.0, off <= 0.75))
         });
         let is_pair = pairs.get(number) == Some(&true);
-        let verdict = if is_pair { Some(Verdict::Bad) } else { verdict };
-        let check = Check::new(verdict, counted, Some(implied), (counted - implied).abs());
+        let grade = if is_pair { Some(DayGrade::Bad) } else { grade };
+        let check = Check::new(grade, counted, Some(implied), (counted - implied).abs());
         let log = (counted / implied).ln();
         let is_unsure = || !is_steady(number) || has_neighbours && fine(number).is_none();
-        Some(match verdict {
+        Some(match grade {
             _ if is_open => check,
             // Otherwise bad days far apart would count as on end.
-            None if day.is_whole() && !day.is_sparse() => Check { verdict: Some(Verdict::Between), ..check },
-            Some(Verdict::Bad) if day.is_sparse() && is_absurd(window, number, day) => check,
-            Some(Verdict::Bad) if day.is_sparse() || is_of_samples(number, log) => check.excused(),
-            Some(Verdict::Bad) if log.abs() < GROSS.ln() && is_unsure() => {
+            None if day.is_whole() && !day.is_sparse() => Check { grade: Some(DayGrade::Between), ..check },
+            Some(DayGrade::Bad) if day.is_sparse() && is_absurd(window, number, day) => check,
+            Some(DayGrade::Bad) if day.is_sparse() || is_of_samples(number, log) => check.excused(),
+            Some(DayGrade::Bad) if log.abs() < GROSS.ln() && is_unsure() => {
                 Check { days_needed: UNSTEADY_DAYS, ..check }
             }
             _ => Check { days_needed: if is_pair { 1 } else { USUAL_DAYS }, ..check },

@@ -1,4 +1,4 @@
-//! The rules. Each judges the days of a window one by one, and `verdict` turns the judged days into a finding.
+//! The rules. Each judges the days of a window one by one, and `conclusion` turns the judged days into a finding.
 //!
 //! Days on which the meter counted wrongly say nothing about the building, so the other rules do not see them.
 
@@ -9,6 +9,7 @@ mod calibration;
 mod check;
 mod climate;
 mod cold;
+mod conclusion;
 mod cooling;
 mod cross_checks;
 mod devices;
@@ -29,15 +30,14 @@ mod swapped;
 mod tests;
 mod unusual;
 mod valve;
-mod verdict;
 mod window;
 
 use std::collections::{HashMap, HashSet};
 
 use self::check::Check;
+use self::conclusion::conclude;
 use self::cross_checks::CrossChecks;
 use self::miscount::Miscount;
-use self::verdict::conclude;
 use self::window::Window;
 use crate::finding::{Finding, Indication, Kind};
 use crate::input::{Meter, Period};

@@ -1,7 +1,7 @@
 //! A stuck meter: the energy register stands still for a day on which it should have moved. In a home that is turned off, the
 //! pipes cool down. Few readings do not show that for sure, so [others](super::standstill) are asked too.
 
-use super::check::{Check, URGENT_COST, USUAL_DAYS, Verdict};
+use super::check::{Check, DayGrade, URGENT_COST, USUAL_DAYS};
 use super::cross_checks::CrossChecks;
 use super::shift::level_before;
 use super::standstill;
@@ -59,12 +59,12 @@ pub(super) fn checks(window: &Window<'_>, cross_checks: CrossChecks<'_>) -> Vec<
             Some(0) => (is_heated || is_warm == Some(true)).then_some(Indication::FlowSensor),
             _ => by_water.map(|_| Indication::Calculator),
         };
-        let verdict = (is_bad || counted > 0.0).then_some(Verdict::of(is_bad, true));
+        let grade = (is_bad || counted > 0.0).then_some(DayGrade::of(is_bad, true));
         // While the meter counts, its water only repeats its energy.
         let shown = if is_bad { expected } else { habit.expected(window, number).or(expected) };
         let cost = expected.unwrap_or(0.0);
         let days_needed = USUAL_DAYS.max((STEPS_MIN * window.energy_step / cost).ceil() as usize);
-        let check = Check { indication, days_needed, ..Check::new(verdict, counted, shown, cost) };
+        let check = Check { indication, days_needed, ..Check::new(grade, counted, shown, cost) };
         Some(if days_needed == USUAL_DAYS { check.urgent_if_costly() } else { check })
     })
 }

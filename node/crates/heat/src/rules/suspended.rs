@@ -1,6 +1,6 @@
 //! Heat in a home whose heating is suspended: somebody has opened its valve, or the valve does not close.
 
-use super::check::{Check, Verdict};
+use super::check::{Check, DayGrade};
 use super::window::Window;
 use crate::finding::Kind;
 use crate::physics::KWH;
@@ -18,8 +18,8 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
             return Some(Check::good());
         }
         let energy = window.day(day)?.measured_energy()?;
-        let verdict = Verdict::of(energy > TOLERATED, energy <= TOLERATED / 2.0);
-        Some(Check::new(Some(verdict), energy, Some(TOLERATED), energy))
+        let grade = DayGrade::of(energy > TOLERATED, energy <= TOLERATED / 2.0);
+        Some(Check::new(Some(grade), energy, Some(TOLERATED), energy))
     };
     (0..window.len()).map(|day| check(day).unwrap_or_default()).collect()
 }

@@ -1,6 +1,6 @@
 //! Swapped sensors: while water flows, the return is warmer than the supply. In standing water that is common, and means nothing.
 
-use super::check::{Check, Verdict};
+use super::check::{Check, DayGrade};
 use super::window::Window;
 use crate::finding::Kind;
 use crate::physics::{self, KELVIN, ROOM};
@@ -28,11 +28,11 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
         // One reading without its flow may be of standing water, but then it would always be.
         let has_turned = is_usually_right && difference < -FAR && !is_chance && day.return_.is_some_and(is_hot);
         let is_bad = (day.reversed_minutes >= FLOW_MINUTES_MIN || has_turned) && difference < -KELVIN;
-        let verdict = Verdict::of(is_bad, difference > KELVIN || day.reversed_minutes == 0);
+        let grade = DayGrade::of(is_bad, difference > KELVIN || day.reversed_minutes == 0);
         // Most calculators count nothing then, so all of the heat is at stake.
         let heat = day.counted_volume.map(|volume| physics::energy(volume as f64, difference.abs()));
         let check = Check::new(
-            (day.flow_minutes >= FLOW_MINUTES_MIN).then_some(verdict),
+            (day.flow_minutes >= FLOW_MINUTES_MIN).then_some(grade),
             day.supply?.into(),
             day.return_.map(f64::from),
             heat.unwrap_or(day.counted_energy.unwrap_or(0) as f64),

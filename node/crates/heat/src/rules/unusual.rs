@@ -3,7 +3,7 @@
 
 use jiff::civil::Weekday;
 
-use super::check::{Check, URGENT_COST, USUAL_DAYS, Verdict};
+use super::check::{Check, DayGrade, URGENT_COST, USUAL_DAYS};
 use super::window::{Load, REFERENCE_DAYS, Window};
 use crate::finding::Kind;
 use crate::physics::KWH;
@@ -61,14 +61,14 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
     window.checks(|number, day| {
         let (energy, ratio) = (day.energy? as f64, *ratios.get(number)?);
         let Some(((ratio, load), usual)) = ratio.zip(window.load(by, number)).zip(usual) else {
-            let verdict = day.measured_energy().filter(|_| has_lasted(number)).map(|_| Verdict::Good);
-            return Some(Check::new(verdict, energy, None, 0.0));
+            let grade = day.measured_energy().filter(|_| has_lasted(number)).map(|_| DayGrade::Good);
+            return Some(Check::new(grade, energy, None, 0.0));
         };
         let expected = usual.middle * load;
         let (off, difference) = (usual.distance(ratio), (energy - expected).abs());
-        let verdict =
-            Verdict::of(off > 1.0 && difference >= noticeable, off <= 2.0 / 3.0 || difference < noticeable / 2.0);
-        let check = Check::new(Some(verdict), energy, Some(expected), difference);
+        let grade =
+            DayGrade::of(off > 1.0 && difference >= noticeable, off <= 2.0 / 3.0 || difference < noticeable / 2.0);
+        let check = Check::new(Some(grade), energy, Some(expected), difference);
         let check = allowing_for_people(check, window, number, (energy, expected));
         // Otherwise the end of a long holiday would become unusual once the days before it are out of sight.
         let is_settled = since.is_none() && check.days_needed > 1 && changed_days > check.days_needed + LATE_DAYS;

@@ -3,7 +3,7 @@
 //! Between few readings a thermostat may have opened it. The [summary](crate::summary) leaves out the intervals whose flow or
 //! temperatures show that. The other days of the window tell the rest.
 
-use super::check::{Check, Verdict};
+use super::check::{Check, DayGrade};
 use super::cooling::WATER_COST;
 use super::window::Window;
 use crate::finding::Kind;
@@ -38,13 +38,13 @@ pub(super) fn checks(window: &Window<'_>) -> Vec<Check> {
         let water = day.closed_volume as f64;
         if day.closed_minutes < CLOSED_MINUTES_MIN {
             let stays_open = number.checked_sub(OPEN_DAYS).is_some_and(|first| (first..=number).all(is_open));
-            let verdict = (stays_open || has_cooled(day)).then_some(Verdict::of(false, stays_open));
-            return Some(Check::new(verdict, water, None, 0.0));
+            let grade = (stays_open || has_cooled(day)).then_some(DayGrade::of(false, stays_open));
+            return Some(Check::new(grade, water, None, 0.0));
         }
         let tolerated = (FLOW_MAX * f64::from(day.closed_minutes) / 60.0).max(STEPS_MAX * window.volume_step);
         let cost = physics::energy(water, day.difference().unwrap_or(0.0)).max(water * WATER_COST);
-        let verdict = Verdict::of(water > tolerated, water <= tolerated / 2.0);
-        let check = Check { water, ..Check::new(Some(verdict), water, Some(tolerated), cost) };
+        let grade = DayGrade::of(water > tolerated, water <= tolerated / 2.0);
+        let check = Check { water, ..Check::new(Some(grade), water, Some(tolerated), cost) };
         Some(match is_new && day.is_sparse() && day.supply.is_none() {
             false => check,
             true if was_shut => Check { days_needed: BLIND_DAYS, ..check },

@@ -251,7 +251,7 @@ impl Case<'_> {
             };
             let water = damaged.by_water.get(from..to).map(|days| days.iter().sum::<f64>());
             let water = water.map(|kwh| Water { cubic_metres: kwh / 35.0, kwh: Some(kwh) });
-            let verdict = check(
+            let range_check = check(
                 &row,
                 &References {
                     own: &own,
@@ -262,7 +262,7 @@ impl Case<'_> {
                 },
             );
             billed.kwh += row.kwh;
-            billed.is_held |= is_held(&parts) || verdict.holds();
+            billed.is_held |= is_held(&parts) || range_check.holds();
         }
         billed
     }

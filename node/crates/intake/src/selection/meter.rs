@@ -129,10 +129,10 @@ impl<'a> Selection<'a> {
     fn correct_time(&self, message: &mut Dated<'_>, meter: &Meter, sighting: Option<Sighting>) {
         let now = self.calendar.arrived_at;
         let mut table = lock(self.table);
-        let verdicts = sighting.map(|sighting| table.progress(meter.id).sightings.compare(sighting));
-        for verdict in verdicts.into_iter().flatten() {
-            if let Some(gateway) = table.gateways.get_mut(verdict.gateway) {
-                gateway.clock.measure(verdict.behind_ms, now);
+        let lags = sighting.map(|sighting| table.progress(meter.id).sightings.compare(sighting));
+        for lag in lags.into_iter().flatten() {
+            if let Some(gateway) = table.gateways.get_mut(lag.gateway) {
+                gateway.clock.measure(lag.behind_ms, now);
             }
         }
         let gateway = message.dated_by.filter(|by| by.has_clock).and_then(|by| table.gateways.get(by.gateway));

@@ -7,7 +7,7 @@
 //! A day that is neither good nor bad breaks both runs, so a value near its limit does not flap. A day that cannot be judged is
 //! skipped, so missing data neither open nor close a finding.
 
-use super::check::{Check, USUAL_DAYS, Verdict};
+use super::check::{Check, DayGrade, USUAL_DAYS};
 use super::window::Window;
 use crate::finding::{Finding, Kind, Point};
 use crate::statistics::mean;
@@ -18,20 +18,20 @@ const COST_DAYS: usize = 7;
 
 pub(super) fn conclude(kind: Kind, checks: &[Check], window: &Window<'_>) -> Option<Finding> {
     let open = window.open(kind);
-    let newest = || checks.iter().enumerate().rev().filter(|(_, check)| check.verdict.is_some());
-    let run = |verdict| newest().take_while(move |(_, check)| check.verdict == Some(verdict));
+    let newest = || checks.iter().enumerate().rev().filter(|(_, check)| check.grade.is_some());
+    let run = |grade| newest().take_while(move |(_, check)| check.grade == Some(grade));
     let holds = match open {
         // Good days before the finding do not speak against it, unless its own days have turned out good as well.
         Some(open) => {
-            let good_since = run(Verdict::Good).filter(|(day, _)| window.date(*day) >= open.since).count();
-            let is_withdrawn = good_since >= USUAL_DAYS && run(Verdict::Good).count() > good_since;
+            let good_since = run(DayGrade::Good).filter(|(day, _)| window.date(*day) >= open.since).count();
+            let is_withdrawn = good_since >= USUAL_DAYS && run(DayGrade::Good).count() > good_since;
             good_since < CLOSES_AFTER_DAYS && !is_withdrawn
         }
         // Noise changes sides, and a fault does not.
         None => {
             let side = |(_, check): &(usize, &Check)| check.value > check.expected;
-            let last = run(Verdict::Bad).next().map(|day| side(&day));
-            let needs = run(Verdict::Bad).take_while(|day| Some(side(day)) == last);
+            let last = run(DayGrade::Bad).next().map(|day| side(&day));
+            let needs = run(DayGrade::Bad).take_while(|day| Some(side(day)) == last);
             let needs = Vec::from_iter(needs.map(|(_, check)| check.days_needed));
             (1..=needs.len()).any(|days| needs.iter().take(days).all(|needed| *needed <= days))
         }
@@ -39,7 +39,7 @@ pub(super) fn conclude(kind: Kind, checks: &[Check], window: &Window<'_>) -> Opt
     if !holds {
         return None;
     }
-    let since_good = newest().take_while(|(_, check)| check.verdict != Some(Verdict::Good));
+    let since_good = newest().take_while(|(_, check)| check.grade != Some(DayGrade::Good));
     let bad: Vec<(usize, &Check)> = since_good.filter(|(_, check)| check.is_bad()).collect();
     let Some(((_, latest), (first, _))) = bad.first().zip(bad.last()) else {
         return open.map(|open| Finding { evidence: evidence(checks, window), ..open.clone() });
