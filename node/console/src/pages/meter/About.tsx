@@ -50,7 +50,7 @@ export function About({ meter, isRadio, tenancy, readings, next, onChange }: Pro
           last?.doubts.length ? [w.doubts, <span class="warn">{last.doubts.map(doubtName).join(", ")}</span>] : undefined,
         ]}
       />
-      {spec && <Changes spec={spec} isRadio={isRadio} isByHand={isReadByHand(meter.labels)} facts={homeFacts(meter.labels, tenancy)} onChange={onChange} />}
+      {spec && <Changes spec={spec} etag={meter.etag} isRadio={isRadio} isByHand={isReadByHand(meter.labels)} facts={homeFacts(meter.labels, tenancy)} onChange={onChange} />}
     </div>
   );
 }

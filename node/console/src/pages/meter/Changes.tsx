@@ -21,6 +21,7 @@ type Change = "edit" | "exchange" | "address" | "raw" | "switch" | "remove";
 
 interface Props {
   spec: MeterSpec;
+  etag: string;
   isRadio: boolean;
   /** Its line listens, too, but nothing comes from it. */
   isByHand: boolean;
@@ -32,7 +33,7 @@ interface Props {
 type DialogProps = Props & { onClose: () => void };
 
 export function Changes(props: Props) {
-  const { spec, isRadio, isByHand, facts, onChange } = props;
+  const { spec, etag, isRadio, isByHand, facts, onChange } = props;
   // The grey example of a page that is loading opens no form.
   const isExample = useContext(IsExample);
   const [open, setOpen] = useState<Change | undefined>(!isExample && asked<string>("do", "") === "exchange" ? "exchange" : undefined);
@@ -73,8 +74,10 @@ export function Changes(props: Props) {
           {[isByHand ? w.exchangedByHand : isRadio ? w.exchangedByRadio : w.exchanged, ...warnings].join(" ")}
         </p>
       )}
-      {open === "edit" && <EditMeter spec={spec} etag={meter.etag} onSaved={onChange} onClose={onClose} />}
-      {open === "exchange" && <Exchange spec={spec} etag={meter.etag} isRadio={isRadio && !isByHand} isByHand={isByHand} facts={facts} onDone={exchanged} onClose={onClose} />}
+      {open === "edit" && <EditMeter spec={spec} etag={etag} onSaved={onChange} onClose={onClose} />}
+      {open === "exchange" && (
+        <Exchange spec={spec} etag={etag} isRadio={isRadio && !isByHand} isByHand={isByHand} facts={facts} onDone={exchanged} onClose={onClose} />
+      )}
       {open === "address" && <SetAddress {...props} onClose={onClose} />}
       {open === "raw" && <SendBytes {...props} onClose={onClose} />}
       {open === "switch" && <Switch {...props} onClose={onClose} />}

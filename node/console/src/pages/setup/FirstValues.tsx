@@ -69,7 +69,7 @@ export function FirstValues({ spec, added }: { spec: LineSpec; added: readonly s
 async function stateOf(name: string, options: { signal: AbortSignal }) {
   const [meter, { commands }] = await Promise.all([api.meters.get({ name }, options), api.commands.list({ meter: name, limit: 1 }, options)]);
   const { readings } = await api.readings.list({ meter: name, limit: LOOKED_BACK }, options);
-  return { spec: meter.spec, command: commands.find(({ action }) => action === "read-now"), reading: readings.find(({ missed }) => !missed) };
+  return { spec: meter.spec, etag: meter.etag, command: commands.find(({ action }) => action === "read-now"), reading: readings.find(({ missed }) => !missed) };
 }
 
 /** Its reading is in the database a moment after it is verified. */
@@ -80,7 +80,7 @@ function FirstValue({ name }: { name: string }) {
   const [isEditing, setEditing] = useState(false);
   const [refusal, setRefusal] = useState<Failure>();
   const { value, failure, again } = useAnswer((options) => stateOf(name, options), [name], isSettled ? undefined : WAITING_EVERY_MS);
-  const { spec, command, reading } = value ?? {};
+  const { spec, etag = "", command, reading } = value ?? {};
   useEffect(() => setSettled(Boolean(reading) || failure?.kind === "not-found"), [reading, failure]);
   const read = () => {
     setRefusal(undefined);
@@ -126,7 +126,7 @@ function FirstValue({ name }: { name: string }) {
           </div>
         </>
       )}
-      {isEditing && spec && <EditMeter spec={spec} etag={meter.etag} onSaved={read} onClose={() => setEditing(false)} />}
+      {isEditing && spec && <EditMeter spec={spec} etag={etag} onSaved={read} onClose={() => setEditing(false)} />}
     </section>
   );
 }

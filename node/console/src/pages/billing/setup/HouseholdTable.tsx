@@ -97,9 +97,9 @@ export function HouseholdTable({ households, isSortable, more, onChange }: Props
   );
 }
 
-function Remove({ what, household: { place, path, tenancies }, from, onClose }: Open & { onClose: () => void }) {
+function Remove({ what, household: { place, path, tenancies, etag }, from, onClose }: Open & { onClose: () => void }) {
   const isWhole = what === "remove";
-  const unchanged = useIfMatch(household.etag);
+  const unchanged = useIfMatch(etag);
   return (
     <Ask
       title={isWhole ? w.removeHomeTitle(pathText({ place, path })) : w.cancelTitle(pathText({ place, path }), dayText(from ?? ""))}
