@@ -20,6 +20,6 @@ export default defineConfig({
     ],
   },
   server: {
-    proxy: { "^/hearth\\.admin\\..*": toNode, "/session": toNode, "/push": toNode },
+    proxy: { "^/hearth\\.admin\\..*": toNode, "/api/v1": toNode, "/session": toNode, "/push": toNode },
   },
 });

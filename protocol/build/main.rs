@@ -81,8 +81,8 @@ fn grpc(out: &std::path::Path) -> Result<(), Box<dyn std::error::Error>> {
 
 #[cfg(feature = "api")]
 fn compile(with_comments: bool) -> Result<protox::Compiler, protox::Error> {
-    let files =
-        ["admin", "billing", "delivery", "heat", "homes", "radio", "peer"].map(|name| format!("proto/{name}.proto"));
+    let files = ["admin", "billing", "delivery", "heat", "homes", "needs", "radio", "peer"]
+        .map(|name| format!("proto/{name}.proto"));
     let mut compiler = protox::Compiler::new(["proto"])?;
     compiler.include_imports(true).include_source_info(with_comments).open_files(files)?;
     Ok(compiler)

@@ -158,9 +158,11 @@ test("a report of last month has no row for meters that were added today", async
   await isUsable(page);
 });
 
-test("readings are saved as Parquet", async () => {
+test("readings are saved as CSV and as Parquet", async () => {
   const page = await visitor.logIn("/reports");
   await press(page, "Readings");
+  expect(await downloaded(page, "Download CSV", "main")).toMatch(/meter,line,slot \[UTC\],.*,quality,quality_words,missed,/);
+  await shows(page, "Saved: readings-");
   expect(await downloaded(page, "Download Parquet", "main")).toMatch(/^PAR1.*energy_joule.*hearth\.zone.*PAR1$/s);
   await fitsPhone(page);
 });

@@ -31,11 +31,9 @@ test("the first page leads to a finding, its evidence and the work list, and som
 });
 
 test("a building's homes are coloured by a figure, and the plant's unit counts on every page", async () => {
-  const page = await visitor.logIn(`/heat?${BUILDING}&days=1`);
+  const page = await visitor.logIn(`/plant?show=heat&${BUILDING}&days=1`);
   await page.setViewport({ width: 1280, height: 800 });
   await reads(page, ".heat-remarks", "Main meters count");
-  // The address is that of an earlier release.
-  expect(new URL(page.url()).pathname).toBe("/plant");
   await reads(page, ".place-meters", "line-001-m001");
   await page.select("[name=colour]", "energy");
   await reads(page, ".ramp", "kWh");

@@ -25,8 +25,8 @@ use tonic::{Code, Status};
 pub(super) const FRAME_HEAD_BYTES: usize = 5;
 
 /// Their calls have neither files nor long lists.
-const SMALL_SERVICES: [&str; 10] =
-    ["Access", "Alarms", "Audit", "Backups", "Database", "Delivery", "Fleet", "Heat", "Homes", "Outlets"];
+const SMALL_SERVICES: [&str; 11] =
+    ["Access", "Alarms", "Audit", "Backups", "Database", "Delivery", "Fleet", "Heat", "Homes", "Needs", "Outlets"];
 const SMALL_BYTES_MAX: usize = 64 << 10;
 const PLAIN_BYTES_MAX: usize = 1 << 20;
 const WITH_LIST_BYTES_MAX: usize = 16 << 20;

@@ -2,6 +2,7 @@
 
 mod accounts;
 mod every_call;
+mod needs;
 mod program_roles;
 pub mod requests;
 mod tariffs;

@@ -2,6 +2,7 @@
 
 use protocol::api::admin as api;
 use protocol::api::admin::homes_client::HomesClient;
+use protocol::api::admin::meters_client::MetersClient;
 use tonic::Code;
 
 use super::answer;
@@ -81,6 +82,11 @@ async fn the_verdict_names_the_cause_of_a_cold_home() {
     assert_eq!(verdict(all, &north(3)).await, "idle: idle, room-warm, place-heated");
     assert_eq!(verdict(all, &north(4)).await, "unknown: meter-silent, place-heated");
     assert_eq!(verdict(all, &north(5)).await, "cold: valve-closed-on-site");
+    let meters = MetersClient::new(town.nodes[0].channel());
+    for (meter, state) in [("a5", "closed"), ("r1", "")] {
+        let valve = answer(async || meters.clone().get_valve(api::GetMeterRequest { name: meter.to_owned() }).await);
+        assert_eq!(valve.await.expect(meter).state, state);
+    }
     store(&town, &[("r1", 20, room(16_000)), ("r3", 20, room(17_000))]);
     assert_eq!(verdict(all, &north(2)).await, "cold: rooms-cold, heated");
     store(&town, &[("r1", 10, room(21_000)), ("main", 10, reported(0, 0, 60))]);

@@ -6,6 +6,7 @@ import { Billing } from "./generated/billing_pb";
 import { Delivery } from "./generated/delivery_pb";
 import { Heat } from "./generated/heat_pb";
 import { Homes } from "./generated/homes_pb";
+import { Needs } from "./generated/needs_pb";
 import { Radio } from "./generated/radio_pb";
 import { toNumbers } from "./numbers";
 
@@ -42,6 +43,7 @@ export const api = {
   lines: createClient(messages.Lines, transport),
   lists: createClient(messages.Lists, transport),
   meters: createClient(messages.Meters, transport),
+  needs: createClient(Needs, transport),
   outlets: createClient(messages.Outlets, transport),
   plant: createClient(messages.Plant, transport),
   radio: createClient(Radio, transport),

@@ -1,7 +1,6 @@
 // Everything that a person selects or filters stands in the address, so that back, forward and a sent link work.
 // Links are plain <a href>: a click on one of this console's own changes the page without loading it again.
 import { signal } from "@preact/signals";
-import { movedTo } from "./moved";
 import { mayLeave } from "./unsaved";
 
 const address = signal(new URL(location.href));
@@ -26,8 +25,7 @@ export function changed(words: Record<string, string | undefined>): string {
 }
 
 export function go(to: string, replace = false): void {
-  const given = new URL(to, location.href);
-  const next = new URL(movedTo(given.pathname, given.search) ?? given, given);
+  const next = new URL(to, location.href);
   if (next.href !== address.value.href && !mayLeave()) return;
   const isOther = next.pathname !== address.value.pathname;
   if (replace) history.replaceState(null, "", next);
@@ -37,8 +35,6 @@ export function go(to: string, replace = false): void {
 }
 
 export function followLinks(): void {
-  const moved = movedTo(path(), query());
-  if (moved) go(moved + location.hash, true);
   addEventListener("popstate", () => {
     if (mayLeave()) address.value = new URL(location.href);
     else history.pushState(null, "", address.value);

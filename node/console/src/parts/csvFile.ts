@@ -24,11 +24,6 @@ export const csvBytes = (rows: Rows) => new TextEncoder().encode(BYTE_ORDER_MARK
 /** The browser needs the file until it has written it. */
 const KEPT_MS = 60_000;
 
-/** `parts` are the file in their order: a large one is never one text in memory. */
-export function saveText(name: string, parts: readonly BlobPart[]): void {
-  saveFile(name, [BYTE_ORDER_MARK, ...parts]);
-}
-
 /** A file exactly as it is. */
 export function saveFile(name: string, parts: BlobPart[], type = "text/csv;charset=utf-8"): void {
   const link = document.createElement("a");
@@ -40,5 +35,5 @@ export function saveFile(name: string, parts: BlobPart[], type = "text/csv;chars
 
 /** Gives the user a file. */
 export function saveCsv(name: string, rows: Rows): void {
-  saveText(name, [csvText(rows)]);
+  saveFile(name, [csvBytes(rows)]);
 }

@@ -1,5 +1,5 @@
 // Saves a file that the cluster writes, and says in a line how far that is. A file is only saved if it came whole.
-import { useEffect, useMemo, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import type { ListPart } from "../api/generated/admin_pb";
 import { noted } from "../api/session";
 import { rowText } from "../codes/rows";
@@ -28,19 +28,23 @@ const TYPES = {
 };
 
 export type Format = keyof typeof TYPES;
-type Call = (options: { signal: AbortSignal }) => AsyncIterable<ListPart>;
+type Part = Pick<ListPart, "data"> & Partial<Pick<ListPart, "done" | "total" | "warnings">>;
+type Call = (options: { signal: AbortSignal }) => AsyncIterable<Part>;
 
 export function useDownload() {
   const [state, setState] = useState<{ text: string; isBusy?: boolean; isWrong?: boolean }>({ text: "" });
-  const stop = useMemo(() => new AbortController(), []);
-  useEffect(() => () => stop.abort(), []);
+  const running = useRef<AbortController>(undefined);
+  const stop = () => running.current?.abort();
+  useEffect(() => stop, []);
   const save = async (name: string, format: Format, call: Call) => {
     const parts: BlobPart[] = [];
     const notes: string[] = [];
     let size = 0;
     setState({ text: w.starting, isBusy: true });
-    for await (const { data, done, total, warnings } of call({ signal: stop.signal })) {
-      parts.push(data.slice());
+    running.current = new AbortController();
+    for await (const { data, done = 0, total, warnings = [] } of call({ signal: running.current.signal })) {
+      // The browser keeps a large file on its disk, not in this page's memory.
+      parts.push(new Blob([data.slice()]));
       size += data.length;
       notes.push(...warnings.map(rowText));
       setState({ text: total ? w.letters(done, total) : w.received(bytes(size)), isBusy: true });
@@ -48,12 +52,12 @@ export function useDownload() {
     saveFile(name, parts, TYPES[format]);
     setState({ text: [w.saved(name), ...notes].join(" · "), isWrong: notes.length > 0 });
   };
-  const failed = (error: unknown) => setState({ text: noted(error).text, isWrong: true });
+  const failed = (error: unknown) => setState(running.current?.signal.aborted ? { text: "" } : { text: noted(error).text, isWrong: true });
   const download = (stem: string, format: Format, call: Call) => void (state.isBusy || save(`${stem}.${format}`, format, call).catch(failed));
   const line = (
     <p class={`small ${state.isWrong ? "bad" : "dim"}`} role="status">
       {state.text}
     </p>
   );
-  return { download, line };
+  return { download, line, isBusy: Boolean(state.isBusy), stop };
 }

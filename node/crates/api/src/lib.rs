@@ -52,6 +52,7 @@ mod lists;
 mod meters;
 mod names;
 mod natural_order;
+mod needs;
 mod outlets;
 mod page;
 mod parquet_export;
@@ -73,6 +74,7 @@ mod selection;
 mod series;
 mod sorted_meters;
 mod sorting;
+mod valve;
 mod verify;
 mod without_tenants;
 mod workbooks;
@@ -220,7 +222,7 @@ impl Admin {
             api::workbooks_server::WorkbooksServer<_>, api::heat_server::HeatServer<_>, api::delivery_server::DeliveryServer<_>,
             api::homes_server::HomesServer<_>, api::access_server::AccessServer<_>, api::backups_server::BackupsServer<_>,
             api::alarms_server::AlarmsServer<_>, api::database_server::DatabaseServer<_>, api::fleet_server::FleetServer<_>,
-            api::audit_server::AuditServer<_>, api::outlets_server::OutletsServer<_>,
+            api::audit_server::AuditServer<_>, api::outlets_server::OutletsServer<_>, api::needs_server::NeedsServer<_>,
         }
     }
 

@@ -35,6 +35,7 @@ impl Meters for Admin {
         import(api::ImportMetersRequest) -> api::ImportReply = import_meters;
         list(api::ListMetersRequest) -> api::ListMetersReply = list_meters;
         get(api::GetMeterRequest) -> api::Meter = get_meter;
+        get_valve(api::GetMeterRequest) -> api::Valve = valve_of_meter;
         remove(api::RemoveMeterRequest) -> api::RemoveMeterReply = remove_meter;
         set_enabled(api::SetMeterEnabledRequest) -> api::Meter = set_meter_enabled;
         list_silent(api::ListSilentRequest) -> api::ListSilentReply = list_silent;

@@ -1,5 +1,4 @@
 // The charts, and how far back they go. What draws them is loaded with the first meter that somebody opens.
-import { bookedAt } from "./bookedAt";
 import type { ComponentType } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { useAnswer } from "../../api/answer";
@@ -58,7 +57,7 @@ export function Curves({ meter, readings, span, usual }: Props) {
   // Days stand for the readings of a long span; also of a shorter one with more readings than can be listed.
   const isLong = span === "year" || (span === "month" && (readings?.length ?? 0) >= MOST);
   const last = readings?.findLast((reading) => !reading.missed);
-  const newest = last && bookedAt(last);
+  const newest = last?.bookedAt;
   const means = useMemo(() => steps && dailyMeans(steps, now(), newest), [steps, newest]);
   const used = useMemo(() => (span === "day" ? hourlyUse(hours ?? []) : dailyUse((span === "year" ? months : steps) ?? [])), [hours, steps, months, span, energyUnit.value]);
   const shown = isLong ? means : readings;

@@ -2,7 +2,8 @@
 import "./meter.css";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { useAnswer } from "../../api/answer";
-import type { Reading } from "../../api/generated/admin_pb";
+import { api } from "../../api/client";
+import type { Command, Reading } from "../../api/generated/admin_pb";
 import { isReadByHand } from "../../api/sources";
 import { asked } from "../../browser/address";
 import { Answered } from "../../parts/Answered";
@@ -22,7 +23,7 @@ import { Removed } from "./Removed";
 import { DAYS, type Span, usualSpan } from "./spans";
 import { Slots, weekBegins } from "./Slots";
 import { Top } from "./Top";
-import { isUnderWay } from "./valve";
+import { isUnderWay, valveCommands } from "./valve";
 import { ValvePanel } from "./ValvePanel";
 import { Values } from "../../parts/Values";
 
@@ -53,6 +54,13 @@ function useCommands(meter: string) {
   return { commands, again: answer.again };
 }
 
+/** Asks again whenever a reading has come or a command has been read back. */
+function useValve(name: string, readings: readonly Reading[], commands: readonly Command[]) {
+  const readAt = readings.findLast((reading) => !reading.missed)?.readAt;
+  const verified = valveCommands(commands).find((command) => command.state === "verified")?.id;
+  return useAnswer((options) => api.meters.getValve({ name }, options), [name, readAt, verified], METER_EVERY_MS).value;
+}
+
 /** Where none of the recent slots was read, the newest reading of all comes before them. */
 function useWithNewest(meter: string, recent?: Reading[]): Reading[] | undefined {
   const isUnread = recent?.every((reading) => reading.missed) ?? false;
@@ -71,6 +79,7 @@ function Known({ meter, isRadio, onChange }: Found & { onChange: () => void }) {
   const tenancy = useTenancy(meter.labels);
   const withNewest = useWithNewest(name, readings.value);
   const known = withNewest ?? NONE;
+  const valve = useValve(name, known, commands);
   const changed = () => {
     onChange();
     again();
@@ -79,7 +88,7 @@ function Known({ meter, isRadio, onChange }: Found & { onChange: () => void }) {
   const isLost = !readings.value && readings.failure;
   return (
     <>
-      <Top meter={meter} isRadio={isRadio} tenancy={tenancy} readings={withNewest} commands={commands} onSubmit={again} />
+      <Top meter={meter} isRadio={isRadio} tenancy={tenancy} readings={withNewest} commands={commands} valve={valve} onSubmit={again} />
       <Answered of={{ ...readings, value: withNewest }} example={READINGS}>
         {(readings) => <Values readings={readings} />}
       </Answered>
@@ -98,7 +107,7 @@ function Known({ meter, isRadio, onChange }: Found & { onChange: () => void }) {
           )}
         </section>
         <aside>
-          <ValvePanel readings={known} commands={commands} dialect={meter.spec?.dialect} onCancel={again} />
+          <ValvePanel valve={valve} commands={commands} onCancel={again} />
           {isRadio && !isReadByHand(meter.labels) && <RadioPanel meter={name} source={meter.spec?.line ?? ""} />}
           {(!isRadio || commands.length > 0) && <CommandPanel meter={name} commands={commands} />}
           <Exchanges meter={meter} device={known.findLast((reading) => !reading.missed)?.identity} />

@@ -1,8 +1,7 @@
 // Where the meter is, whether it is read, and what can be done with it.
-import { bookedAt } from "./bookedAt";
 import { useState } from "preact/hooks";
 import { api, because } from "../../api/client";
-import { type Command, Commands, type Meter, type Reading } from "../../api/generated/admin_pb";
+import { type Command, Commands, type Meter, type Reading, type Valve } from "../../api/generated/admin_pb";
 import { Billing, type Tenancy } from "../../api/generated/billing_pb";
 import { isReadByHand } from "../../api/sources";
 import { heldStateName } from "../../codes/actions";
@@ -21,7 +20,7 @@ import { Placed } from "../../parts/Placed";
 import { placesAround } from "../../parts/placeNames";
 import { homeFacts, tenancyText } from "../../parts/household";
 import { FailedCommand } from "./FailedCommand";
-import { isUnderWay, isUntold, valve, valveCommands } from "./valve";
+import { isUnderWay, valveCommands } from "./valve";
 import { w } from "./words";
 
 type ValveAction = "valve-open" | "valve-close";
@@ -35,21 +34,21 @@ interface Props {
   /** undefined: not known yet */
   readings?: readonly Reading[];
   commands: readonly Command[];
+  valve?: Valve;
   onSubmit: () => void;
 }
 
-export function Top({ meter, isRadio, tenancy, readings, commands, onSubmit }: Props) {
+export function Top({ meter, isRadio, tenancy, readings, commands, valve, onSubmit }: Props) {
   const [asked, ask] = useState<ValveAction>();
   const [isEntering, enter] = useState(false);
   const name = meter.spec?.name ?? "";
   const dialect = meter.spec?.dialect;
-  const stands = valve(readings ?? [], commands, dialect);
-  const isUnknown = isUntold(readings ?? [], commands, dialect);
-  const canMove = (stands || isUnknown) && (!isRadio || dialect === "lorawan");
+  const isUnknown = valve?.state === "unknown";
+  const canMove = Boolean(valve?.state) && (!isRadio || dialect === "lorawan");
   const last = readings?.findLast((reading) => !reading.missed);
   // A room sensor has no register. Of a meter that was never read, nobody knows.
   const counter = REGISTERS.find((register) => !last || measured(last, register) !== undefined);
-  const reverse = stands?.state === "closed" ? "valve-open" : "valve-close";
+  const reverse = valve?.state === "closed" ? "valve-open" : "valve-close";
   const isReading = commands.some((command) => command.action === "read-now" && isUnderWay(command));
   const isMoving = valveCommands(commands).some(isUnderWay);
   const moves: ValveAction[] = isUnknown && !isMoving ? ["valve-open", "valve-close"] : [reverse];
@@ -146,7 +145,7 @@ function answer(meter: Meter, readings: readonly Reading[]) {
   const first = readings[read ? readings.lastIndexOf(read) + 1 : 0]!;
   return (
     <>
-      <b class="bad">{w.silent(when(first.slot), missedName(last.missed))}</b> {read && w.old(when(bookedAt(read)))}
+      <b class="bad">{w.silent(when(first.slot), missedName(last.missed))}</b> {read && w.old(when(read.bookedAt))}
     </>
   );
 }

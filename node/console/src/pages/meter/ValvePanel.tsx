@@ -1,28 +1,27 @@
 // Where the valve stands, and what is being done with it. Nothing here hopes: "open, closing" lasts until it was read back.
 import { api } from "../../api/client";
-import { type Command, Commands, type Reading } from "../../api/generated/admin_pb";
+import { type Command, Commands, type Valve } from "../../api/generated/admin_pb";
 import { status } from "../../api/status";
 import { stateName } from "../../codes/actions";
 import { now } from "../../format/clock";
 import { at, atSecond, when } from "../../format/time";
 import { Act } from "../../parts/Act";
 import { Mark } from "../../parts/Mark";
-import { endOf, isOpen, TOLD_MS, valve, valveCommands } from "./valve";
+import { endOf, isOpen, TOLD_MS, valveCommands } from "./valve";
 import { w } from "./words";
 
 interface Props {
-  readings: readonly Reading[];
+  valve?: Valve;
   commands: readonly Command[];
-  dialect?: string;
   onCancel: () => void;
 }
 
-export function ValvePanel({ readings, commands, dialect, onCancel }: Props) {
-  const stands = valve(readings, commands, dialect);
+export function ValvePanel({ valve, commands, onCancel }: Props) {
+  const stands = valve?.seenAt ? valve : undefined;
   // A held one moves nothing, and stands at the top of the page.
   const command = valveCommands(commands).find(({ hold }) => !hold);
   if (!stands && !command) return null;
-  const state = stands ? stateText(stands.state) : "–";
+  const state = stands ? positionText(stands) : "–";
   const runs = command && isOpen(command);
   const isTold = command && (runs || now() - endOf(command) < TOLD_MS);
   return (
@@ -49,6 +48,7 @@ export function ValvePanel({ readings, commands, dialect, onCancel }: Props) {
 
 const STATES = { open: "isOpen", closed: "isClosed", fault: "isFaulty" } as const;
 const stateText = (state: string): string => (state in STATES ? w[STATES[state as keyof typeof STATES]] : state);
+const positionText = ({ state, percent }: Valve): string => (percent ? w.isThrottled(percent) : stateText(state));
 
 const ORDERS = { "valve-open": "opening", "valve-close": "closing" } as const;
 const order = (action: string): string => w[ORDERS[action as keyof typeof ORDERS] ?? "setting"];

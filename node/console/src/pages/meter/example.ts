@@ -14,6 +14,7 @@ export const example = (name: string) =>
 export const READINGS = [
   message(ReadingSchema, {
     slot: 1,
+    bookedAt: 1,
     readAt: 1,
     values: ["energy", "power", "flow", "supply_temp", "return_temp"].map((quantity) => ({ quantity, value: 52_360 })),
   }),

@@ -8,7 +8,7 @@ const DAY = 86_400_000;
 /** The cluster works a day out some hours after its end. */
 const SETTLES = 2 * DAY;
 
-const missedDay = (slot: number): Reading => message(ReadingSchema, { slot, kind: "scheduled", missed: "not-read" });
+const missedDay = (slot: number): Reading => message(ReadingSchema, { slot, bookedAt: slot, kind: "scheduled", missed: "not-read" });
 
 /** Heat, or the cooling of a meter that counts no heat. */
 export const energyOf = ({ counters }: SeriesStep): SeriesCounter | undefined =>
@@ -18,7 +18,7 @@ function means(step: SeriesStep): Reading {
   // A day of an imported history was not polled, and is no gap.
   if (step.readings === 0 && !["measured", "manual"].includes(energyOf(step)?.status ?? "")) return missedDay(step.begin);
   const values = step.ranges.map(({ quantity, mean, unit }) => ({ quantity, value: mean, unit }));
-  return message(ReadingSchema, { slot: step.begin, kind: "scheduled", values });
+  return message(ReadingSchema, { slot: step.begin, bookedAt: step.begin, kind: "scheduled", values });
 }
 
 /** The means of each day, and a missed reading for each day without one. `newest` is the slot that was read last. */

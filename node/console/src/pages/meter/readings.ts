@@ -1,5 +1,4 @@
 // The readings of one meter: what the database has, and what comes from now on.
-import { bookedAt } from "./bookedAt";
 import { useEffect, useState } from "preact/hooks";
 import type { Answer } from "../../api/answer";
 import { api } from "../../api/client";
@@ -21,7 +20,7 @@ async function follow(meter: string, days: number, signal: AbortSignal, take: Ta
   const known = new Map<string, Reading>();
   // The mark of a missed slot has the same key as the reading that replaces it.
   const keep = (reading: Reading) => known.set(`${reading.slot} ${reading.kind}`, reading);
-  const show = () => take([...known.values()].sort((a, b) => bookedAt(a) - bookedAt(b)));
+  const show = () => take([...known.values()].sort((a, b) => a.bookedAt - b.bookedAt));
   let isListed = false;
   // It begins before the list is asked for: nothing comes between them.
   const watch = async () => {

@@ -158,6 +158,7 @@ export const w = words({
   valve: ["Valve", "阀门", "Ventil"],
   isOpen: ["open", "开", "offen"],
   isClosed: ["closed", "关", "geschlossen"],
+  isThrottled: (percent: number) => [`${percent} % open`, `开度 ${percent} %`, `${percent} % offen`],
   isFaulty: ["fault", "故障", "Störung"],
   isMoving: (now: string, order: string) => [`${now}, ${order}`, `${now}，${order}`, `${now}, ${order}`],
   closing: ["closing", "正在关闭", "schließt"],

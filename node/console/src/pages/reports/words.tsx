@@ -133,20 +133,9 @@ export const w = words({
   save: ["Download CSV", "下载 CSV", "CSV herunterladen"],
   parquet: ["Download Parquet", "下载 Parquet", "Parquet herunterladen"],
   limits: [
-    "Up to 1,000,000 rows as CSV, 250,000 as XLSX, and 5,000,000 as Parquet, a format for data analysis.",
-    "CSV 最多 1,000,000 行，XLSX 最多 250,000 行，用于数据分析的 Parquet 最多 5,000,000 行。",
-    "Bis 1.000.000 Zeilen als CSV, 250.000 als XLSX und 5.000.000 als Parquet, einem Format für Datenanalysen.",
+    "Any number of rows as CSV, up to 250,000 as XLSX, and 5,000,000 as Parquet, a format for data analysis.",
+    "CSV 不限行数，XLSX 最多 250,000 行，用于数据分析的 Parquet 最多 5,000,000 行。",
+    "Beliebig viele Zeilen als CSV, bis 250.000 als XLSX und 5.000.000 als Parquet, einem Format für Datenanalysen.",
   ],
   stop: ["Stop", "停止", "Stopp"],
-  rows: (n: number, about: number) => [
-    about > n ? `${number(n)} of about ${number(about)} rows` : `${number(n)} rows`,
-    about > n ? `约 ${number(about)} 行，已取 ${number(n)} 行` : `${number(n)} 行`,
-    about > n ? `${number(n)} von etwa ${number(about)} Zeilen` : `${number(n)} Zeilen`,
-  ],
-  saved: (n: number) => [`Saved: ${counted(n, "row")}`, `已保存 ${number(n)} 行`, `Gespeichert: ${counted(n, "Zeile", "Zeilen")}`],
-  tooMany: (about: number) => [
-    `About ${number(about)} rows or more are too many for a browser. The command line writes them:`,
-    `约 ${number(about)} 行或更多，超出浏览器的处理能力。请使用命令行：`,
-    `Etwa ${number(about)} Zeilen oder mehr sind zu viele für einen Browser. Die Kommandozeile schreibt sie:`,
-  ],
 });

@@ -3,13 +3,11 @@ import "./nextStep.css";
 import { useState } from "preact/hooks";
 import { useAnswer } from "../../api/answer";
 import { api } from "../../api/client";
-import { Billing } from "../../api/generated/billing_pb";
-import { lackedRole } from "../../api/rights";
 import { keep, kept } from "../../browser/kept";
 import { at } from "../../browser/places";
 import { dayText } from "../../format/calendar";
 import { now, plantZone } from "../../format/clock";
-import { dayAfter, dayOf, lastMonth, moments, monthDays } from "../../format/days";
+import { dayAfter, dayOf, monthDays } from "../../format/days";
 import { words } from "../../language/words";
 
 const w = words({
@@ -45,18 +43,16 @@ const EVERY_MS = 60_000;
 const HIDDEN = "next-step-hidden";
 
 const STEPS = { zone: `${at.schedules()}?edit=calendar`, flats: at.flats(), tariff: at.billing("tariffs"), readings: at.billing("import") };
+const STEPS_BY_CODE: Record<string, keyof typeof STEPS> = {
+  "zone-missing": "zone",
+  "flats-missing": "flats",
+  "tariff-missing": "tariff",
+  "readings-missing": "readings",
+};
 
 async function nextStep(options: { signal: AbortSignal }): Promise<keyof typeof STEPS | undefined> {
-  const { runs } = await api.billing.listRuns({}, options);
-  if (runs.some(({ state }) => state === "issued")) return undefined;
-  if ((await api.plant.getCalendar({}, options)).isZoneDefault) return "zone";
-  if ((await api.billing.listHouseholds({ limit: 1 }, options)).total === 0) return "flats";
-  if ((await api.billing.listTariffs({}, options)).tariffs.length === 0) return "tariff";
-  if (runs.some(({ state }) => state === "draft")) return undefined;
-  const { edits } = await api.billing.listEdits({}, options);
-  if (edits.some(({ kind, withdrawnAt }) => (kind === "import" || kind === "reading") && !withdrawnAt)) return undefined;
-  const to = moments(lastMonth(now(), plantZone.value), plantZone.value)?.to;
-  return (await api.readings.list({ to, limit: 1 }, options)).readings.length === 0 ? "readings" : undefined;
+  const { needs } = await api.needs.list({ topic: "first-bill" }, options);
+  return STEPS_BY_CODE[needs[0]?.code ?? ""];
 }
 
 export interface Step {
@@ -67,13 +63,12 @@ export interface Step {
 /** Returns undefined where there is none to show. */
 export function useNextStep(): Step | undefined {
   const [isHidden, setHidden] = useState(Boolean(kept(HIDDEN)));
-  const isWanted = !isHidden && !lackedRole([Billing.method.setBuilding]);
-  const step = useAnswer(async (options) => (isWanted ? nextStep(options) : undefined), [isWanted], EVERY_MS).value;
+  const step = useAnswer(async (options) => (isHidden ? undefined : nextStep(options)), [isHidden], EVERY_MS).value;
   const hide = () => {
     keep(HIDDEN, "yes");
     setHidden(true);
   };
-  return step && isWanted ? { step, hide } : undefined;
+  return step && !isHidden ? { step, hide } : undefined;
 }
 
 export function NextStep({ step, hide }: Step) {

@@ -44,6 +44,8 @@ pub struct Reading {
     /// Only of a room sensor.
     pub room: Option<i64>,
     pub valve: Option<ValveState>,
+    /// The position by how far the valve says that it is open, which is all that a radiator thermostat tells.
+    pub valve_by_percent: Option<ValveState>,
     /// Its energy register stands still then, whatever heat passes.
     pub has_broken_sensor: bool,
 }
@@ -91,6 +93,9 @@ impl Reading {
             return_,
             difference: sent.valid(Quantity::TempDifference),
             room: sent.valid(Quantity::RoomTemp).filter(|_| !is_on_radiator),
+            valve_by_percent: sent
+                .valve_percent
+                .map(|open| if open == 0 { ValveState::Closed } else { ValveState::Open }),
             has_broken_sensor: supply != sent.supply || return_ != sent.return_,
             ..Self::default()
         }
@@ -104,6 +109,12 @@ impl Reading {
         booked_at(self.quality, self.slot, self.read_at)
     }
 
+    /// Returns the position of the valve, in whichever way the device tells it.
+    pub fn valve_state(&self) -> Option<ValveState> {
+        self.valve.or(self.valve_by_percent)
+    }
+
+    /// Whether a valve shuts the supply off. A radiator thermostat at 0 % only regulates.
     pub fn is_closed(&self) -> bool {
         self.valve == Some(ValveState::Closed)
     }

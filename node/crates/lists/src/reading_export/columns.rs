@@ -25,13 +25,7 @@ pub struct Column {
 /// Where the cells of a column come from.
 #[derive(Debug, Clone, Copy)]
 enum Source {
-    /// The names of the format and of the field are for the console.
-    #[cfg_attr(not(test), expect(dead_code, reason = "only the test that writes the console's table reads them"))]
-    Field {
-        cell: for<'r> fn(&'r ExportRow) -> Cell<'r>,
-        format: &'static str,
-        field: &'static str,
-    },
+    Field(for<'r> fn(&'r ExportRow) -> Cell<'r>),
     Quantity(&'static Declaration),
 }
 
@@ -46,7 +40,7 @@ impl Column {
 
     pub fn cell<'r>(&self, row: &'r ExportRow) -> Cell<'r> {
         match self.source {
-            Source::Field { cell, .. } => cell(row),
+            Source::Field(cell) => cell(row),
             Source::Quantity(quantity) if quantity.measure.dimension == Dimension::Energy => {
                 kwh(row.value(quantity.number))
             }
@@ -92,10 +86,7 @@ const ZONE: &str = "[ZONE]";
 /// The column `"header": format(field)`.
 macro_rules! field {
     ($header:literal: $format:ident($field:ident)) => {
-        Column {
-            header: $header.to_owned(),
-            source: Source::Field { cell: |row| field!($format row.$field), format: stringify!($format), field: stringify!($field) },
-        }
+        Column { header: $header.to_owned(), source: Source::Field(|row| field!($format row.$field)) }
     };
     (text $value:expr) => { text(&$value) };
     (utc $value:expr) => { Cell::Utc($value) };
@@ -114,7 +105,7 @@ pub(super) fn quantities(numbers: RangeInclusive<u32>) -> impl Iterator<Item = &
     Declaration::all().filter(move |quantity| numbers.contains(&quantity.number))
 }
 
-/// All columns. Released ones keep their places, so a new quantity comes last. A test writes this table for the console, too.
+/// All columns. Released ones keep their places, so a new quantity comes last.
 static COLUMNS: LazyLock<Vec<Column>> = LazyLock::new(|| {
     let [in_columns, of_rooms, sums, later] =
         QUANTITY_GROUPS.map(|numbers| quantities(numbers).map(Column::of_quantity));
@@ -250,38 +241,6 @@ mod tests {
             let back = (units.abs() * 36 + 50) / 100 * units.signum();
             assert_eq!(back, i128::from(joule));
         }
-    }
-
-    #[test]
-    fn the_console_has_the_same_columns() {
-        let camel = |field: &str| {
-            let mut words = field.split('_');
-            let first = words.next().expect("a word").to_owned();
-            words.fold(first, |name, word| name + &word[..1].to_uppercase() + &word[1..])
-        };
-        let column = |Column { header, source }: &Column| {
-            let (format, field) = match *source {
-                Source::Field { format, field, .. } => (format!("{format:?}"), field),
-                Source::Quantity(it) if it.measure.dimension == Dimension::Energy => ("\"kwh\"".to_owned(), it.field),
-                Source::Quantity(it) => (it.measure.shown.size.ilog10().to_string(), it.field),
-            };
-            format!("  [{header:?}, {format}, {:?}],\n", camel(field))
-        };
-        let flags: Vec<_> = (0..32).map(|bit| Quality(1 << bit).words().concat()).collect();
-        let text = format!(
-            "// Written by a test of node/crates/lists/src/reading_export/columns.rs with UPDATE_DOCS=1.\n\
-             /** The heading, the format or the decimals of the stored integer, and the field. */\n\
-             export const COLUMNS = [\n{}] as const;\n\n/** By their bits. */\nexport const FLAGS = {flags:?};\n",
-            COLUMNS.iter().map(column).collect::<String>()
-        );
-        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../console/src/codes/generated/exportColumns.ts");
-        if std::env::var_os("UPDATE_DOCS").is_some() {
-            std::fs::write(path, &text).expect("the console's folder");
-        }
-        assert!(
-            std::fs::read_to_string(path).is_ok_and(|file| file == text),
-            "{path} is old: run this test with UPDATE_DOCS=1"
-        );
     }
 
     #[test]

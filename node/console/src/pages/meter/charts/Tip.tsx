@@ -1,5 +1,4 @@
 // The hair through all charts, and what was read there.
-import { bookedAt } from "../bookedAt";
 import type { Reading } from "../../../api/generated/admin_pb";
 import { statusName } from "../../../codes/bills";
 import { missedName } from "../../../codes/missed";
@@ -32,7 +31,7 @@ const HALF = 150;
 function near(readings: readonly Reading[], moment: number): Reading | undefined {
   let best: Reading | undefined;
   for (const reading of readings) {
-    if (!best || Math.abs(bookedAt(reading) - moment) < Math.abs(bookedAt(best) - moment)) best = reading;
+    if (!best || Math.abs(reading.bookedAt - moment) < Math.abs(best.bookedAt - moment)) best = reading;
   }
   return best;
 }
@@ -51,7 +50,7 @@ function usedText({ from, amount, status = "measured" }: Used, isMonth: boolean)
 function readText(reading: Reading, plots: readonly Plot[], isOfDays: boolean): string {
   const ofPlot = ({ curves }: Plot) => curves.map(({ quantity }) => said(reading, quantity)).filter(Boolean).join(" → ");
   const values = plots.map(ofPlot).filter(Boolean).join("   ");
-  const time = isOfDays ? dayName(bookedAt(reading)) : when(bookedAt(reading));
+  const time = isOfDays ? dayName(reading.bookedAt) : when(reading.bookedAt);
   const text = reading.missed ? (isOfDays ? w.gapDays(1) : w.missedAs(missedName(reading.missed))) : values;
   return text && `${time}   ${text}`;
 }
@@ -62,7 +61,7 @@ export function Tip({ readings, plots, isOfDays, used: steps, isOfMonths, moment
   const reading = near(used ? readings.filter(({ slot }) => slot >= used.from && slot < used.to) : readings, moment);
   const lines = [reading && readText(reading, plots, isOfDays), used && usedText(used, isOfMonths)].filter(Boolean);
   if (!lines.length) return null;
-  const left = Math.round(x(reading ? bookedAt(reading) : moment));
+  const left = Math.round(x(reading ? reading.bookedAt : moment));
   return (
     <>
       <i class="hair-line" style={{ left: `${left}px` }} />

@@ -8,6 +8,7 @@ import { scale } from "../../../parts/scale";
 const reading = (slot: number, power?: number) =>
   message(ReadingSchema, {
     slot,
+    bookedAt: slot,
     kind: "scheduled",
     missed: power === undefined ? "no-answer" : "",
     values: power === undefined ? [] : [{ quantity: "power", value: power * 1_000_000 }],

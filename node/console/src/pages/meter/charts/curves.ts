@@ -1,5 +1,4 @@
 // Which curves there are, and their points. Where a slot was missed, or a meter was not due, its line is broken.
-import { bookedAt } from "../bookedAt";
 import type { Reading } from "../../../api/generated/admin_pb";
 import { breaks } from "../../../parts/lines/breaks";
 import { type Quantity, measured, quantitiesOf, unitOf } from "../../../parts/measured";
@@ -64,15 +63,15 @@ export interface Points {
 }
 
 export function points(readings: readonly Reading[], quantities: readonly Quantity[]): Points {
-  const isBroken = breaks(readings.map(bookedAt));
+  const isBroken = breaks(readings.map(({ bookedAt }) => bookedAt));
   const found: Points = { at: [], values: new Map(quantities.map((quantity) => [quantity, []])) };
   const put = (at: number, value: (quantity: Quantity) => number | null) => {
     found.at.push(at);
     for (const [quantity, values] of found.values) values.push(value(quantity));
   };
   for (const [index, reading] of readings.entries()) {
-    put(bookedAt(reading), (quantity) => (reading.missed ? null : (measured(reading, quantity) ?? null)));
-    if (isBroken[index]) put(bookedAt(reading) + 1, () => null);
+    put(reading.bookedAt, (quantity) => (reading.missed ? null : (measured(reading, quantity) ?? null)));
+    if (isBroken[index]) put(reading.bookedAt + 1, () => null);
   }
   return found;
 }

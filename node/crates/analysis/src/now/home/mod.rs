@@ -16,5 +16,5 @@ mod verdict;
 pub use alarms::concerns;
 pub use building::Building;
 pub use supply::Supply;
-pub use valves::Order;
+pub use valves::{Order, valve_message};
 pub use verdict::{Circumstances, judge};

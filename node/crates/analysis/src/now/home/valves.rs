@@ -1,7 +1,8 @@
 //! Where a valve stands, by its last reading and the last command that may have moved it.
 
+use heat::now::Reading;
 use protocol::api::admin as api;
-use protocol::meter::{Action, Dialect, ValveState};
+use protocol::meter::{Action, Dialect, Quality, ValveState};
 
 use super::building::Device;
 
@@ -29,6 +30,15 @@ pub(super) enum Position<'o> {
     Fault,
 }
 
+/// Where a valve was seen, by a reading or by a command that was read back.
+#[derive(Debug, Clone, Copy)]
+struct Sighting {
+    state: ValveState,
+    at: u64,
+    /// How far a command has throttled it, in per cent.
+    throttled: Option<u8>,
+}
+
 impl Order {
     /// Returns how far it opens its valve, in per cent, if it was carried out.
     fn opening(&self) -> Option<u8> {
@@ -50,9 +60,9 @@ impl Order {
     }
 }
 
-/// Returns the commands that may have moved the valve of `device`, each after the opening that it ordered.
-fn moves<'o>(device: &Device, orders: &'o [Order]) -> impl Iterator<Item = (u8, &'o Order)> {
-    orders.iter().filter(|it| it.meter == device.id).filter_map(|it| Some((it.opening()?, it)))
+/// Returns the commands that may have moved the valve of `meter`, each after the opening that it ordered.
+fn moves(meter: u64, orders: &[Order]) -> impl Iterator<Item = (u8, &Order)> {
+    orders.iter().filter(move |it| it.meter == meter).filter_map(|it| Some((it.opening()?, it)))
 }
 
 /// Returns the last command to the valve of `device`, if it opened the valve and so outdates a reading of the moment `read_at`.
@@ -63,48 +73,87 @@ pub(super) fn opening_after<'o>(
     read_at: u64,
     shows_heat: bool,
 ) -> Option<&'o Order> {
-    let later = Vec::from_iter(moves(device, orders).filter(|(_, order)| order.ended_at() > read_at));
+    let later = Vec::from_iter(moves(device.id, orders).filter(|(_, order)| order.ended_at() > read_at));
     let (opening, last) = later.iter().max_by_key(|(_, order)| order.ended_at())?;
     let was_closed = later.iter().any(|(opening, _)| *opening == 0);
     (*opening > 0 && (was_closed || !shows_heat)).then_some(last)
 }
 
-/// Returns the position of the valve of `device`. `None`: it has none, or that is open.
+/// Returns where the valve of `meter` was seen last. `readings` are in the order of time.
+fn last_sighting(meter: u64, readings: &[Reading], orders: &[Order]) -> Option<Sighting> {
+    let verified = moves(meter, orders).filter(|(_, order)| order.is_verified());
+    let moved = verified.map(|(opening, order)| Sighting {
+        state: if opening == 0 { ValveState::Closed } else { ValveState::Open },
+        at: order.ended_at(),
+        throttled: (1..100).contains(&opening).then_some(opening),
+    });
+    let read = readings
+        .iter()
+        .rev()
+        .find_map(|reading| Some(Sighting { state: reading.valve_state()?, at: reading.read_at, throttled: None }));
+    moved.chain(read).max_by_key(|sighting| sighting.at)
+}
+
+/// Returns where the valve of `meter` stands, as far as that was seen. `readings` are its last ones, in the order of time.
+pub fn valve_message(meter: u64, dialect: Dialect, readings: &[Reading], orders: &[Order]) -> api::Valve {
+    let seen = last_sighting(meter, readings, orders);
+    let last_answer = readings.iter().rfind(|reading| !reading.quality.has(Quality::BACKFILLED));
+    let is_answer_newer = last_answer.is_some_and(|answer| seen.is_none_or(|seen| seen.at < answer.read_at));
+    // Every answer of a CJ/T 188 device has the position, unless its valve is moving or it does not tell. Older ones prove nothing then.
+    if dialect == Dialect::Cjt188 && is_answer_newer {
+        return api::Valve { state: "unknown".to_owned(), ..Default::default() };
+    }
+    let Some(Sighting { state, at, throttled }) = seen else { return api::Valve::default() };
+    api::Valve { state: state.name().to_owned(), seen_at: at, percent: throttled.map_or(0, u32::from) }
+}
+
+/// Returns how the valve of `device` restricts its home's heat. `None`: it has none, that is open, or it regulates by itself.
 pub(super) fn position<'o>(device: &Device, orders: &'o [Order]) -> Option<Position<'o>> {
-    let last_move = moves(device, orders).max_by_key(|(_, order)| order.ended_at());
-    let is_verified = last_move.is_some_and(|(_, order)| order.is_verified());
-    let is_newer = |read_at: u64| last_move.is_none_or(|(_, order)| read_at >= order.ended_at());
-    let reported = device.last.filter(|last| is_newer(last.read_at)).and_then(|last| last.valve);
-    match (reported, last_move) {
+    let seen = last_sighting(device.id, device.last.as_slice(), orders);
+    let last_move = moves(device.id, orders).max_by_key(|(_, order)| order.ended_at());
+    let is_unconfirmed = last_move.is_some_and(|(_, order)| seen.is_none_or(|seen| seen.at < order.ended_at()));
+    match (seen.map(|seen| seen.state), last_move) {
+        (_, Some((0, order))) if is_unconfirmed => Some(Position::ToldToClose(order)),
+        (_, Some((percent @ 1..100, order))) if is_unconfirmed => Some(Position::Throttled(percent, order)),
+        (Some(ValveState::Closed), Some((_, order))) if is_unconfirmed => Some(Position::ToldToOpen(order)),
+        _ if is_unconfirmed => None,
         (Some(ValveState::Fault), _) => Some(Position::Fault),
         (Some(ValveState::Closed), Some((0, order))) => Some(Position::Closed(Some(order))),
-        (Some(ValveState::Closed), _) => Some(Position::Closed(None)),
-        (None, Some((0, order))) if is_verified => Some(Position::Closed(Some(order))),
-        (None, Some((0, order))) => Some(Position::ToldToClose(order)),
+        // A thermostat closes its radiator whenever the room is warm enough.
+        (Some(ValveState::Closed), _) => device.last?.is_closed().then_some(Position::Closed(None)),
         (_, Some((percent @ 1..100, order))) => Some(Position::Throttled(percent, order)),
-        (None, Some((_, order))) if !is_verified && device.last.is_some_and(|last| last.is_closed()) => {
-            Some(Position::ToldToOpen(order))
-        }
         _ => None,
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use heat::now::Reading;
+    use heat::present::PresentValues;
 
     use super::*;
 
-    /// The position by a reading at the moment 10, and by commands that are written as `action state end`.
-    fn told(valve: Option<ValveState>, commands: &[&str]) -> String {
+    /// Returns commands that are written as `action state end`.
+    fn orders(commands: &[&str]) -> Vec<Order> {
         let order = |text: &&str| {
             let [action, state, end] = Vec::from_iter(text.split(' '))[..] else { unreachable!("{text}") };
             let history = vec![api::Transition { at: end.parse().expect("a time"), ..Default::default() }];
             let command = api::Command { action: action.into(), state: state.into(), history, ..Default::default() };
             Order { command, reason: end.to_owned(), ..Order::default() }
         };
-        let device = Device { last: Some(Reading { read_at: 10, valve, ..Reading::default() }), ..Device::default() };
-        match position(&device, &Vec::from_iter(commands.iter().map(order))) {
+        commands.iter().map(order).collect()
+    }
+
+    fn reading(read_at: u64, valve: Option<ValveState>) -> Reading {
+        Reading { read_at, valve, ..Reading::default() }
+    }
+
+    fn seen(dialect: Dialect, readings: &[Reading], commands: &[&str]) -> String {
+        valve_message(0, dialect, readings, &orders(commands)).state
+    }
+
+    fn told(last: Reading, commands: &[&str]) -> String {
+        let device = Device { last: Some(last), ..Device::default() };
+        match position(&device, &orders(commands)) {
             Some(Position::Closed(Some(order))) => format!("closed at {}", order.reason),
             Some(Position::Closed(None)) => "closed on site".to_owned(),
             Some(Position::ToldToClose(_)) => "told to close".to_owned(),
@@ -135,7 +184,40 @@ mod tests {
             (Some(ValveState::Fault), &["valve-close verified 5"], "fault"),
         ];
         for (valve, commands, expected) in cases {
-            assert_eq!(told(valve, commands), expected, "{valve:?} {commands:?}");
+            assert_eq!(told(reading(10, valve), commands), expected, "{valve:?} {commands:?}");
         }
+    }
+
+    #[test]
+    fn a_valve_is_where_it_was_seen_last_whatever_it_was_told_since() {
+        let open = [reading(10, Some(ValveState::Open))];
+        assert_eq!(seen(Dialect::Cjt188, &open, &["valve-close running 15"]), "open");
+        assert_eq!(seen(Dialect::Cjt188, &open, &["valve-close acknowledged 15"]), "open");
+        assert_eq!(seen(Dialect::Cjt188, &open, &["valve-close verified 15"]), "closed");
+        assert_eq!(seen(Dialect::Cjt188, &open, &["valve-close verified 5"]), "open");
+        assert_eq!(seen(Dialect::Cjt188, &[], &["valve-close failed 15"]), "");
+        let throttled = valve_message(0, Dialect::Cjt188, &open, &orders(&["valve-percent=30 verified 15"]));
+        assert_eq!(throttled, api::Valve { state: "open".to_owned(), seen_at: 15, percent: 30 });
+    }
+
+    #[test]
+    fn a_cjt188_device_whose_last_answer_has_no_position_is_not_shown_where_it_once_stood() {
+        let readings = [reading(10, Some(ValveState::Open)), reading(20, None)];
+        assert_eq!(seen(Dialect::Cjt188, &readings, &["valve-open verified 5"]), "unknown");
+        assert_eq!(seen(Dialect::Cjt188, &readings, &["valve-close verified 25"]), "closed");
+        assert_eq!(seen(Dialect::Lorawan, &readings, &[]), "open");
+    }
+
+    #[test]
+    fn a_valve_that_reports_0_percent_is_closed_but_shuts_a_home_off_only_by_order() {
+        let [shut, opened] = [0, 40_000].map(|open| {
+            let sent = PresentValues { valve_percent: Some(open), ..PresentValues::default() };
+            Reading { read_at: 10, ..Reading::of(&sent) }
+        });
+        assert_eq!(seen(Dialect::Lorawan, &[shut], &[]), "closed");
+        assert_eq!(told(shut, &[]), "open");
+        assert_eq!(told(shut, &["valve-close acknowledged 5"]), "closed at 5");
+        assert_eq!(seen(Dialect::Lorawan, &[opened], &["valve-close verified 5"]), "open");
+        assert_eq!(told(opened, &["valve-close verified 5"]), "open");
     }
 }
