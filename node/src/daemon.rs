@@ -321,11 +321,29 @@ impl Node {
             urgent.spawn(keep_leadership_lease(cluster.clone(), stop.clone())),
             urgent.spawn(heartbeats),
             tokio::spawn(cluster.clone().follow_members(stop.clone())),
-            spawn_until(&stop, once_upgraded(cluster.clone(), backup::recovery_key::run(cluster.clone(), Arc::clone(&config)))),
-            spawn_until(&stop, once_upgraded(cluster.clone(), backup::automatic::run(cluster.clone(), Arc::clone(&config), metrics.clone()))),
-            spawn_until(&stop, once_upgraded(cluster.clone(), control::valve_rules::replicate(cluster.clone(), Arc::clone(&config)))),
-            spawn_until(&stop, once_upgraded(cluster.clone(), control::spool_losses::replicate(cluster.clone(), shared.spool.tally()))),
-            spawn_until(&stop, once_upgraded(cluster.clone(), control::journal::run(cluster.clone(), Arc::clone(&config)))),
+            spawn_until(
+                &stop,
+                once_upgraded(cluster.clone(), backup::recovery_key::run(cluster.clone(), Arc::clone(&config))),
+            ),
+            spawn_until(
+                &stop,
+                once_upgraded(
+                    cluster.clone(),
+                    backup::automatic::run(cluster.clone(), Arc::clone(&config), metrics.clone()),
+                ),
+            ),
+            spawn_until(
+                &stop,
+                once_upgraded(cluster.clone(), control::valve_rules::replicate(cluster.clone(), Arc::clone(&config))),
+            ),
+            spawn_until(
+                &stop,
+                once_upgraded(cluster.clone(), control::spool_losses::replicate(cluster.clone(), shared.spool.tally())),
+            ),
+            spawn_until(
+                &stop,
+                once_upgraded(cluster.clone(), control::journal::run(cluster.clone(), Arc::clone(&config))),
+            ),
             spawn_until(&stop, self_check::run(cluster.clone(), Arc::clone(&config), metrics.clone())),
             spawn_until(&stop, quorum_alarm::run(cluster.clone(), Arc::clone(&config), metrics.clone())),
             tokio::spawn(cluster.refusals().clone().record(cluster.clone(), stop.clone())),

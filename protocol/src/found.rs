@@ -3,12 +3,12 @@
 use crate::ambiguity;
 use crate::amount::{Amount, Fixed};
 use crate::decoded::Decoded;
+use crate::decoded::Values;
 use crate::gather::Gathering;
 use crate::main_register;
+use crate::meter::Extra;
 use crate::meter::{Measurement, Quality, Quantity, Reading};
 use crate::target::Target;
-use crate::meter::Extra;
-use crate::decoded::Values;
 
 /// The values of a message so far. The first valid one of a quantity stays.
 #[derive(Debug, Default)]

@@ -7,12 +7,12 @@
 //!
 //! The stored bytes need no mark of their kind: no wireless telegram is a JSON object or a wired frame.
 
+use crate::decoded::Values;
 use crate::dialogue::LineFault;
 use crate::heard::{self, Content};
 use crate::mbus::container;
 use crate::meter::Dialect;
 use crate::profile::Catalogue;
-use crate::decoded::Values;
 use crate::wmbus::{Access, Framing, Key, Message, Refusal, Sender, Telegram};
 use crate::{MissReason, lorawan, stored};
 

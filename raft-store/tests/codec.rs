@@ -577,7 +577,7 @@ fn entries_of_level_3(machine: &str) -> Vec<(&'static str, Entry)> {
     let checkpoint = |number| Checkpoint { number, at: AT, audit_rows: 2 * number, command_rows: 3 * number };
     let (node, nodes) = (NodeId(1), (1..9).map(NodeId).collect::<Vec<_>>());
     vec![
-        ("raise-level", Entry::RaiseLevel { level: FeatureLevel::RECOVERY, nodes: nodes.clone() }),
+        ("raise-level", Entry::RaiseLevel { level: FeatureLevel::V3, nodes: nodes.clone() }),
         ("adopt-lines", Entry::AdoptLines { at: AT, lines: (100..).map(LineId).zip(lines()).collect() }),
         ("adopt-meters", Entry::AdoptMeters { at: AT, meters: (100..).map(MeterId).zip(meters()).collect() }),
         ("restart-duties", recovery(RecoveryChange::RestartDuties(vec![MeterId(1)]))),
@@ -644,10 +644,7 @@ fn entries_of_level_4() -> Vec<(&'static str, Entry)> {
     let area = Some("station=S1".parse().unwrap());
     let change = AccessChange::SetOpenIdUser { name: "openid:li".to_owned(), identity, role: Role::Operator, area };
     vec![
-        (
-            "raise-level 4",
-            Entry::RaiseLevel { level: FeatureLevel::FIELD_DEVICES, nodes: (1..9).map(NodeId).collect() },
-        ),
+        ("raise-level 4", Entry::RaiseLevel { level: FeatureLevel::V4, nodes: (1..9).map(NodeId).collect() }),
         (
             "import-lines 4",
             Entry::ImportLines {
@@ -677,7 +674,7 @@ fn entries_of_level_4_and_states_of_version_7_stay_readable_and_are_written_the_
 fn entries_of_level_5_and_states_of_version_8_stay_readable_and_are_written_the_same() {
     let set = |node, reason| Entry::SetValveRules { node, demands: Demands { reason, second_person: !reason } };
     let entries = [
-        ("raise-level 5", Entry::RaiseLevel { level: FeatureLevel::VALVE_RULES, nodes: (1..9).map(NodeId).collect() }),
+        ("raise-level 5", Entry::RaiseLevel { level: FeatureLevel::V5, nodes: (1..9).map(NodeId).collect() }),
         ("set-valve-rules", set(None, true)),
         ("set-valve-rules of a node", set(Some(NodeId(2)), false)),
     ];
@@ -731,7 +728,7 @@ fn meters_behind_optical_heads_stay_readable_and_are_written_the_same_from_level
     let meters = meters.map(|address| MeterSpec { address, ..common::meter_spec("m", "head", 1) });
     let entry = Entry::ImportMeters { at: AT, meters: meters.into() };
     assert_frozen("entry import-meters behind optical heads", &entry, codec::encode_entry, codec::decode_entry);
-    assert_eq!(entry.level(), FeatureLevel::OPTICAL_HEADS);
+    assert_eq!(entry.level(), FeatureLevel::V7);
 }
 
 #[test]
@@ -753,7 +750,7 @@ fn entries_of_level_6_and_states_of_version_9_stay_readable_and_are_written_the_
     let payload = Payload::Normal(Entry::Recorded { at: AT, act: coded.clone(), entry: Box::new(removal.clone()) });
     assert_frozen("payload with a code", &payload, codec::encode_payload, codec::decode_payload);
     let entries = [
-        ("raise-level 6", Entry::RaiseLevel { level: FeatureLevel::INVENTORY, nodes: (1..9).map(NodeId).collect() }),
+        ("raise-level 6", Entry::RaiseLevel { level: FeatureLevel::V6, nodes: (1..9).map(NodeId).collect() }),
         ("import-lines with two stop bits", Entry::ImportLines { at: AT, lines }),
         ("change-inventory number-run", inventory(InventoryChange::NumberRun { above: 3 })),
         ("change-inventory journal", inventory(InventoryChange::Journal { number: 5, entry, run: Some(run) })),
@@ -797,7 +794,7 @@ fn entries_of_level_6_and_states_of_version_9_stay_readable_and_are_written_the_
 
 #[test]
 fn entries_about_restores_and_states_of_version_10_stay_readable_and_are_written_the_same() {
-    let mut state = State { level: FeatureLevel::RESTORES, ..state_with_fleet() };
+    let mut state = State { level: FeatureLevel::V7, ..state_with_fleet() };
     assert_eq!(codec::encode_state(&state).unwrap()[6], 9);
     state.assume_lost_history(UnixMillis(1), AT);
     state.radio.lose_keys(KeyScope::Manufacturer(0x2C2D));
@@ -811,7 +808,7 @@ fn entries_about_restores_and_states_of_version_10_stay_readable_and_are_written
         assert_frozen(&format!("entry change-inventory {name}"), &entry, codec::encode_entry, codec::decode_entry);
         common::run(&mut state, &entry);
         let act = Act { what: protocol::coded!(act::RestoreAcknowledged), ..act() };
-        assert_eq!(Entry::Recorded { at: AT, act, entry: Box::new(entry) }.level(), FeatureLevel::RESTORES);
+        assert_eq!(Entry::Recorded { at: AT, act, entry: Box::new(entry) }.level(), FeatureLevel::V7);
     }
     assert_eq!(codec::encode_state(&state).unwrap()[6], 10);
     assert_frozen("state of version 10", &state, codec::encode_state, codec::decode_state);
@@ -822,7 +819,7 @@ fn entries_about_restores_and_states_of_version_10_stay_readable_and_are_written
 fn entries_about_outlets_and_states_of_version_11_stay_readable_and_are_written_the_same() {
     use raft_store::state::outlets::{Outlet, OutletChange, OutletSecrets, OutletSettings};
 
-    let mut state = State { level: FeatureLevel::FEED, ..state_with_fleet() };
+    let mut state = State { level: FeatureLevel::V7, ..state_with_fleet() };
     let url = Password { text: "mqtts://me@broker/plant".into() };
     let settings = OutletSettings {
         receiver: url.text.clone(),
@@ -840,7 +837,7 @@ fn entries_about_outlets_and_states_of_version_11_stay_readable_and_are_written_
     for (name, change) in changes {
         let entry = Entry::ChangeOutlet { name: "erp".into(), change };
         assert_frozen(&format!("entry change-outlet {name}"), &entry, codec::encode_entry, codec::decode_entry);
-        assert_eq!(entry.level(), FeatureLevel::FEED);
+        assert_eq!(entry.level(), FeatureLevel::V7);
         common::run(&mut state, &entry);
     }
     assert_eq!(codec::encode_state(&state).unwrap()[6], 11);
@@ -854,7 +851,7 @@ fn entries_about_outlets_and_states_of_version_11_stay_readable_and_are_written_
 fn entries_about_spools_and_states_of_version_12_stay_readable_and_are_written_the_same() {
     use raft_store::state::spools::SpoolTally;
 
-    let mut state = State { level: FeatureLevel::SPOOL_LOSSES, ..state_with_fleet() };
+    let mut state = State { level: FeatureLevel::V8, ..state_with_fleet() };
     let tally = SpoolTally { mark: 21, spool: 22, lost: 23, estimates: 24 };
     let report = Entry::ChangeInventory { term: None, change: InventoryChange::TallySpool { node: NodeId(1), tally } };
     common::run(&mut state, &report);
@@ -862,7 +859,7 @@ fn entries_about_spools_and_states_of_version_12_stay_readable_and_are_written_t
     let acknowledgement = Entry::ChangeInventory { term: None, change };
     for (name, entry) in [("tally-spool", report), ("acknowledge-spool-losses", acknowledgement)] {
         assert_frozen(&format!("entry change-inventory {name}"), &entry, codec::encode_entry, codec::decode_entry);
-        assert_eq!(entry.level(), FeatureLevel::SPOOL_LOSSES);
+        assert_eq!(entry.level(), FeatureLevel::V8);
     }
     assert_eq!((codec::encode_state(&state).unwrap()[6], state.spools.losses.len()), (12, 1));
     assert_frozen("state of version 12", &state, codec::encode_state, codec::decode_state);
@@ -874,7 +871,7 @@ fn entries_about_alarm_rules_and_states_with_them_stay_readable_and_are_written_
     use raft_store::state::alarm_rules::AlarmRule;
     use raft_store::state::alarms::{AlarmChange, Severity};
 
-    let mut state = State { level: FeatureLevel::ALARM_RULES, ..state_with_fleet() };
+    let mut state = State { level: FeatureLevel::V8, ..state_with_fleet() };
     let (number, alarm) = state.alarms.alarms.get_min().cloned().unwrap();
     let rule = AlarmRule {
         selector: Some("station=S1".parse().unwrap()),
@@ -905,7 +902,7 @@ fn entries_about_alarm_rules_and_states_with_them_stay_readable_and_are_written_
         ("change-alarms of rules", Entry::ChangeAlarms { at: UnixMillis(36), term: None, changes }),
     ] {
         assert_frozen(&format!("entry {name}"), &entry, codec::encode_entry, codec::decode_entry);
-        assert_eq!(entry.level(), FeatureLevel::ALARM_RULES);
+        assert_eq!(entry.level(), FeatureLevel::V8);
         common::run(&mut state, &entry);
     }
     assert_frozen("state of version 12 with alarm rules", &state, codec::encode_state, codec::decode_state);
@@ -915,7 +912,7 @@ fn entries_about_alarm_rules_and_states_with_them_stay_readable_and_are_written_
 
 #[test]
 fn a_state_with_commands_to_replay_stays_readable_and_is_written_the_same() {
-    let mut state = State { level: FeatureLevel::COMMAND_REPLAY, ..state_with_fleet() };
+    let mut state = State { level: FeatureLevel::V8, ..state_with_fleet() };
     let commands = state.commands.commands.keys().copied().collect();
     common::run(&mut state, &Entry::ForgetCommands { at: AT, commands });
     assert_eq!(codec::encode_state(&state).unwrap()[6], 12);
@@ -929,7 +926,7 @@ fn entries_of_level_9_and_states_of_version_13_stay_readable_and_are_written_the
     use raft_store::state::expected::Expected;
     use raft_store::state::recovery_key::RecoveryKeyChange;
 
-    let mut state = State { level: FeatureLevel::SAFE_DEFAULTS, ..state_with_fleet() };
+    let mut state = State { level: FeatureLevel::V9, ..state_with_fleet() };
     let user = |role: Role| {
         let change = AccessChange::SetUser { name: role.name().to_owned(), role, area: None, password: None };
         Entry::ChangeAccess { at: AT, change }
@@ -963,7 +960,7 @@ fn entries_of_level_9_and_states_of_version_13_stay_readable_and_are_written_the
         ("rename-place", Entry::RenamePlace { at: AT, rename: Box::new(rename), selectors, journal: None }),
     ] {
         assert_frozen(&format!("entry {name}"), &entry, codec::encode_entry, codec::decode_entry);
-        assert_eq!(entry.level(), FeatureLevel::SAFE_DEFAULTS, "{name}");
+        assert_eq!(entry.level(), FeatureLevel::V9, "{name}");
         common::run(&mut state, &entry);
     }
 
@@ -1150,5 +1147,5 @@ fn the_entry_that_adopts_changes_stays_readable_and_is_written_the_same() {
     let entry =
         Entry::ChangeInventory { term: None, change: InventoryChange::Adopt { first: 7, entries, last_change: AT.0 } };
     assert_frozen("entry change-inventory adopt", &entry, codec::encode_entry, codec::decode_entry);
-    assert_eq!(entry.level(), FeatureLevel::ADOPTED_CHANGES);
+    assert_eq!(entry.level(), FeatureLevel::V8);
 }

@@ -51,9 +51,17 @@ pub struct Step {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub amount: Option<i64>,
     /// From the beginning of the episode.
-    #[serde(default, with = "jiff::fmt::serde::unsigned_duration::friendly::compact::required", skip_serializing_if = "Duration::is_zero")]
+    #[serde(
+        default,
+        with = "jiff::fmt::serde::unsigned_duration::friendly::compact::required",
+        skip_serializing_if = "Duration::is_zero"
+    )]
     pub after: Duration,
-    #[serde(default, with = "jiff::fmt::serde::unsigned_duration::friendly::compact::required", skip_serializing_if = "Duration::is_zero")]
+    #[serde(
+        default,
+        with = "jiff::fmt::serde::unsigned_duration::friendly::compact::required",
+        skip_serializing_if = "Duration::is_zero"
+    )]
     pub lasts: Duration,
 }
 

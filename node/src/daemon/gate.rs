@@ -217,7 +217,10 @@ impl Gate {
 
     /// Holds a request while the data of an old release is brought up. Nodes pass, since they do that; so does all on an empty node.
     async fn await_upgrade(&self, caller: &Caller) -> Result<(), Status> {
-        if matches!(caller.who, Who::Node(_)) || self.cluster.is_upgraded() || self.cluster.state().state.access.authorities.is_empty() {
+        if matches!(caller.who, Who::Node(_))
+            || self.cluster.is_upgraded()
+            || self.cluster.state().state.access.authorities.is_empty()
+        {
             return Ok(());
         }
         timeout(UPGRADE_WAIT, self.cluster.upgraded()).await.map_err(|_| coded!(error::DataNotUpgraded).unavailable())

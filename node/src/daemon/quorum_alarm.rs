@@ -4,8 +4,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use base::backoff::Backoff;
 use alarms::notify::{Channel, Notice};
+use base::backoff::Backoff;
 use base::clock::cluster_now;
 use base::config::Config;
 use base::metrics::Metrics;

@@ -7,7 +7,6 @@ use base::config::Config;
 use client::format::utc_time;
 use control::backup::later_history::{self, LaterActs};
 use protocol::codes::counted;
-use raft_store::state::level::FeatureLevel;
 use raft_store::state::{State, UnixMillis};
 use reading_store::{DatabaseError, SessionPurpose};
 
@@ -29,10 +28,10 @@ pub async fn assume(config: &Config, state: &mut State, saved_at: UnixMillis) ->
     state.level = state.level.max(config.feature_level());
     state.assume_lost_history(saved_at, wall_now());
     let mut steps = Vec::new();
-        match ask_database(config, state).await {
-            Ok(later) => say_later_acts(&later),
-            Err(error) => eprintln!("warning: removals since then are not repeated from the audit log: {error:#}"),
-        }
+    match ask_database(config, state).await {
+        Ok(later) => say_later_acts(&later),
+        Err(error) => eprintln!("warning: removals since then are not repeated from the audit log: {error:#}"),
+    }
     steps.push("Remove users and tokens, and change passwords, as was done since.".to_owned());
     if let lost @ 1.. = state.radio.lost_keys.len() as u64 {
         let scopes = counted(lost, "key");

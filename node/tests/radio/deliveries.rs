@@ -335,8 +335,7 @@ async fn a_meter_without_a_reading_for_a_day_is_a_problem_until_it_has_one() {
 
 #[tokio::test]
 async fn a_backlog_waits_before_it_fills_the_spool_and_what_is_sent_again_is_stored_once() {
-    let Some(network) = Network::start_with(1, "", "[spool]\nmax_bytes = \"1MiB\"\n").await
-    else {
+    let Some(network) = Network::start_with(1, "", "[spool]\nmax_bytes = \"1MiB\"\n").await else {
         return;
     };
     let meters: Vec<_> = (1..=12).map(heat_meter).collect();

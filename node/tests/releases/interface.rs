@@ -106,7 +106,7 @@ fn every_json_key_keeps_its_place_and_type() {
     };
     let now = keys(include_str!("../../crates/client/src/golden/answers.json"));
     let fixture = Fixture::of_last_release();
-        fixture.assert_kept("JSON keys", &keys(&fixture.text("answers.json")), &now);
+    fixture.assert_kept("JSON keys", &keys(&fixture.text("answers.json")), &now);
 }
 
 fn json_keys(path: &str, value: &Value, facts: &mut BTreeSet<String>) {
@@ -142,9 +142,9 @@ fn every_setting_keeps_its_name_and_default() {
         settings(template).into_iter().map(name_if_changed).collect()
     };
     let fixture = Fixture::of_last_release();
-        fixture.succeeds("config check settings.toml");
-        let now = fixture.succeeds("config init - --name a --data-dir /data");
-        fixture.assert_kept("settings", &compared(&fixture.text("settings.toml")), &compared(&now));
+    fixture.succeeds("config check settings.toml");
+    let now = fixture.succeeds("config init - --name a --data-dir /data");
+    fixture.assert_kept("settings", &compared(&fixture.text("settings.toml")), &compared(&now));
 }
 
 /// The lines `#key = default` of a file from `hearth config init`, each with its section.
@@ -159,4 +159,3 @@ fn settings(template: &str) -> BTreeSet<String> {
     }
     facts
 }
-

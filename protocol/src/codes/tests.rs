@@ -177,4 +177,3 @@ fn a_faulty_entry_stops_the_build_with_its_file_its_code_and_the_remedy() {
     }
     assert!(read("rows.toml", "").is_err_and(|said| said.contains("subjects.toml")));
 }
-

@@ -4,6 +4,7 @@ use serde::Deserialize;
 
 use super::Refusal;
 use crate::amount::{Dimension, Fixed, Unit};
+use crate::decoded::Values;
 use crate::found::Found;
 use crate::json_text;
 use crate::modbus::register::Named;
@@ -12,7 +13,6 @@ use crate::offsets::condition::with_error_word;
 use crate::offsets::field::target;
 use crate::scale::Scale;
 use crate::target::Target;
-use crate::decoded::Values;
 
 /// The longest path, bytes.
 const MOST_PATH: usize = 128;

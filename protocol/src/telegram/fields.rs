@@ -3,9 +3,9 @@
 use super::Told;
 use super::fault::Fault;
 use super::json::Json;
+use crate::decoded::Values;
 use crate::heard::values_of_fields;
 use crate::meter::DueDate;
-use crate::decoded::Values;
 
 /// What the object in `json` says, and its values.
 pub fn told(json: &str) -> Result<(Told, Values), Fault> {

@@ -3,10 +3,10 @@
 use super::fault::Fault;
 use super::json::Json;
 use super::{Told, mbus, wmbus, words};
+use crate::decoded::Values;
 use crate::lorawan::{Context, Profile, Refusal, Uplink};
 use crate::mbus::frame::ci;
 use crate::mbus::payload::Payload;
-use crate::decoded::Values;
 
 /// What the `payload` on `port` says, and its values. Only a network server knows the frame `counter`, and has `decoded` fields.
 pub fn told(

@@ -3,6 +3,7 @@
 use super::fault::Fault;
 use super::{Told, cjt188, fields, heard, lorawan, mbus, rules, wmbus};
 use crate::cjt188::frame::Frame as Cjt188Frame;
+use crate::decoded::Values;
 use crate::heard::{Content, Heard, Paths, Refusal, Source};
 use crate::lorawan::Context;
 use crate::mbus::compact::Formats;
@@ -10,7 +11,6 @@ use crate::mbus::container;
 use crate::mbus::frame::Frame;
 use crate::meter::Dialect;
 use crate::profile::Catalogue;
-use crate::decoded::Values;
 use crate::wmbus::{Framing, Key};
 
 /// What is told, and the values unless there are none to expect.

@@ -4,11 +4,11 @@ use super::fault::Fault;
 use super::json::Json;
 use super::{Told, mbus, words};
 use crate::choice::Choice;
+use crate::decoded::Values;
 use crate::mbus::compact::Formats;
 use crate::mbus::frame::ci;
 use crate::mbus::profile::Profile;
 use crate::meter::DueDate;
-use crate::decoded::Values;
 use crate::wmbus::{Access, Framing, Key, Message, Refusal, Sender, Telegram};
 
 /// What the telegram in `bytes` says, and its values unless it is a format frame. The format that it tells is learned.

@@ -2,9 +2,9 @@
 
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
+use protocol::decoded::Values;
 use protocol::heard::{Content, values_of_fields};
 use protocol::meter::{ExtraQuantity, Quality};
-use protocol::decoded::Values;
 
 use super::{WMBUSMETERS, hear};
 

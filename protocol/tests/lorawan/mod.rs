@@ -9,9 +9,9 @@ mod properties;
 mod status;
 mod uplinks;
 
+use protocol::decoded::Values;
 use protocol::lorawan::Refusal;
 use protocol::profile::Catalogue;
-use protocol::decoded::Values;
 
 use crate::common::bytes;
 

@@ -6,10 +6,10 @@ mod properties;
 mod samples;
 mod values;
 
+use protocol::decoded::Values;
 use protocol::mbus::compact::Formats;
 use protocol::mbus::header::manufacturer;
 use protocol::profile::Catalogue;
-use protocol::decoded::Values;
 use protocol::wmbus::{Access, Framing, Key, Message, Refusal, Telegram};
 
 use crate::common::bytes;

@@ -43,7 +43,7 @@ impl Commands {
 impl State {
     /// Removes the ended ones of `ids` from the queue, and keeps them for a replay. Returns their number.
     pub(super) fn forget_commands(&mut self, at: UnixMillis, ids: &[CommandId]) -> u32 {
-        if self.level >= FeatureLevel::COMMAND_REPLAY {
+        if self.level >= FeatureLevel::V8 {
             let ended = ids.iter().filter_map(|id| self.commands.commands.get(id)).filter(|command| !command.is_open());
             let kept = &mut self.command_replay.commands;
             for command in ended {

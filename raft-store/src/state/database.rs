@@ -138,7 +138,7 @@ impl State {
     /// Returns the lowest checkpoint with which a database may be read. Before its first one the tables are still being created. 0: the
     /// feature level has no checkpoints.
     pub fn readable_checkpoint(&self) -> u64 {
-        self.database.checkpoint.number.max(u64::from(self.level >= FeatureLevel::RECOVERY))
+        self.database.checkpoint.number.max(u64::from(self.level >= FeatureLevel::V3))
     }
 }
 

@@ -292,10 +292,10 @@ impl InventoryChange {
     /// The level from which this change may be written.
     pub(super) const fn level(&self) -> FeatureLevel {
         match self {
-            Self::TallySpool { .. } | Self::AcknowledgeSpoolLosses(_) => FeatureLevel::SPOOL_LOSSES,
-            Self::Adopt { .. } => FeatureLevel::ADOPTED_CHANGES,
-            Self::SuspendLinks { .. } | Self::DecideLinks { .. } | Self::AcknowledgeRestore => FeatureLevel::RESTORES,
-            _ => FeatureLevel::INVENTORY,
+            Self::TallySpool { .. } | Self::AcknowledgeSpoolLosses(_) => FeatureLevel::V8,
+            Self::Adopt { .. } => FeatureLevel::V8,
+            Self::SuspendLinks { .. } | Self::DecideLinks { .. } | Self::AcknowledgeRestore => FeatureLevel::V7,
+            _ => FeatureLevel::V6,
         }
     }
 }
@@ -304,7 +304,7 @@ impl State {
     /// Whether the database has gone back, and has not been compared since.
     pub fn awaits_comparison(&self) -> bool {
         let is_new = |rollback: &super::database::Rollback| rollback.number > self.inventory.compared_rollback;
-        self.level >= FeatureLevel::INVENTORY && self.database.rollback.as_ref().is_some_and(is_new)
+        self.level >= FeatureLevel::V6 && self.database.rollback.as_ref().is_some_and(is_new)
     }
 
     /// Refuses what must not be made of, or added to, data that may lack something.

@@ -63,7 +63,7 @@ impl FeatureLevel {
 
     /// `entry` without what is optional and needs more than this level: the codes of the audit log.
     pub fn fit(self, mut entry: Entry) -> Entry {
-        if self < Self::INVENTORY {
+        if self < Self::V6 {
             entry.audit_texts_mut().into_iter().for_each(drop_code);
         }
         entry
@@ -86,9 +86,9 @@ impl FeatureLevel {
             Endpoint::Tcp { .. } | Endpoint::Serial { .. } | Endpoint::ModbusTcp { .. } | Endpoint::DialIn { .. } => {
                 Self::LOWEST
             }
-            Endpoint::Rfc2217 { .. } | Endpoint::Udp { .. } => Self::FIELD_DEVICES,
-            Endpoint::Listener(listener) if listener.has_later_option() => Self::OPTICAL_HEADS,
-            Endpoint::Listener(_) => Self::INVENTORY,
+            Endpoint::Rfc2217 { .. } | Endpoint::Udp { .. } => Self::V4,
+            Endpoint::Listener(listener) if listener.has_later_option() => Self::V7,
+            Endpoint::Listener(_) => Self::V6,
         }
     }
 
@@ -100,9 +100,9 @@ impl FeatureLevel {
             Address::MbusPrimary(_)
             | Address::ModbusUnit(_)
             | Address::MbusSecondary { .. }
-            | Address::MbusEnhanced { .. } => Self::FIELD_DEVICES,
-            Address::DevEui(_) => Self::INVENTORY,
-            Address::Kmp(_) | Address::En61107(_) => Self::OPTICAL_HEADS,
+            | Address::MbusEnhanced { .. } => Self::V4,
+            Address::DevEui(_) => Self::V6,
+            Address::Kmp(_) | Address::En61107(_) => Self::V7,
         }
     }
 }
@@ -120,8 +120,8 @@ impl GatedValue {
         let value = |level, text, column| Self { level, text, cell: Some((row, column)) };
         let level = FeatureLevel::of_endpoint(&line.endpoint);
         let endpoint = (level > FeatureLevel::LOWEST).then(|| value(level, line.endpoint.to_string(), "endpoint"));
-        let stop_bits = (line.stop_bits == StopBits::Two)
-            .then(|| value(FeatureLevel::INVENTORY, "stop_bits=2".to_owned(), "stop_bits"));
+        let stop_bits =
+            (line.stop_bits == StopBits::Two).then(|| value(FeatureLevel::V6, "stop_bits=2".to_owned(), "stop_bits"));
         endpoint.into_iter().chain(stop_bits)
     }
 
@@ -132,8 +132,8 @@ impl GatedValue {
     fn of_role(role: Role) -> Option<Self> {
         let level = match role {
             Role::Viewer | Role::Operator | Role::Engineer | Role::Admin => return None,
-            Role::Clerk => FeatureLevel::INVENTORY,
-            Role::Metrics | Role::Readings => FeatureLevel::SAFE_DEFAULTS,
+            Role::Clerk => FeatureLevel::V6,
+            Role::Metrics | Role::Readings => FeatureLevel::V9,
         };
         Some(Self { level, text: format!("the role {}", role.name()), cell: None })
     }
@@ -199,29 +199,27 @@ impl Entry {
 
     fn level_of_kind(&self) -> FeatureLevel {
         match self {
-            Self::Recorded { entry, .. } if self.has_codes() => entry.level_of_kind().max(FeatureLevel::INVENTORY),
+            Self::Recorded { entry, .. } if self.has_codes() => entry.level_of_kind().max(FeatureLevel::V6),
             Self::Recorded { entry, .. } => entry.level_of_kind(),
-            _ if self.has_codes() => FeatureLevel::INVENTORY,
+            _ if self.has_codes() => FeatureLevel::V6,
             Self::ChangeInventory { change, .. } => change.level(),
-            Self::SetAlarmRule { .. } => FeatureLevel::ALARM_RULES,
-            Self::ExpirePaused { .. } | Self::FinishCommand { outcome: Outcome::Replaced(_), .. } => {
-                FeatureLevel::VALVE_REPLACEMENT
-            }
+            Self::SetAlarmRule { .. } => FeatureLevel::V8,
+            Self::ExpirePaused { .. } | Self::FinishCommand { outcome: Outcome::Replaced(_), .. } => FeatureLevel::V9,
             Self::ChangeAlarms { changes, .. } => {
                 changes.iter().map(AlarmChange::level).fold(FeatureLevel::LOWEST, Ord::max)
             }
-            Self::IfUnchanged { entry, .. } => entry.level_of_kind().max(FeatureLevel::SAFE_DEFAULTS),
-            Self::ChangeRecoveryKey { .. } | Self::RenamePlace { .. } => FeatureLevel::SAFE_DEFAULTS,
-            Self::ChangeRadio { .. } => FeatureLevel::INVENTORY,
-            Self::ChangeOutlet { .. } => FeatureLevel::FEED,
-            Self::ChooseCalendar { .. } => FeatureLevel::SAFE_DEFAULTS,
-            Self::SetValveRules { .. } => FeatureLevel::VALVE_RULES,
-            Self::ChangeAccess { change: AccessChange::SetOpenIdUser { .. }, .. } => FeatureLevel::FIELD_DEVICES,
+            Self::IfUnchanged { entry, .. } => entry.level_of_kind().max(FeatureLevel::V9),
+            Self::ChangeRecoveryKey { .. } | Self::RenamePlace { .. } => FeatureLevel::V9,
+            Self::ChangeRadio { .. } => FeatureLevel::V6,
+            Self::ChangeOutlet { .. } => FeatureLevel::V7,
+            Self::ChooseCalendar { .. } => FeatureLevel::V9,
+            Self::SetValveRules { .. } => FeatureLevel::V5,
+            Self::ChangeAccess { change: AccessChange::SetOpenIdUser { .. }, .. } => FeatureLevel::V4,
             Self::ChangeRecovery { .. }
             | Self::AdoptLines { .. }
             | Self::AdoptMeters { .. }
             | Self::ChangeDatabase { .. }
-            | Self::ChangeServers { .. } => FeatureLevel::RECOVERY,
+            | Self::ChangeServers { .. } => FeatureLevel::V3,
             // The first entry of a new level: the leader writes it once every node has reported that level.
             Self::RaiseLevel { .. } => FeatureLevel::LOWEST,
             Self::CreateCluster { .. }
@@ -270,7 +268,7 @@ impl AlarmChange {
             | Self::EndAt { .. }
             | Self::AddEnded { .. }
             | Self::Retime { .. }
-            | Self::Remind { .. } => FeatureLevel::ALARM_RULES,
+            | Self::Remind { .. } => FeatureLevel::V8,
             Self::Open { .. }
             | Self::Update { .. }
             | Self::Tell { .. }
@@ -287,7 +285,7 @@ impl AlarmChange {
 impl State {
     /// Adds `act` to the audit log, with its codes if the state's bytes have them.
     pub(super) fn add_act(&mut self, mut act: RecordedAct) {
-        if self.level < FeatureLevel::INVENTORY {
+        if self.level < FeatureLevel::V6 {
             act.texts_mut().into_iter().for_each(drop_code);
         }
         self.record.add(act);
@@ -298,7 +296,7 @@ impl State {
         if !self.membership.members.keys().all(|member| nodes.contains(member)) {
             return Err(Refused::Stale(format!("the list of nodes that read feature level {level}")));
         }
-        if self.level < FeatureLevel::VALVE_REPLACEMENT && level >= FeatureLevel::VALVE_REPLACEMENT {
+        if self.level < FeatureLevel::V9 && level >= FeatureLevel::V9 {
             self.commands.replace_by_all(self.recovery.last_held_command());
         }
         self.level = self.level.max(level);

@@ -51,7 +51,7 @@ mod tests {
 
     #[test]
     fn a_count_never_falls_and_a_restored_cluster_sends_nothing_but_keeps_its_month() {
-        let mut state = State { level: FeatureLevel::INVENTORY, ..State::default() };
+        let mut state = State { level: FeatureLevel::V6, ..State::default() };
         state.inventory.mail.switch(true, "2026-11");
         [3, 2].into_iter().for_each(|sent| state.inventory.mail.count("7", sent));
         let node = NewNode { name: "a".to_owned(), address: "a:1".to_owned(), labels: Default::default() };

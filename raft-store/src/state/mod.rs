@@ -198,7 +198,7 @@ pub fn apply(state: &mut State, position: LogPosition, entry: &Entry) -> Reply {
         }
         Entry::AddNode { at, newcomer, key } => membership.add_node(*at, newcomer, key).into(),
         Entry::SetNodeAddress { node, address } => {
-            membership.set_address(*node, address, state.level >= FeatureLevel::RECOVERY).into()
+            membership.set_address(*node, address, state.level >= FeatureLevel::V3).into()
         }
         Entry::SetDraining { node, draining } => membership.set_draining(*node, *draining).into(),
         Entry::RemoveNode { node } => state.remove_node(*node).into(),
@@ -485,7 +485,7 @@ impl State {
         }
         self.skip_unverified_command_ids(at);
         let submitted = self.commands.submit_batch(at, batch, &lines);
-        if self.level >= FeatureLevel::VALVE_REPLACEMENT {
+        if self.level >= FeatureLevel::V9 {
             self.commands.replace_by_batch(submitted, self.recovery.last_held_command());
         }
         Ok(Reply::Queued(submitted))

@@ -100,11 +100,11 @@ impl Restores {
 impl State {
     /// Takes it that the cluster went on after `saved_at`, and did what this state does not know. It is restored `at` this moment.
     pub fn assume_lost_history(&mut self, saved_at: UnixMillis, at: UnixMillis) {
-        let skips_runs = self.level >= FeatureLevel::INVENTORY && !Bug::RestoreReusesRuns.is_planted();
+        let skips_runs = self.level >= FeatureLevel::V6 && !Bug::RestoreReusesRuns.is_planted();
         if skips_runs {
             self.inventory.last_run = LostTime { from: saved_at, to: at }.last_run(self.inventory.last_run);
         }
-        if self.level < FeatureLevel::RESTORES {
+        if self.level < FeatureLevel::V7 {
             return;
         }
         let last_old_run = if skips_runs { self.inventory.last_run } else { 0 };

@@ -102,8 +102,8 @@ fn the_last_thousand_commands_that_have_left_are_kept_for_a_replay_from_its_leve
         assert!(state.commands.commands.is_empty() && state.commands.batches.is_empty());
         state.command_replay.commands
     };
-    assert!(kept_after_1_002(FeatureLevel::FEED).is_empty());
-    let kept = kept_after_1_002(FeatureLevel::COMMAND_REPLAY);
+    assert!(kept_after_1_002(FeatureLevel::V7).is_empty());
+    let kept = kept_after_1_002(FeatureLevel::V8);
     assert!(kept.iter().map(|kept| kept.command.id.0).eq(3..=1_002));
     assert_eq!((kept[0].batch, kept[0].asked_by.as_str()), (Some(C1), "li"));
 }

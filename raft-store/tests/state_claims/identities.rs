@@ -44,18 +44,18 @@ fn cluster(level: FeatureLevel) -> State {
 
 #[test]
 fn a_user_from_before_identities_goes_to_the_next_login_without_its_tokens() {
-    let (mut state, li) = (cluster(FeatureLevel::RECOVERY), person("a", "1"));
+    let (mut state, li) = (cluster(FeatureLevel::V3), person("a", "1"));
     let add_token = |id| change(AccessChange::AddToken { id, token: token("openid:li") });
     all(&mut state, [set_by_name("openid:li", Role::Viewer), add_token(1)]);
     assert!(is_refused(&run(&mut state, &set("openid:li", &li, Role::Admin))), "below level 4");
-    all(&mut state, [raise_to(FeatureLevel::FIELD_DEVICES), set("openid:li", &li, Role::Admin), add_token(2)]);
+    all(&mut state, [raise_to(FeatureLevel::V4), set("openid:li", &li, Role::Admin), add_token(2)]);
     all(&mut state, [set("openid:li", &li, Role::Viewer)]);
     assert_eq!(state.access.tokens.keys().collect::<Vec<_>>(), [&0, &2]);
 }
 
 #[test]
 fn a_user_is_changed_only_by_its_own_identity_until_it_is_removed() {
-    let (mut state, li) = (cluster(FeatureLevel::FIELD_DEVICES), person("a", "1"));
+    let (mut state, li) = (cluster(FeatureLevel::V4), person("a", "1"));
     all(&mut state, [set("openid:li", &li, Role::Viewer)]);
     for other in [person("a", "2"), person("b", "1")] {
         refused(

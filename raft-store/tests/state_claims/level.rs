@@ -38,9 +38,9 @@ fn every_entry_with_two_stop_bits_waits_for_level_6_and_names_them() {
     for entry in entries_with(LineSpec { stop_bits: StopBits::Two, ..line_spec("new", 9) }) {
         let words = "stop_bits=2 needs feature level 6, and the cluster is at level 5: upgrade or remove the older \
                      nodes, and unset node.max_feature_level";
-        assert!(FeatureLevel::VALVE_RULES.admit(&entry).is_err());
-        faulty(&mut at_level(FeatureLevel::VALVE_RULES), &entry, 1, "stop_bits", words);
-        all(&mut at_level(FeatureLevel::INVENTORY), [entry]);
+        assert!(FeatureLevel::V5.admit(&entry).is_err());
+        faulty(&mut at_level(FeatureLevel::V5), &entry, 1, "stop_bits", words);
+        all(&mut at_level(FeatureLevel::V6), [entry]);
     }
 }
 
@@ -48,9 +48,9 @@ fn every_entry_with_two_stop_bits_waits_for_level_6_and_names_them() {
 fn a_clerk_waits_for_level_6() {
     let change = AccessChange::SetUser { name: "carla".to_owned(), role: Role::Clerk, area: None, password: None };
     let entry = Entry::ChangeAccess { at: AT, change };
-    let refused = FeatureLevel::VALVE_RULES.admit(&entry).expect_err("older nodes cannot read it");
+    let refused = FeatureLevel::V5.admit(&entry).expect_err("older nodes cannot read it");
     assert!(refused.message().text.starts_with("the role clerk needs feature level 6"), "{refused:?}");
-    all(&mut at_level(FeatureLevel::INVENTORY), [entry]);
+    all(&mut at_level(FeatureLevel::V6), [entry]);
 }
 
 #[test]
@@ -58,8 +58,8 @@ fn the_roles_for_programs_wait_for_level_9() {
     for role in [Role::Metrics, Role::Readings] {
         let change = AccessChange::SetUser { name: "erp".to_owned(), role, area: None, password: None };
         let entry = Entry::ChangeAccess { at: AT, change };
-        assert!(FeatureLevel::SPOOL_LOSSES.admit(&entry).is_err(), "older nodes cannot read {role:?}");
-        all(&mut at_level(FeatureLevel::SAFE_DEFAULTS), [entry]);
+        assert!(FeatureLevel::V8.admit(&entry).is_err(), "older nodes cannot read {role:?}");
+        all(&mut at_level(FeatureLevel::V9), [entry]);
     }
 }
 
@@ -72,13 +72,13 @@ fn every_entry_with_a_new_endpoint_waits_for_level_4_and_names_it() {
         let line = LineSpec { endpoint, ..line_spec("new", 9) };
         for entry in entries_with(line) {
             let recorded = Entry::Recorded { at: AT, act: Act::default(), entry: Box::new(entry.clone()) };
-            let refused = FeatureLevel::RECOVERY.admit(&recorded);
+            let refused = FeatureLevel::V3.admit(&recorded);
             assert!(
                 matches!(refused, Err(Refused::Conflict(why)) if why.text == words && why.code == "feature-level-too-low")
             );
-            assert_eq!(recorded.level(), FeatureLevel::FIELD_DEVICES);
-            faulty(&mut at_level(FeatureLevel::RECOVERY), &entry, 1, "endpoint", &words);
-            all(&mut at_level(FeatureLevel::FIELD_DEVICES), [entry]);
+            assert_eq!(recorded.level(), FeatureLevel::V4);
+            faulty(&mut at_level(FeatureLevel::V3), &entry, 1, "endpoint", &words);
+            all(&mut at_level(FeatureLevel::V4), [entry]);
         }
     }
 }
@@ -106,8 +106,8 @@ fn every_entry_with_a_new_address_waits_for_level_4_and_names_it() {
             Entry::UpdateMeters { at: AT, meters: vec![MeterUpdate { before: None, after: meter.clone() }] },
             Entry::AdoptMeters { at: AT, meters: vec![(MeterId(50), meter.clone())] },
         ] {
-            faulty(&mut with_line(FeatureLevel::RECOVERY), &entry, 1, "address", &words);
-            all(&mut with_line(FeatureLevel::FIELD_DEVICES), [entry]);
+            faulty(&mut with_line(FeatureLevel::V3), &entry, 1, "address", &words);
+            all(&mut with_line(FeatureLevel::V4), [entry]);
         }
         let batch = NewBatch {
             meters: vec![MeterId(1)],
@@ -123,8 +123,8 @@ fn every_entry_with_a_new_address_waits_for_level_4_and_names_it() {
             Entry::SubmitBatch { at: AT, batch: batch.clone() },
             Entry::SubmitPausedBatch { at: AT, batch },
         ] {
-            refused(&mut at_level(FeatureLevel::RECOVERY), &entry, &words);
-            all(&mut at_level(FeatureLevel::FIELD_DEVICES), [entry]);
+            refused(&mut at_level(FeatureLevel::V3), &entry, &words);
+            all(&mut at_level(FeatureLevel::V4), [entry]);
         }
     }
 }

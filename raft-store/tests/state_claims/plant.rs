@@ -88,7 +88,7 @@ fn a_meter_is_read_by_its_own_word_else_a_policy_else_its_line_else_every_quarte
 #[test]
 fn a_meter_behind_an_optical_head_is_due_daily_unless_a_schedule_names_it_its_line_or_its_dialect() {
     let mut state = plant();
-    done(&mut state, &raise_to(FeatureLevel::OPTICAL_HEADS));
+    done(&mut state, &raise_to(FeatureLevel::V7));
     let meter = MeterSpec { address: Address::Kmp(0), ..inheriting("head", 9, BTreeMap::new()) };
     imported(&mut state, &Entry::ImportMeters { at: at(30), meters: vec![meter] }, (1, 0, 0));
     assert_eq!(schedule(&state, "head"), ("every 1h".to_owned(), "line".to_owned()));

@@ -45,10 +45,8 @@ fn codes_are_recorded_from_the_level_on_whose_state_has_bytes_for_them() {
     let what = coded!(act::MeterRemoved { meter: "m99" });
     let removal = Box::new(Entry::RemoveMeter { at: AT, name: "m99".to_owned() });
     let entry = Entry::Recorded { at: AT, act: Act { what, ..act() }, entry: removal };
-    assert!(FeatureLevel::VALVE_RULES.admit(&entry).is_err());
-    for (level, codes) in
-        [(FeatureLevel::VALVE_RULES, ["", ""]), (FeatureLevel::INVENTORY, ["meter-removed", "not-found"])]
-    {
+    assert!(FeatureLevel::V5.admit(&entry).is_err());
+    for (level, codes) in [(FeatureLevel::V5, ["", ""]), (FeatureLevel::V6, ["meter-removed", "not-found"])] {
         let mut state = State { level, ..small_cluster() };
         run(&mut state, &level.fit(entry.clone()));
         let read = raft_store::codec::decode_state(&raft_store::codec::encode_state(&state).unwrap()).unwrap();

@@ -10,7 +10,7 @@ use super::*;
 use crate::common::{self, run_all, steps};
 
 fn raise(state: &State) -> Entry {
-    Entry::RaiseLevel { level: FeatureLevel::RECOVERY, nodes: state.membership.members.keys().copied().collect() }
+    Entry::RaiseLevel { level: FeatureLevel::V3, nodes: state.membership.members.keys().copied().collect() }
 }
 
 const fn change(change: RecoveryChange) -> Entry {
@@ -32,13 +32,13 @@ fn new_entries_and_the_new_state_version_wait_until_every_member_has_the_level()
     let words = "this change needs feature level 3, and the cluster is at level 2: upgrade or remove the older nodes, and unset \
                  node.max_feature_level";
     refused(&mut state, &change(RecoveryChange::Verified { generation: 1 }), words);
-    let partial = Entry::RaiseLevel { level: FeatureLevel::RECOVERY, nodes: vec![N1] };
+    let partial = Entry::RaiseLevel { level: FeatureLevel::V3, nodes: vec![N1] };
     refused(&mut state, &partial, "the list of nodes that read feature level 3 is out of date");
     assert!(version(&state) <= 5);
     let entries =
         [raise(&state), Entry::RaiseLevel { level: FeatureLevel::LOWEST, nodes: (1..9).map(NodeId).collect() }];
     all(&mut state, entries);
-    assert_eq!((state.level, version(&state)), (FeatureLevel::RECOVERY, 6), "the level never falls");
+    assert_eq!((state.level, version(&state)), (FeatureLevel::V3, 6), "the level never falls");
 }
 
 #[test]

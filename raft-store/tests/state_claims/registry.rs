@@ -147,7 +147,7 @@ fn an_update_is_refused_once_a_line_or_a_meter_is_not_as_it_was_found() {
 fn unit_255_needs_modbus_tcp_and_address_254_a_line_of_its_own() {
     use protocol::meter::Address;
     let mut state = small_cluster();
-    state.level = raft_store::state::level::FeatureLevel::FIELD_DEVICES;
+    state.level = raft_store::state::level::FeatureLevel::V4;
     let at = |name: &str, line: &str, address| meters(vec![MeterSpec { address, ..meter_spec(name, line, 7) }]);
     let endpoint = Endpoint::ModbusTcp { host: "plc.example".to_owned(), port: 502 };
     all(&mut state, [lines(vec![LineSpec { endpoint, ..line_spec("l3", 3) }, line_spec("l4", 4)])]);

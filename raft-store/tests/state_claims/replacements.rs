@@ -82,10 +82,10 @@ fn a_replaced_command_of_a_state_that_may_be_an_old_copy_is_not_said_to_be_unsen
 
 #[test]
 fn entries_of_the_last_release_apply_as_they_did_and_the_new_level_replaces_what_they_left() {
-    let mut state = plant(FeatureLevel::COMMAND_REPLAY);
+    let mut state = plant(FeatureLevel::V8);
     all(&mut state, [order(1, &[1, 2], Action::ValveClose), order(2, &[2], Action::ValveOpen)]);
     assert_eq!(outcomes(&state), [None, None, None]);
-    all(&mut state, [raise_to(FeatureLevel::VALVE_REPLACEMENT)]);
+    all(&mut state, [raise_to(FeatureLevel::V9)]);
     assert_eq!(outcomes(&state), [None, Some(Outcome::Replaced(CommandId(3))), None]);
 }
 

@@ -16,7 +16,7 @@ fn set(node: Option<u64>, demands: Demands) -> Entry {
 fn no_source_can_lift_what_another_one_demands() {
     let mut state = small_cluster();
     assert!(is_refused(&run(&mut state, &set(None, REASON))), "below level 5");
-    all(&mut state, [raise_to(FeatureLevel::VALVE_RULES), set(None, REASON), set(Some(2), SECOND_PERSON)]);
+    all(&mut state, [raise_to(FeatureLevel::V5), set(None, REASON), set(Some(2), SECOND_PERSON)]);
     all(&mut state, [set(Some(1), NOTHING)]);
     assert_eq!(state.valve_rules.in_force(), Demands { reason: true, second_person: true });
     all(&mut state, [set(None, NOTHING)]);
@@ -28,7 +28,7 @@ fn no_source_can_lift_what_another_one_demands() {
 #[test]
 fn a_rule_outlasts_the_node_that_demanded_it_until_an_administrator_lifts_it() {
     let mut state = small_cluster();
-    all(&mut state, [raise_to(FeatureLevel::VALVE_RULES), set(Some(2), SECOND_PERSON)]);
+    all(&mut state, [raise_to(FeatureLevel::V5), set(Some(2), SECOND_PERSON)]);
     all(&mut state, [Entry::RemoveNode { node: NodeId(2) }]);
     assert_eq!(state.valve_rules.in_force(), SECOND_PERSON);
     all(&mut state, [set(Some(1), NOTHING)]);

@@ -73,7 +73,7 @@ impl Admin {
     /// Commits `entry`, which was worked out from `read`, unless that object is not the caller's or has changed since.
     pub(crate) async fn propose_if_unchanged(&self, read: Expected, entry: Entry) -> Result<Reply, Status> {
         self.check_read(&read)?;
-        if self.cluster.state().state.level < FeatureLevel::SAFE_DEFAULTS {
+        if self.cluster.state().state.level < FeatureLevel::V9 {
             return self.propose(entry).await;
         }
         let (kind, name) = read.subject();

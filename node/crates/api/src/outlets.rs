@@ -7,7 +7,6 @@ use protocol::api::admin::outlets_server::Outlets;
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::state::expected::Expected;
-use raft_store::state::level::FeatureLevel;
 use raft_store::state::outlets::{Outlet, OutletChange, OutletSettings};
 use raft_store::state::{Entry, State};
 use std::sync::Arc;

@@ -53,7 +53,7 @@ impl Admin {
         let message = calendar.unwrap_or_default();
         let calendar = calendar_from(&message).map_err(Message::invalid_argument)?;
         let state = self.read().await?.state;
-        let is_choice = names_zone(&message) && state.level >= FeatureLevel::SAFE_DEFAULTS;
+        let is_choice = names_zone(&message) && state.level >= FeatureLevel::V9;
         let entry = |at| {
             let calendar = calendar.clone();
             if is_choice { Entry::ChooseCalendar { at, calendar } } else { Entry::SetCalendar { at, calendar } }

@@ -15,7 +15,8 @@ const YEAR: Duration = Duration::from_secs(31_557_600);
 /// Reads a duration. Its units go from the largest to the smallest.
 pub fn parse(text: &str) -> Result<Duration, String> {
     let span = text.trim().parse().ok();
-    span.and_then(length).ok_or_else(|| format!("\"{text}\" is no duration: write one such as 90s, 15m, 1h 30m, 35days or 10y"))
+    span.and_then(length)
+        .ok_or_else(|| format!("\"{text}\" is no duration: write one such as 90s, 15m, 1h 30m, 35days or 10y"))
 }
 
 fn length(span: Span) -> Option<Duration> {

@@ -60,7 +60,8 @@ mod tests {
 
     #[test]
     fn a_legacy_encoding_is_detected_and_marked_as_a_guess() {
-        for (place, encoding) in [("Mühlenstraße", WINDOWS_1252), ("阳光花园", GBK), ("Улица Садовая", WINDOWS_1251)] {
+        for (place, encoding) in [("Mühlenstraße", WINDOWS_1252), ("阳光花园", GBK), ("Улица Садовая", WINDOWS_1251)]
+        {
             let file = format!("name;place;unit\nm1;{place};2\nm2;{place};3\n");
             let bytes = encoding.encode(&file).0;
             let decoded = decode(&bytes, None).expect("text");

@@ -36,4 +36,3 @@ pub fn containing(columns: &str, text: &str) -> (String, Value) {
         None => (format!("LOCATE(CAST(? AS BINARY), CAST({searched} AS BINARY)) > 0"), text.into()),
     }
 }
-

@@ -94,7 +94,9 @@ impl BillingStore {
         let few = found.as_ref().filter(|found| found.hashes.len() <= FEW_KEYS);
         let few = few.map_or(String::new(), |found| format!("AND {key} IN ({})", key_list(&found.first)));
         let having = having.map_or(String::new(), |having| format!("HAVING {having}"));
-        let groups = format!("FROM household_entry m FORCE INDEX ({index}) {join} WHERE {counted} {few} GROUP BY {key} {having}");
+        let groups = format!(
+            "FROM household_entry m FORCE INDEX ({index}) {join} WHERE {counted} {few} GROUP BY {key} {having}"
+        );
         if !needs_values {
             let rows = format!("SELECT {key} {groups} ORDER BY {key} {}", if is_descending { "DESC" } else { "" });
             let count = format!("SELECT COUNT(*) FROM (SELECT 1 {groups}) g");

@@ -7,7 +7,6 @@ use sql::connection::{DatabaseError, Session, millis, only};
 
 use reading_store::{Clocks, Page, Reader, require_checkpoint};
 
-
 #[derive(Debug)]
 pub struct BillingStore {
     pub session: Session,

@@ -187,7 +187,8 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
 
 fn accounts_table(accounts: &[api::Account]) -> String {
     let cells = |it: &api::Account| {
-        let api::Account { account, name, homes, has_left, address, email, language, is_erased, holders, .. } = it.clone();
+        let api::Account { account, name, homes, has_left, address, email, language, is_erased, holders, .. } =
+            it.clone();
         let name = if holders.is_empty() { name } else { format!("several holders: {}", holders.join("; ")) };
         let (name, left) =
             (if is_erased { "(erased)".to_owned() } else { name }, if has_left { " (has left)" } else { "" });

@@ -24,8 +24,21 @@ pub const FIRST_COLUMNS: &[&str] = &[
 ];
 /// Lists that describe an answer or one thing in it. Each is one cell, and never gives the rows.
 const SIDE_LISTS: [&str; 15] = [
-    "all_causes", "by", "changes", "comparisons", "facts", "header_names", "history", "holders", "presets", "ranges", "reports_left",
-    "silent", "stray_advances", "sums", "visits",
+    "all_causes",
+    "by",
+    "changes",
+    "comparisons",
+    "facts",
+    "header_names",
+    "history",
+    "holders",
+    "presets",
+    "ranges",
+    "reports_left",
+    "silent",
+    "stray_advances",
+    "sums",
+    "visits",
 ];
 /// Objects that are written as one cell, name=value;name=value.
 const LABELS: [&str; 7] =

@@ -8,7 +8,6 @@ use protocol::api::peer::flusher_client::FlusherClient;
 use protocol::coded;
 use protocol::codes::{Message, error};
 use protocol::meter::NodeId;
-use raft_store::state::level::FeatureLevel;
 use tokio::time::{Instant, sleep, timeout};
 use tonic::{Code, Status};
 

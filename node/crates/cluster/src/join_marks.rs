@@ -8,7 +8,6 @@ use base::clock::cluster_now;
 use base::config;
 use cloud::OpenStack;
 use raft_store::state::State;
-use raft_store::state::level::FeatureLevel;
 use tonic::Status;
 
 /// The join tokens whose servers have lost the tag. A slow cloud may answer after the newcomer has stopped waiting, and asked again.

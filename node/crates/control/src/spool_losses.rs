@@ -6,7 +6,6 @@ use cluster::{Applied, Cluster};
 use protocol::meter::NodeId;
 use raft_store::state::Entry;
 use raft_store::state::inventory::InventoryChange;
-use raft_store::state::level::FeatureLevel;
 use raft_store::state::spools::SpoolTally;
 use tokio::sync::watch;
 
@@ -38,6 +37,5 @@ pub async fn replicate(cluster: Cluster, mut tallies: watch::Receiver<SpoolTally
 
 /// Whether the state has another tally of the member `node` than this one.
 fn lacks(Applied { state, .. }: &Applied, node: NodeId, tally: SpoolTally) -> bool {
-    state.membership.members.contains_key(&node)
-        && state.spools.tallies.get(&node) != Some(&tally)
+    state.membership.members.contains_key(&node) && state.spools.tallies.get(&node) != Some(&tally)
 }

@@ -9,7 +9,6 @@ use cluster::{Applied, Cluster};
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::state::Entry;
-use raft_store::state::level::FeatureLevel;
 use raft_store::state::record::Act;
 use raft_store::state::valve_rules::Demands;
 
@@ -29,8 +28,7 @@ pub fn act(demands: Demands) -> Message {
 pub async fn replicate(cluster: Cluster, config: Arc<Config>) {
     let (node, demands, mut applied) = (cluster.node(), configured(&config.commands), cluster.applied());
     let differs = |Applied { state, .. }: &Applied| {
-        state.membership.members.contains_key(&node)
-            && state.valve_rules.of_node(node) != demands
+        state.membership.members.contains_key(&node) && state.valve_rules.of_node(node) != demands
     };
     while applied.wait_for(differs).await.is_ok() {
         // A node that replays its log passes through older states.

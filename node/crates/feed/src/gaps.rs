@@ -4,7 +4,6 @@ use base::clock::cluster_now;
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::state::State;
-use raft_store::state::level::FeatureLevel;
 use reading_store::feed::{self, FeedBatches, FeedGap, FeedPosition};
 use reading_store::{CLOCK_TOLERANCE_MS, DatabaseError, Session};
 

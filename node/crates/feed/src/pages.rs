@@ -10,7 +10,6 @@ use protocol::coded;
 use protocol::codes::{Message, escaped};
 use protocol::meter::MeterId;
 use raft_store::state::State;
-use raft_store::state::level::FeatureLevel;
 use raft_store::state::plant::Selector;
 use reading_store::feed::{self, FeedBatch, FeedBatches, FeedPosition};
 use reading_store::{DatabaseError, ExpectedCheckpoint, ExportedRow, MeterCondition, Reader, Session, SlotKey};

@@ -34,7 +34,6 @@ use protocol::codes::fault;
 use protocol::meter::NodeId;
 use raft_store::state::access::JoinToken;
 use raft_store::state::fleet::{FleetChange, Machine};
-use raft_store::state::level::FeatureLevel;
 use raft_store::state::servers::ServerChange;
 use raft_store::state::{Entry, State};
 use size::{Advice, Why, advise, load_percent};
@@ -94,17 +93,7 @@ pub async fn run(cluster: Cluster, leader_status: LeaderStatus, config: Arc<Conf
 impl<C: Cloud> FleetKeeper<C> {
     fn new(cluster: Cluster, leader_status: LeaderStatus, config: Arc<Config>, cloud: C) -> Self {
         let (not_before, refusals, orphans, unknown) = Default::default();
-        Self {
-            cluster,
-            leader_status,
-            config,
-            cloud,
-            not_before,
-            refusals,
-            orphans,
-            unknown,
-            advice: None,
-        }
+        Self { cluster, leader_status, config, cloud, not_before, refusals, orphans, unknown, advice: None }
     }
 
     async fn run(mut self, stop: CancellationToken) {

@@ -1,10 +1,10 @@
 //! Decrypts a message with the keys of its sender, and reads it for the meter that it is from.
 
+use protocol::decoded::Values;
 use protocol::heard::Content;
 use protocol::mbus::compact::Formats;
 use protocol::meter::{Address, LineId};
 use protocol::pushed::{self, Plain, Unread};
-use protocol::decoded::Values;
 use protocol::wmbus::{Access, MessageCounter, Protection, Sender};
 use raft_store::state::UnixMillis;
 use raft_store::state::radio::Radio;

@@ -6,10 +6,10 @@ use base::clock::millis;
 use base::config::Config;
 use base::timetable::Zone;
 use protocol::MissReason;
+use protocol::decoded::Values;
 use protocol::dialogue::LineFault;
 use protocol::heard::{Heard, Time};
 use protocol::pushed::Unread;
-use protocol::decoded::Values;
 
 use crate::discards::Discard;
 use crate::validate::meant;

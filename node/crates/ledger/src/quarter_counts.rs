@@ -13,9 +13,7 @@ use std::ops::{Range, RangeInclusive};
 
 use mysql_async::{Row, Value};
 use raft_store::state::UnixMillis;
-use sql::connection::{
-    DatabaseError, NamedRow, OnDuplicate, Session, Table, as_ms, cell, millis, only,
-};
+use sql::connection::{DatabaseError, NamedRow, OnDuplicate, Session, Table, as_ms, cell, millis, only};
 use sql::row;
 
 use super::slot_outcome::{BACKFILLED, LATE, ON_TIME, is_closed};

@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use jiff::fmt::rfc2822::DateTimeParser;
-use reqwest::header::{DATE, RETRY_AFTER};
 use reqwest::header::HeaderMap;
+use reqwest::header::{DATE, RETRY_AFTER};
 use reqwest::redirect::Policy;
 use reqwest::{Client, IntoUrl, RequestBuilder, StatusCode};
 

@@ -1,10 +1,10 @@
 //! Signs the request of a webhook, in hearth's own way and by Standard Webhooks 1.0.0.
 
+use aws_lc_rs::{digest, hmac};
 use base64::Engine as _;
 use base64::alphabet;
 use base64::engine::general_purpose::STANDARD;
 use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
-use aws_lc_rs::{digest, hmac};
 
 /// The headers that [`signature_headers`] sets.
 pub const SIGNATURE_HEADERS: [&str; 4] = ["hearth-signature", "webhook-id", "webhook-timestamp", "webhook-signature"];

@@ -73,8 +73,7 @@ impl Pressure {
 impl std::fmt::Display for Pressure {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let Self { bytes, max_bytes, age, max_age, .. } = self;
-        let seconds =
-            |span: &Duration| base::durations::text(Duration::from_secs(span.as_secs()));
+        let seconds = |span: &Duration| base::durations::text(Duration::from_secs(span.as_secs()));
         write!(
             f,
             "the spool holds {bytes} of {max_bytes} bytes, the oldest record for {} of {} (spool.max_age): bring the \

@@ -1,8 +1,8 @@
 //! A reading as a spool record has it.
 
 use protocol::api::peer::{SpooledReading, SpooledValue};
-use protocol::meter::{ExtraQuantity, Reading, ValveState};
 use protocol::decoded::Values;
+use protocol::meter::{ExtraQuantity, Reading, ValveState};
 
 pub fn spooled(reading: &Reading) -> SpooledReading {
     let measured =

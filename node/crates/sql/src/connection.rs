@@ -34,8 +34,7 @@ pub use error::{DatabaseError, Fault, NO_SUCH_TABLE, OTHER_CLUSTER, if_table_exi
 pub use insert_method::{InsertMethod, ServerKind};
 pub use locks::PARTITIONED_TABLES;
 pub use owner::{
-    Owner, SAME_USER, claim, disconnect_others, end_other_connections, owner,
-    refuse_foreign_tables, table_names,
+    Owner, SAME_USER, claim, disconnect_others, end_other_connections, owner, refuse_foreign_tables, table_names,
 };
 pub use row_stream::RowStream;
 pub use session::{LoadResult, Session, SessionPurpose};

@@ -107,7 +107,8 @@ pub async fn create_checkpoint_tables(session: &mut Session) -> Result<(), Datab
 
 pub async fn migrate_at(session: &mut Session, level: FeatureLevel, now: UnixMillis) -> Result<(), DatabaseError> {
     refuse_foreign_tables(session).await?;
-    let (allowed, _) = MIGRATIONS.split_at(if level > FeatureLevel::LAST_RELEASE { MIGRATIONS.len() } else { RELEASED_MIGRATIONS });
+    let (allowed, _) =
+        MIGRATIONS.split_at(if level > FeatureLevel::LAST_RELEASE { MIGRATIONS.len() } else { RELEASED_MIGRATIONS });
     migrate_to(session, allowed).await?;
     claim(session).await?;
     match make_partitions(session, now).await {

@@ -11,7 +11,6 @@ use cluster::ticks::Ticks;
 use protocol::api::admin::database_status::State as DatabaseState;
 use protocol::coded;
 use raft_store::state::inventory::InventoryChange;
-use raft_store::state::level::FeatureLevel;
 use raft_store::state::{Entry, State};
 use reading_store::{ArchivedDay, Clocks, DatabaseError, FileFault, KnownFaults, Session, SessionPurpose};
 use status::leader_status::LeaderStatus;

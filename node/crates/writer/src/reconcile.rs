@@ -15,7 +15,6 @@ use protocol::coded;
 use protocol::codes::{Message, counted};
 use protocol::meter::{LineId, MeterId};
 use raft_store::planted::Bug;
-use raft_store::state::level::FeatureLevel;
 use raft_store::state::numbering::LostTime;
 use raft_store::state::record::{Act, RecordedAct};
 use raft_store::state::recovery::{LastIds, RecoveryChange};
@@ -97,8 +96,7 @@ async fn reconcile(cluster: &Cluster, status: &LeaderStatus, session: &mut Sessi
 /// under a clock that was ahead would otherwise not be due before that date.
 async fn rewind_duties(cluster: &Cluster, session: &mut Session, applied: &Applied) -> Result<(), ReconcileError> {
     let state = &applied.state;
-    if !state.plant.duties.changes_after(cluster_now().plus(CLOCK_TOLERANCE_MS))
-    {
+    if !state.plant.duties.changes_after(cluster_now().plus(CLOCK_TOLERANCE_MS)) {
         return Ok(());
     }
     let clocks = Clocks::read(session).await?;

@@ -17,7 +17,6 @@ use protocol::api::peer::SharedId;
 use protocol::coded;
 use protocol::codes::Message;
 use protocol::meter::{Address, MeterId};
-use raft_store::state::level::FeatureLevel;
 use raft_store::state::record::{Act, RecordedAct};
 use raft_store::state::{Entry, State};
 use reading_store::recovery::shared_ids::{EarlierDevice, audited, earlier_devices, stored_names};

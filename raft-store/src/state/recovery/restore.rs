@@ -27,13 +27,13 @@ impl State {
         // They may have been used up or revoked since.
         self.access.join_tokens.clear();
         self.inventory.undelivered.clear();
-        if self.level >= FeatureLevel::INVENTORY {
+        if self.level >= FeatureLevel::V6 {
             self.inventory.mail.restore(at);
         }
         self.presence = Presence::default();
         self.assignment.orphan_all(at, "the cluster was restored");
         self.end_commands_upto(at, CommandId(last_command));
-        self.level = self.level.max(FeatureLevel::RECOVERY);
+        self.level = self.level.max(FeatureLevel::V3);
         let from_index = self.recovery.unverified.map_or(index, |earlier| earlier.from_index);
         self.recovery.unverified = Some(Unverified { from_index, last_command, is_restored: true });
         self.add_act(RecordedAct::done(at, act, protocol::coded!(result::NodeAdded { node: id })));

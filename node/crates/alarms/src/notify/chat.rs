@@ -11,11 +11,11 @@
 
 use std::time::Duration;
 
+use aws_lc_rs::hmac;
 use base::config::WebhookFormat as Format;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use raft_store::state::UnixMillis;
-use aws_lc_rs::hmac;
 use serde_json::{Value, json};
 use url::Url;
 

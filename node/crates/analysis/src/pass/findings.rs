@@ -9,7 +9,6 @@ use heat_store::{Member, Places, Requests, StoredFinding};
 use jiff::ToSpan as _;
 use jiff::civil::Date;
 use protocol::meter::MeterId;
-use raft_store::state::level::FeatureLevel;
 use reading_store::heat_requests::Request;
 use reading_store::{DatabaseError, MeterPlace};
 

@@ -5,7 +5,6 @@ use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::state::access::{AccessChange, Secret};
-use raft_store::state::level::FeatureLevel;
 use raft_store::state::{State, UnixMillis};
 use security::openid::{
     AuthorizationResponse, BrowserLogin, DeviceAnswer, DeviceLogin, OpenId, OpenIdError, Person, is_from_provider,

@@ -99,7 +99,7 @@ impl Admin {
             return Err(coded!(error::BillingFieldMissing { field: "address, email or language" }).invalid_argument());
         }
         if request.same_person
-            && let Some(fault) = self.level_fault(FeatureLevel::SAFE_DEFAULTS, "confirming the holder of an account")
+            && let Some(fault) = self.level_fault(FeatureLevel::V9, "confirming the holder of an account")
         {
             return Err(fault.failed_precondition());
         }

@@ -7,7 +7,6 @@ use control::journal::{self, JournalError, JournalFiles, copy_to_another_node};
 use protocol::coded;
 use protocol::codes::{Message, act};
 use raft_store::state::inventory::{InventoryChange, IssuedRun, JournalEntry};
-use raft_store::state::level::FeatureLevel;
 use raft_store::state::numbering::run_delay;
 use raft_store::state::{Entry, Reply};
 use reading_store::dump::DumpError;

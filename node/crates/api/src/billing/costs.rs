@@ -8,7 +8,6 @@ use jiff::civil::Date;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
-use raft_store::state::level::FeatureLevel;
 use tonic::Status;
 
 use super::replacements;

@@ -253,8 +253,7 @@ impl Admin {
         request: &api::ImportFileRequest,
     ) -> Result<api::ImportFileReply, Status> {
         let (admin, metered) = (self.clone(), self.known_buildings(&mut *self.billing_store().await?).await?);
-        let fault =
-            move |cost: &Cost| admin.place_fault(&cost.building, Some(&metered));
+        let fault = move |cost: &Cost| admin.place_fault(&cost.building, Some(&metered));
         let (Import { items, report }, _permit) =
             upload.read(move |bytes, options| Ok(costs::read(bytes, options, &fault))).await?;
         let mut reply = report.reply(items.len());

@@ -7,7 +7,6 @@ use billing_store::BillingStore;
 use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
-use raft_store::state::level::FeatureLevel;
 use tonic::Status;
 
 use super::households::listed;

@@ -78,7 +78,7 @@ impl Admin {
         }
         let state = self.read().await?.state;
         // Nodes below this level forget the month when mail is turned off, and all nodes have to agree.
-        let is_forgotten = !is_on && state.level < FeatureLevel::SAFE_DEFAULTS;
+        let is_forgotten = !is_on && state.level < FeatureLevel::V9;
         let information_from = match request.information_from {
             _ if request.stop_information || is_forgotten => String::new(),
             month if month.is_empty() => state.inventory.mail.information_from.clone(),

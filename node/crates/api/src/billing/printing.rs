@@ -65,7 +65,7 @@ impl Admin {
 
     /// Whether the caller may send mailings. What a viewer downloads changes no later letter.
     fn may_post(&self) -> bool {
-            self.caller.user().is_none_or(|user| matches!(user.role, Role::Clerk | Role::Engineer | Role::Admin))
+        self.caller.user().is_none_or(|user| matches!(user.role, Role::Clerk | Role::Engineer | Role::Admin))
     }
 
     /// Ends the transaction in which the letters were read, and notes those of `posted` whose keys are among `addressed`.

@@ -44,7 +44,7 @@ impl Admin {
         let act = rename_act(&rename);
         self.check_in_area(&rename.from, &act)?;
         self.check_in_area(&rename.to, &act)?;
-        if let Some(fault) = self.level_fault(FeatureLevel::SAFE_DEFAULTS, "renaming a place") {
+        if let Some(fault) = self.level_fault(FeatureLevel::V9, "renaming a place") {
             return Err(fault.failed_precondition());
         }
         let mut store = self.store_for_rename(request.dry_run).await?;

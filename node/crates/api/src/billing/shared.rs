@@ -13,7 +13,6 @@ use jiff::civil::Date;
 use protocol::coded;
 use protocol::codes::Message;
 use raft_store::state::State;
-use raft_store::state::level::FeatureLevel;
 use raft_store::state::plant::Selector;
 use reading_store::{DatabaseError, Page, PlantZone};
 use tokio::sync::OwnedSemaphorePermit;

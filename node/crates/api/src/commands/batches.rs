@@ -170,7 +170,7 @@ impl Plan {
 
 /// Returns the number of queued commands that `action` on `meters` would replace.
 fn replaced_by(state: &State, action: &Action, meters: &[protocol::meter::MeterId]) -> u32 {
-    if !action.moves_valve() || state.level < FeatureLevel::VALVE_REPLACEMENT {
+    if !action.moves_valve() || state.level < FeatureLevel::V9 {
         return 0;
     }
     let open = meters.iter().flat_map(|meter| state.commands.open_valve_commands(*meter));

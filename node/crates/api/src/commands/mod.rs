@@ -126,7 +126,7 @@ fn deadline_ms(asked: u64, extra: Duration, limits: &config::Commands) -> Result
 fn random_key() -> Result<String, Status> {
     let mut bytes = [0; 16];
     getrandom::fill(&mut bytes).map_err(|error| Status::internal(format!("no random numbers: {error}")))?;
-    Ok(data_encoding::HEXLOWER.encode(bytes))
+    Ok(data_encoding::HEXLOWER.encode(&bytes))
 }
 
 fn key_or_random(key: String) -> Result<String, Status> {

@@ -11,7 +11,6 @@ use protocol::coded;
 use protocol::codes::Message;
 use raft_store::state::State;
 use raft_store::state::alarms::AlarmChange;
-use raft_store::state::level::FeatureLevel;
 use reading_store::{MeterCondition, Order, Page};
 use tonic::Status;
 

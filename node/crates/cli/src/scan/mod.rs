@@ -241,8 +241,7 @@ async fn register(meters: Vec<api::MeterSpec>, args: &Args, session: &Session, o
 }
 
 fn write_import_file(path: &Path, rows: &[api::MeterSpec]) -> Result<(), Failure> {
-    found::write_import_file(path, rows)
-        .map_err(|error| Failure::Refused(format!("{}: {error}", path.display())))?;
+    found::write_import_file(path, rows).map_err(|error| Failure::Refused(format!("{}: {error}", path.display())))?;
     let file = path.display();
     eprintln!("{} in {file}: check the file, then run `hearth meter import {file}`", meters_text(rows.len()));
     if rows.iter().any(|row| row.disabled) {

@@ -7,7 +7,6 @@ use billing_store::{AdvanceSpan, BillingStore};
 use jiff::civil::Date;
 use protocol::codes::remark;
 use raft_store::planted::Bug;
-use raft_store::state::level::FeatureLevel;
 use reading_store::DatabaseError;
 
 use super::Calculator;

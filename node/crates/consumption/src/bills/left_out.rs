@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use billing::{IssuedDays, LeftOut, PlaceKey, Run, RunState};
 use billing_store::BillingStore;
 use raft_store::planted::Bug;
-use raft_store::state::level::FeatureLevel;
 use raft_store::state::registry::PLACES;
 use reading_store::DatabaseError;
 
@@ -30,7 +29,8 @@ impl Calculator {
             let has_whole_homes = other.selector().names().all(|name| PLACES.contains(&name));
             other.is_in_force() && has_whole_homes && first_issued_at(other, issued) < first_issued_at(run, issued)
         };
-        let overlapping = issued.iter().filter(|other| gives_way && other.period.meets(run.period)).filter(comes_before);
+        let overlapping =
+            issued.iter().filter(|other| gives_way && other.period.meets(run.period)).filter(comes_before);
         let issued_days = |other: &Run| Some(IssuedDays { days: other.period.shared_with(run.period)?, run: other.id });
         let issued_before = overlapping.filter_map(issued_days).collect();
         Self { period: run.period, selector: run.selector(), issued_before, ..self.clone() }

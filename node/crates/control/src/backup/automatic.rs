@@ -130,7 +130,7 @@ impl Task {
         let key = key.clone();
         let config = Arc::clone(&self.config);
         let state = self.cluster.state().state;
-        let has_summaries = state.level >= FeatureLevel::SAFE_DEFAULTS;
+        let has_summaries = state.level >= FeatureLevel::V9;
         let mut summarizer = std::mem::take(&mut self.memory.summarizer);
         let look = move |folder: &mut Folder| {
             (folder.look(&key, cluster_now().0), summarizer.summary(&state), summarizer, are_on_own_disk(&config))
@@ -166,8 +166,7 @@ impl Task {
     /// Whether the tables are still being made, or compared with a restored state.
     fn awaits_database(&self, state: &State) -> bool {
         let is_just_restored = state.recovery.unverified.is_some_and(|unverified| unverified.is_restored);
-        file::includes_database(&self.config)
-                && (state.database.checkpoint.number == 0 || is_just_restored)
+        file::includes_database(&self.config) && (state.database.checkpoint.number == 0 || is_just_restored)
     }
 
     /// Returns why this node has to write a backup, if it has to.

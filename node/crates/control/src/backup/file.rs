@@ -121,7 +121,7 @@ impl Backup {
     /// Writes the whole backup, with a dump of `database` if `head` says so. The dump is younger than the state, so a restore takes it
     /// for no rollback. This blocks its thread, which has to belong to a runtime.
     pub fn write_with(&self, head: &Head, database: &Mysql, out: &mut dyn Write) -> io::Result<()> {
-        let has_head = self.state.level >= FeatureLevel::SAFE_DEFAULTS;
+        let has_head = self.state.level >= FeatureLevel::V9;
         if !has_head && !head.has_database {
             return self.write_to(out);
         }
@@ -337,9 +337,9 @@ mod tests {
             backup.write_with(&head, &Mysql::default(), &mut bytes).expect("written");
             (backup.encode().expect("encoded"), bytes)
         };
-        let (state, older) = written(FeatureLevel::SPOOL_LOSSES);
+        let (state, older) = written(FeatureLevel::V8);
         assert_eq!(older, state);
-        let (state, sound) = written(FeatureLevel::SAFE_DEFAULTS);
+        let (state, sound) = written(FeatureLevel::V9);
         let [json_length, state_length] = [json.len(), state.len()].map(|length| (length as u64).to_le_bytes());
         assert_eq!(
             sound,

@@ -178,7 +178,7 @@ mod tests {
     use super::*;
 
     fn state_with(users: &[(&str, Role)]) -> State {
-        let mut state = State { level: FeatureLevel::RESTORES, ..State::default() };
+        let mut state = State { level: FeatureLevel::V7, ..State::default() };
         let created_at = UnixMillis(1);
         for (id, (name, role)) in (1..).zip(users) {
             let user = (*name).to_owned();

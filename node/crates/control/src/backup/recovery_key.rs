@@ -49,7 +49,7 @@ fn of_cluster(config: &Config, state: &State) -> Option<Key> {
     }
     let is_alone = state.membership.members.len() == 1;
     let reachable_level = if is_alone { state.level.max(config.feature_level()) } else { state.level };
-    let authority = state.access.authorities.first().filter(|_| reachable_level < FeatureLevel::SAFE_DEFAULTS)?;
+    let authority = state.access.authorities.first().filter(|_| reachable_level < FeatureLevel::V9)?;
     let derived = Sha256::new_with_prefix("hearth recovery key").chain_update(&authority.key.0).finalize();
     Some(Key { secret: Secret(of_bytes(derived.into())), is_provisional: true })
 }
@@ -159,7 +159,7 @@ pub async fn run(cluster: Cluster, config: Arc<Config>) {
 }
 
 fn lacks_key(state: &State) -> bool {
-    state.level >= FeatureLevel::SAFE_DEFAULTS && state.recovery_key.is_none()
+    state.level >= FeatureLevel::V9 && state.recovery_key.is_none()
 }
 
 /// Returns the newest state, with a key if it can hold one. A node that replays its log passes through older states.

@@ -13,7 +13,6 @@ use base::clock::cluster_now;
 use billing_store::BillingStore;
 use cluster::Cluster;
 use raft_store::state::inventory::{InventoryChange, JournalEntry};
-use raft_store::state::level::FeatureLevel;
 use raft_store::state::{Entry, State};
 use reading_store::CLOCK_TOLERANCE_MS;
 

@@ -8,7 +8,6 @@ use base::config::Config;
 use billing_store::BillingStore;
 use cluster::Cluster;
 use raft_store::state::inventory::{InventoryChange, JournalEntry};
-use raft_store::state::level::FeatureLevel;
 use raft_store::state::{Entry, State};
 use reading_store::dump::DumpError;
 use reading_store::{DatabaseError, SessionPurpose};

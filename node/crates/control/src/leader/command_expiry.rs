@@ -29,7 +29,7 @@ pub(super) async fn run(cluster: Cluster, deadline_max: Duration, stop: Cancella
 fn due_expiry(state: &State, at: UnixMillis, deadline_max: Duration) -> Option<Entry> {
     let age_max_ms = u64::try_from(deadline_max.as_millis()).unwrap_or(u64::MAX);
     let asked_before = UnixMillis(at.0.saturating_sub(age_max_ms));
-    if state.level >= FeatureLevel::VALVE_REPLACEMENT && state.commands.paused_too_long(asked_before).next().is_some() {
+    if state.level >= FeatureLevel::V9 && state.commands.paused_too_long(asked_before).next().is_some() {
         return Some(Entry::ExpirePaused { at, asked_before });
     }
     state.commands.has_late(at).then_some(Entry::ExpireCommands { at })

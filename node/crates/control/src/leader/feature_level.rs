@@ -35,7 +35,9 @@ async fn raise(cluster: &Cluster, leader_status: &LeaderStatus, dead_after: Dura
     let Some((_, silences)) = cluster.heartbeats().silences(members, Moment::now()) else { return };
     let counted = silences.values().filter(|node| state.level >= FeatureLevel::LAST_RELEASE || node.span < dead_after);
     let lowest = counted.map(level_of).min();
-    let Some(level) = lowest.filter(|level| *level > state.level && *level >= FeatureLevel::LAST_RELEASE) else { return };
+    let Some(level) = lowest.filter(|level| *level > state.level && *level >= FeatureLevel::LAST_RELEASE) else {
+        return;
+    };
     match cluster.propose(Entry::RaiseLevel { level, nodes: silences.into_keys().collect() }).await {
         Ok(_) => {
             let text = format!("the cluster is at feature level {level}");

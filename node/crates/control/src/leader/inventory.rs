@@ -14,7 +14,6 @@ use cluster::Cluster;
 use protocol::api::admin::database_status::State as DatabaseState;
 use protocol::codes::counted;
 use raft_store::state::inventory::{Inventory, InventoryChange, JournalEntry, Missing};
-use raft_store::state::level::FeatureLevel;
 use raft_store::state::{Entry, State};
 use reading_store::inventory::{COUNTED, issued_runs, last_change, skip_changes};
 use reading_store::{DatabaseError, Session, SessionPurpose};

@@ -8,7 +8,6 @@ use cluster::{Cluster, ProposeError};
 use protocol::api::admin::NodeHealth;
 use protocol::meter::NodeId;
 use raft_store::state::inventory::{InventoryChange, Undelivered};
-use raft_store::state::level::FeatureLevel;
 use raft_store::state::{Entry, UnixMillis};
 use tokio_util::sync::CancellationToken;
 

@@ -57,7 +57,7 @@ pub fn check_name(name: &str) -> Result<(), Message> {
 pub fn random_secret() -> Result<String, getrandom::Error> {
     let mut bytes = [0_u8; 32];
     getrandom::fill(&mut bytes)?;
-    Ok(data_encoding::HEXLOWER.encode(bytes))
+    Ok(data_encoding::HEXLOWER.encode(&bytes))
 }
 
 /// The settings of an outlet after `given` has changed those `before`. Its `selector` is parsed already.

@@ -11,7 +11,6 @@ use protocol::api::admin as api;
 use protocol::coded;
 use protocol::codes::Message;
 use protocol::meter::{Address, Dialect, MeterId};
-use raft_store::state::level::FeatureLevel;
 use raft_store::state::registry::{Line, LineSpec, LineUpdate, Meter, MeterUpdate, PLACES, READ_BY_HAND, Registry};
 use raft_store::state::{Entry, LogPosition, State, UnixMillis, apply};
 

@@ -6,12 +6,12 @@
 
 use protocol::MissReason;
 use protocol::api::peer::spool_record::Content as Record;
+use protocol::decoded::Values;
 use protocol::dialogue::LineFault;
 use protocol::heard::Content;
+use protocol::meter::ExtraQuantity;
 use protocol::meter::{Address, Device, Quality};
 use protocol::pushed::Unread;
-use protocol::meter::ExtraQuantity;
-use protocol::decoded::Values;
 use raft_store::state::registry::Meter;
 
 use super::{Miss, Selection};

@@ -22,7 +22,7 @@ const DO_COM_PORT: &[u8] = b"\xFF\xFD\x2C";
 async fn record(endpoint: Endpoint, wanted: impl Fn(&SpoolRecord) -> bool) -> SpoolRecord {
     let mut node =
         TestNode::new(|config| config.polling.connect_timeout = std::time::Duration::from_secs(1)).with_lease();
-    node.cluster.apply(&Entry::RaiseLevel { level: FeatureLevel::FIELD_DEVICES, nodes: vec![ME, OTHER] });
+    node.cluster.apply(&Entry::RaiseLevel { level: FeatureLevel::V4, nodes: vec![ME, OTHER] });
     let line = node.cluster.add_line(endpoint, |_| {});
     node.cluster.add_meter(line, Address::MbusPrimary(1), 1);
     node.cluster.assign(line, ME);

@@ -287,4 +287,3 @@ const fn descriptors(endpoint: &Endpoint) -> u32 {
         Endpoint::DialIn { .. } | Endpoint::Listener(_) => 1,
     }
 }
-

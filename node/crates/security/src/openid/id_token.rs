@@ -63,12 +63,12 @@ fn reason(kind: &ErrorKind) -> String {
 
 #[cfg(test)]
 mod tests {
-    use base::clock::wall_now;
-    use base64::Engine as _;
-    use base64::engine::general_purpose::URL_SAFE_NO_PAD;
     use aws_lc_rs::rand::SystemRandom;
     use aws_lc_rs::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, KeyPair as _};
     use aws_lc_rs::{digest, hmac};
+    use base::clock::wall_now;
+    use base64::Engine as _;
+    use base64::engine::general_purpose::URL_SAFE_NO_PAD;
     use serde_json::json;
 
     use super::*;

@@ -3,7 +3,6 @@
 use protocol::api::admin::{Node, Problem, StatusReply};
 use protocol::coded;
 use protocol::codes::counted;
-use raft_store::state::level::FeatureLevel;
 use raft_store::state::spools::SpoolLoss;
 
 use super::critical;

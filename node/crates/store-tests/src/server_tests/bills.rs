@@ -1,7 +1,6 @@
 use billing::{Counter, Days};
 use jiff::civil::{Date, date};
 use raft_store::state::UnixMillis;
-use raft_store::state::level::FeatureLevel;
 
 use super::registry_tables::meter;
 use super::{NINE, QUARTER, WriteAll as _, reading};
@@ -53,4 +52,3 @@ async fn a_day_has_the_same_registers_before_and_after_its_rollup() {
     db.sql("DELETE FROM reading").await;
     assert_eq!(store.registers(Counter::Energy, &[1], days, &zone).await.unwrap(), before);
 }
-

@@ -4,7 +4,6 @@ use proptest::test_runner::TestRunner;
 use protocol::api::peer::SpoolRecord;
 use protocol::meter::Quality;
 use raft_store::state::UnixMillis;
-use raft_store::state::level::FeatureLevel;
 use sql::connection::millis;
 
 use super::ledger_query::maintenance;

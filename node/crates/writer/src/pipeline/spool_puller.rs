@@ -223,10 +223,10 @@ impl SpoolPuller {
         loop {
             match self.step().await {
                 Ok(()) if is_failing => {
- tracing::info!(node = %self.node, "spool answers again");
- is_failing = false;
- backoff.reset();
- }
+                    tracing::info!(node = %self.node, "spool answers again");
+                    is_failing = false;
+                    backoff.reset();
+                }
                 Ok(()) => {}
                 Err(PullError::WriteLoopGone) => return,
                 Err(PullError::CallFailed(status)) => {
