@@ -362,7 +362,7 @@ fuzz-short: needs-compiler needs-fuzz ## the same, 5 seconds for each target
 
 .PHONY: bench-decode
 bench-decode: needs-compiler ## ns a telegram, from its bytes to scaled values, over the telegrams of real meters
-	$(CARGO) bench --quiet --locked -p protocol --bench decode
+	$(CARGO) bench --quiet --locked -p meter-protocols --bench decode
 
 .PHONY: bench
 bench: bench-decode bench-drain bench-pool bench-steady bench-efficiency bench-search bench-commands bench-failover bench-billing ## every measurement, one after the other (1 to 2 hours)

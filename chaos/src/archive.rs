@@ -7,9 +7,9 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use clap::Args;
+use metering_model::meter::Address;
 use mysql_async::prelude::Queryable as _;
 use mysql_async::{Conn, Opts};
-use protocol::meter::Address;
 use serde::Serialize;
 use tokio::time::{Instant, sleep};
 

@@ -12,8 +12,8 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, ensure};
+use api_messages::admin::{LineSpec, MeterSpec, SubmitCommandRequest};
 use futures::future::try_join_all;
-use protocol::api::admin::{LineSpec, MeterSpec, SubmitCommandRequest};
 use serde::Serialize;
 use tonic::codegen::http::uri::PathAndQuery;
 use tonic::transport::{Channel, Endpoint};

@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
-use protocol::api::admin::{LineSpec, MeterSpec, StatusReply};
+use api_messages::admin::{LineSpec, MeterSpec, StatusReply};
 use serde::Serialize;
 use tokio::time::sleep;
 

@@ -7,6 +7,7 @@ use std::path::Path;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
+use api_messages::admin::{DrainRequest, Line, StatusReply};
 use chaos::clock::Stamp;
 use chaos::field::Field;
 use chaos::field::config::Config;
@@ -14,7 +15,6 @@ use chaos::judge::facts::Facts;
 use chaos::judge::{self, database, overlap};
 use chaos::ledger::{self, AnswerKind, Event, Speaker};
 use chaos::programs::{Cluster, LOOK_EVERY, MariaDb, Node, node_address};
-use protocol::api::admin::{DrainRequest, Line, StatusReply};
 
 use crate::support::{hearth, mariadb};
 

@@ -7,9 +7,9 @@ use chaos::judge::database::{Row, Tables};
 use chaos::judge::{Options, judge};
 use chaos::ledger::{Event, ValveIs};
 use futures::future::join_all;
-use protocol::exchange::{Answer, Exchange, LineFault, Target};
-use protocol::meter::{Action, Dialect, Quality, ValveState};
-use protocol::modbus::Framing;
+use meter_protocols::exchange::{Answer, Exchange, LineFault, Target};
+use meter_protocols::modbus::Framing;
+use metering_model::meter::{Action, Dialect, Quality, ValveState};
 
 use crate::common::{Master, TIMING, config, end, field, is_true, reading, said, target, values};
 

@@ -9,8 +9,8 @@ use chaos::field::Field;
 use chaos::field::config::Config;
 use chaos::judge::{Options, database::Tables, judge};
 use chaos::ledger::{self, Answer, AnswerKind, Event, Request, Speaker, ValveIs};
-use protocol::cjt188::frame as cjt;
-use protocol::mbus::frame as mbus;
+use meter_protocols::cjt188::frame as cjt;
+use meter_protocols::mbus::frame as mbus;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpSocket, TcpStream};
 use tokio::time::{sleep, timeout};
@@ -147,7 +147,7 @@ async fn a_cjt188_meter_says_what_the_ledger_says_and_no_two_answers_are_alike()
     for di in [[0x1F, 0x90, 1], [0x90, 0x1F, 2]] {
         let reply = ask_cjt(&mut stream, cjt::control::READ, &di).await;
         assert_eq!((reply.control, &reply.data[..3]), (0x81, di.as_slice()));
-        heats.push(protocol::cjt188::body::Heat::decode(&reply.data[3..]).unwrap());
+        heats.push(meter_protocols::cjt188::body::Heat::decode(&reply.data[3..]).unwrap());
     }
     assert_ne!(heats[0].volume, heats[1].volume);
     let events = end(field).await;

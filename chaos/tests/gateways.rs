@@ -6,10 +6,10 @@ use std::path::Path;
 use std::process::Stdio;
 use std::time::Duration;
 
+use api_messages::admin::Problem;
 use chaos::field::Field;
 use chaos::field::tcp::ReservedPort;
 use chaos::programs::{CONTEXTS_VARIABLE, Cluster};
-use protocol::api::admin::Problem;
 use rustix::fs::{Mode, OFlags};
 use serde_json::Value;
 use tokio::io::{AsyncBufReadExt, BufReader};

@@ -4,9 +4,9 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use crate::common::{Master, field, reading, target};
 use chaos::field::calendar::Civil;
-use protocol::exchange::{Answer, Exchange, Target};
-use protocol::meter::{CivilTime, Dialect, Quantity};
-use protocol::profile::Catalogue;
+use meter_protocols::exchange::{Answer, Exchange, Target};
+use meter_protocols::profile::Catalogue;
+use metering_model::meter::{CivilTime, Dialect, Quantity};
 
 const PROFILE: &str = "name = 'keeps'\ndialect = 'cjt188'\nsource = 'a test'\nmeter_type = 0x20\nread_di = [0x1F, 0x90]\n\
                        valve_di = [0xA0, 0x17]\nmonths = { settles = 'begins', first = 'latest' }\n\

@@ -5,11 +5,11 @@ use std::time::{Duration, Instant};
 
 use crate::common::{Master, TIMING, config, end, field, is_true, reading, said, target};
 use chaos::ledger::{AnswerKind, Event};
-use protocol::exchange::{Answer, LineFault, Target, Timing};
-use protocol::mbus::frame::{self as mbus, Frame};
-use protocol::mbus::selection::Selection;
-use protocol::meter::{Action, Dialect};
-use protocol::modbus::Framing;
+use meter_protocols::exchange::{Answer, LineFault, Target, Timing};
+use meter_protocols::mbus::frame::{self as mbus, Frame};
+use meter_protocols::mbus::selection::Selection;
+use meter_protocols::modbus::Framing;
+use metering_model::meter::{Action, Dialect};
 use tokio::net::TcpListener;
 use tokio::time::timeout;
 
@@ -188,7 +188,7 @@ async fn water_and_gas_meters_say_their_volume_and_nobody_reads_it_as_heat() {
     let mut heard = Vec::new();
     for endpoint in field.endpoints() {
         let mut master = Master::on(endpoint).await;
-        let asked = protocol::cjt188::frame::Frame {
+        let asked = meter_protocols::cjt188::frame::Frame {
             meter_type: 0x10,
             address: [0x11, 0x11, 0x00, 0x12, 0x34, 0x56, 0x78],
             control: 1,
@@ -203,7 +203,7 @@ async fn water_and_gas_meters_say_their_volume_and_nobody_reads_it_as_heat() {
     for ((name, kind), (raw, answer)) in kinds.iter().zip(heard) {
         let said = said(&events, &format!("{name}-m"));
         let volume = said[0].values.as_ref().unwrap().volume_millilitre.unwrap();
-        let digits = protocol::bytes::bcd_decode(&raw[16..20]).unwrap();
+        let digits = meter_protocols::bytes::bcd_decode(&raw[16..20]).unwrap();
         assert_eq!((raw[3], i64::try_from(digits).unwrap() * 10_000, raw[20]), (*kind, volume, 0x2C));
         match answer {
             Answer::Reading(reading) => assert!(is_true(&reading, &events, &format!("{name}-m")), "{reading:?}"),

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::process::{Command, Output, Stdio};
 use std::time::Duration;
 
-use protocol::cjt188::frame::{ANYONE, Frame, Scanner, control};
+use meter_protocols::cjt188::frame::{ANYONE, Frame, Scanner, control};
 use serde_json::Value;
 
 use crate::support::{CHAOS, hearth};

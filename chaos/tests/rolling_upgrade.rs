@@ -4,11 +4,11 @@ use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use api_messages::admin::{LineSpec, MeterSpec, StatusReply};
 use chaos::clock::Stamp;
 use chaos::judge;
 use chaos::programs::{CONTEXTS_VARIABLE, Cluster};
 use chaos::scenario::{Checks, Setup, Site, SitePlan};
-use protocol::api::admin::{LineSpec, MeterSpec, StatusReply};
 use serde_json::Value;
 use tokio::net::TcpSocket;
 use tokio::process::Command;

@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-use raft_store::planted::Bug;
+use plant_state::planted::Bug;
 
 const VARIABLE: &str = "HEARTH_PLANTED_BUG";
 

@@ -5,19 +5,19 @@ use std::path::Path;
 use std::process::{Output, Stdio};
 use std::time::{Duration, Instant};
 
-use protocol::api::admin::access_client::AccessClient;
-use protocol::api::admin::cluster_client::ClusterClient;
-use protocol::api::admin::commands_client::CommandsClient;
-use protocol::api::admin::lines_client::LinesClient;
-use protocol::api::admin::meters_client::MetersClient;
-use protocol::api::admin::plant_client::PlantClient;
-use protocol::api::admin::{
+use api_messages::admin::access_client::AccessClient;
+use api_messages::admin::cluster_client::ClusterClient;
+use api_messages::admin::commands_client::CommandsClient;
+use api_messages::admin::lines_client::LinesClient;
+use api_messages::admin::meters_client::MetersClient;
+use api_messages::admin::plant_client::PlantClient;
+use api_messages::admin::{
     Calendar, ControlBatchRequest, CreateTokenRequest, GetCommandRequest, GetMeterRequest, ImportLinesRequest,
     ImportMetersRequest, LineSpec, ListLinesRequest, ListMetersRequest, ListTokensRequest, LoginRequest, MeterSpec,
     RemoveLineRequest, RemoveTokenRequest, SetCalendarRequest, SetUserRequest, StatusRequest, SubmitBatchRequest,
     SubmitCommandRequest, WatchLinesRequest,
 };
-use protocol::api::{Caller, callers};
+use api_messages::{Caller, callers};
 use tonic::codegen::http::uri::PathAndQuery;
 use tonic::{Code, Status};
 

@@ -12,17 +12,17 @@ use std::sync::{Arc, LazyLock};
 
 use crate::harness::{Node, eventually, free_port, run};
 use crate::server::Server;
+use api_messages::peer::ProposeRequest;
+use api_messages::peer::cluster_client::ClusterClient;
 use jiff::{Timestamp, ToSpan, ZonedDateTime, civil::Date, tz::TimeZone};
-use protocol::api::peer::ProposeRequest;
-use protocol::api::peer::cluster_client::ClusterClient;
-use protocol::cjt188::body::{Heat, Shown, Status, Total};
-use protocol::cjt188::frame::Scanner;
-use protocol::cjt188::slave::{Counts, Slave};
-use protocol::cjt188::unit::UnitCode;
-use protocol::meter::{Address, CivilTime};
+use meter_protocols::cjt188::body::{Heat, Shown, Status, Total};
+use meter_protocols::cjt188::frame::Scanner;
+use meter_protocols::cjt188::slave::{Counts, Slave};
+use meter_protocols::cjt188::unit::UnitCode;
+use metering_model::meter::{Address, CivilTime};
+use plant_state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
+use plant_state::{Entry, UnixMillis};
 use raft_store::codec::encode_entry;
-use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
-use raft_store::state::{Entry, UnixMillis};
 
 const NUMBER: [u8; 7] = [0x12, 0x34, 0, 0, 0, 0, 0x07];
 /// A model of nobody's, like the generic one but that it says how months are kept.

@@ -3,13 +3,13 @@
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use protocol::api::admin::access_client::AccessClient;
-use protocol::api::admin::cluster_client::ClusterClient;
-use protocol::api::admin::{
+use api_messages::admin::access_client::AccessClient;
+use api_messages::admin::cluster_client::ClusterClient;
+use api_messages::admin::{
     ListAuthoritiesRequest, RemoveOldAuthoritiesRequest, ReplaceAuthorityRequest, ResumeRequest,
 };
-use protocol::api::peer::HeartbeatRequest;
-use protocol::api::peer::cluster_client::ClusterClient as PeerClient;
+use api_messages::peer::HeartbeatRequest;
+use api_messages::peer::cluster_client::ClusterClient as PeerClient;
 use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyIdMethod, KeyPair};
 
 use crate::harness::{Node, access, cluster, complaint, eventually, run};

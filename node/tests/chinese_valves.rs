@@ -5,8 +5,8 @@ use std::io::{Read as _, Write as _};
 use std::net::TcpListener;
 use std::sync::{Arc, Mutex};
 
-use protocol::cjt188::frame::{Frame, Scanner};
-use protocol::meter::Quality;
+use meter_protocols::cjt188::frame::{Frame, Scanner};
+use metering_model::meter::Quality;
 
 use crate::billing::office::{Office, items, pick};
 use crate::harness::run;
@@ -239,7 +239,7 @@ fn no_decoded_telegram_of_theirs_shows_an_open_valve_that_it_does_not_tell() {
     devices.valves[0].positions = vec![MOVING];
     let mut decode = |profile: &[&str], meter_type, address, control, data: &[u8]| {
         let reply = devices.answer(&Frame { meter_type, address, control, data: data.to_vec() }).expect("a reply");
-        let hex = protocol::telegram::hex(&reply.encode());
+        let hex = meter_protocols::telegram::hex(&reply.encode());
         let output = run(&[&["decode", "--explain", &hex], profile].concat());
         assert!(output.status.success(), "{output:?}");
         let text = String::from_utf8_lossy(&output.stdout).into_owned();

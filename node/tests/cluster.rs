@@ -5,7 +5,7 @@ use std::os::unix::net::UnixDatagram;
 use std::process::Stdio;
 
 use crate::harness::{Node, PATIENCE, cluster, complaint, eventually, hearth, import_lines, run, voting};
-use protocol::api::admin::{Command, NodeHealth, NodeRole, StatusReply, SubmitCommandRequest};
+use api_messages::admin::{Command, NodeHealth, NodeRole, StatusReply, SubmitCommandRequest};
 
 fn leader(status: &StatusReply, nodes: &[Node]) -> usize {
     let name = &status.nodes.iter().find(|node| node.role == NodeRole::Leader as i32).expect("one leads").name;
@@ -201,7 +201,7 @@ async fn a_voter_that_has_lost_entries_starts_only_on_a_persons_word() {
 
 #[tokio::test]
 async fn a_leader_that_is_asked_to_hand_over_to_itself_goes_on_leading() {
-    use protocol::api::admin::{TransferLeaderRequest, cluster_client::ClusterClient};
+    use api_messages::admin::{TransferLeaderRequest, cluster_client::ClusterClient};
     let dir = tempfile::tempdir().expect("a scratch directory");
     let nodes = cluster(dir.path(), 1, "").await;
     let reply = ClusterClient::new(nodes[0].channel()).transfer_leader(TransferLeaderRequest { to: 1 }).await;

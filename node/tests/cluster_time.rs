@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
+use api_messages::admin::SubmitCommandRequest;
 use base::clock::wall_now;
-use protocol::api::admin::SubmitCommandRequest;
 use tonic::Code;
 
 use crate::harness::{Node, cluster, eventually, hearth, import_lines};

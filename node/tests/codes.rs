@@ -1,15 +1,15 @@
 //! Errors reach a program with the code and the parameters of their origin, through the leader and through a follower alike.
 
-use protocol::api::admin::access_client::AccessClient;
-use protocol::api::admin::audit_client::AuditClient;
-use protocol::api::admin::lines_client::LinesClient;
-use protocol::api::admin::meters_client::MetersClient;
-use protocol::api::admin::plant_client::PlantClient;
-use protocol::api::admin::{
+use api_messages::admin::access_client::AccessClient;
+use api_messages::admin::audit_client::AuditClient;
+use api_messages::admin::lines_client::LinesClient;
+use api_messages::admin::meters_client::MetersClient;
+use api_messages::admin::plant_client::PlantClient;
+use api_messages::admin::{
     GetLineRequest, ImportLinesRequest, ImportMetersRequest, LineSpec, ListActsRequest, MeterSpec, SchedulePolicy,
     SetPolicyRequest, SetUserRequest,
 };
-use protocol::codes::{Message, Parameters};
+use message_codes::{Message, Parameters};
 use tonic::Status;
 
 use crate::harness::{cluster, import_lines};

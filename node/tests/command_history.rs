@@ -1,8 +1,8 @@
 //! Commands of the database and of the cluster's state are one list, which the server groups, sorts and pages.
 
-use protocol::api::admin as api;
-use protocol::api::admin::lists_client::ListsClient;
-use protocol::api::admin::workbooks_client::WorkbooksClient;
+use api_messages::admin as api;
+use api_messages::admin::lists_client::ListsClient;
+use api_messages::admin::workbooks_client::WorkbooksClient;
 use tonic::Code;
 
 use crate::billing::office::Office;

@@ -2,9 +2,9 @@
 
 use std::sync::{Arc, Mutex};
 
-use protocol::modbus::mbap;
-use protocol::modbus::payload::Table;
-use protocol::modbus::slave::Bank;
+use meter_protocols::modbus::mbap;
+use meter_protocols::modbus::payload::Table;
+use meter_protocols::modbus::slave::Bank;
 use serde_json::Value;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpListener;

@@ -233,7 +233,7 @@ fn a_reply_is_told_with_its_profile_and_with_what_would_be_stored() {
     };
     let frame = |records: &[u8]| {
         let data = [&[1, 0, 0x42, 0x26, 0xA5, 0x11, 0x41, 0x0D, 1, 0, 0, 0], records].concat();
-        let frame = protocol::mbus::frame::Frame::Long { control: 8, address: 1, ci: 0x72, data }.encode();
+        let frame = meter_protocols::mbus::frame::Frame::Long { control: 8, address: 1, ci: 0x72, data }.encode();
         frame.iter().map(|byte| format!("{byte:02X}")).collect::<String>()
     };
     let (heat, cooling, volume) = (frame(&[1, 6, 2, 0x1F]), frame(&[0x81, 0x10, 6, 1]), frame(&[1, 0x13, 5]));

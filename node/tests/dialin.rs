@@ -8,14 +8,14 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use crate::harness::{self, Node, cluster_of, complaint, eventually, free_port, hearth, run};
-use protocol::api::admin::cluster_client::ClusterClient;
-use protocol::api::admin::lines_client::LinesClient;
-use protocol::api::admin::meters_client::MetersClient;
-use protocol::api::admin::{
+use api_messages::admin::cluster_client::ClusterClient;
+use api_messages::admin::lines_client::LinesClient;
+use api_messages::admin::meters_client::MetersClient;
+use api_messages::admin::{
     DrainRequest, GetLineRequest, ImportLinesRequest, ImportMetersRequest, Line, LineSpec, MeterSpec,
 };
-use protocol::mbus::header::{Header, Status};
-use protocol::mbus::reply::{EnergyUnit, ReplyBuilder};
+use meter_protocols::mbus::header::{Header, Status};
+use meter_protocols::mbus::reply::{EnergyUnit, ReplyBuilder};
 use serde_json::Value;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;

@@ -4,11 +4,11 @@
 use crate::field;
 use std::process::ExitStatus;
 
-use protocol::api::admin::lines_client::LinesClient;
-use protocol::api::admin::meters_client::MetersClient;
-use protocol::api::admin::{ImportLinesRequest, ImportMetersRequest, LineSpec, MeterSpec};
-use protocol::api::peer::PullRequest;
-use protocol::api::peer::spool_client::SpoolClient;
+use api_messages::admin::lines_client::LinesClient;
+use api_messages::admin::meters_client::MetersClient;
+use api_messages::admin::{ImportLinesRequest, ImportMetersRequest, LineSpec, MeterSpec};
+use api_messages::peer::PullRequest;
+use api_messages::peer::spool_client::SpoolClient;
 
 use crate::harness::{self, Node, eventually};
 

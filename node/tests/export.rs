@@ -7,9 +7,9 @@ use std::process::{Command, Stdio};
 
 use crate::harness::{Node, cluster, complaint, eventually, hearth, import_lines, run};
 use crate::server::Server;
+use api_messages::admin::database_status::State as DatabaseState;
 use calamine::{Reader as _, Xlsx, open_workbook};
 use parquet::file::reader::{FileReader as _, SerializedFileReader};
-use protocol::api::admin::database_status::State as DatabaseState;
 
 /// A node that knows the meters M0 and M1, and a database that knows a meter more.
 pub(crate) async fn plant(dir: &Path, settings: &str) -> Option<(Server, Vec<Node>)> {

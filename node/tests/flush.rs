@@ -1,8 +1,8 @@
 //! `hearth database flush`, and what works in a plant's first second because of it.
 
+use message_codes::Message;
 use mysql_async::Conn;
 use mysql_async::prelude::Queryable as _;
-use protocol::codes::Message;
 use test_support::wmbus::Record;
 use tonic::Code;
 

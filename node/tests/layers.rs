@@ -6,6 +6,17 @@ use std::path::{Path, PathBuf};
 /// They are no part of the program.
 const FOR_TESTS: [&str; 3] = ["simulation", "store-tests", "test-support"];
 
+/// The crates outside `node/crates`, with their folders.
+const OUTER: [(&str, &str); 7] = [
+    ("node", "node"),
+    ("raft-store", "raft-store"),
+    ("plant-state", "raft-store/state"),
+    ("api-messages", "protocol/api"),
+    ("meter-protocols", "protocol/meters"),
+    ("metering-model", "protocol/model"),
+    ("message-codes", "protocol/codes"),
+];
+
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
 }
@@ -32,8 +43,8 @@ fn allowed() -> BTreeMap<String, BTreeSet<String>> {
 /// The folder of each crate of the program.
 fn crates() -> BTreeMap<String, PathBuf> {
     let inner = std::fs::read_dir(root().join("node/crates")).expect("a folder").map(|it| it.expect("a crate").path());
-    let folders = inner.chain(["node", "protocol", "raft-store"].map(|name| root().join(name)));
-    let named = folders.map(|folder| (folder.file_name().expect("a name").to_string_lossy().into_owned(), folder));
+    let named = inner.map(|folder| (folder.file_name().expect("a name").to_string_lossy().into_owned(), folder));
+    let named = named.chain(OUTER.map(|(name, folder)| (name.to_owned(), root().join(folder))));
     named.filter(|(name, _)| !FOR_TESTS.contains(&name.as_str())).collect()
 }
 

@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use protocol::api::admin::lists_client::ListsClient;
-use protocol::api::admin::workbooks_client::WorkbooksClient;
-use protocol::api::admin::{ExportListRequest, ReadListRequest};
+use api_messages::admin::lists_client::ListsClient;
+use api_messages::admin::workbooks_client::WorkbooksClient;
+use api_messages::admin::{ExportListRequest, ReadListRequest};
 
 use crate::billing::workbooks::{downloaded, sheets};
 use crate::harness::{Node, cluster, complaint, run};

@@ -3,17 +3,17 @@
 use std::path::{Path, PathBuf};
 
 use crate::harness::{Node, complaint, eventually, run};
-use prost::Message as _;
-use protocol::api::admin::commands_client::CommandsClient;
-use protocol::api::admin::lines_client::LinesClient;
-use protocol::api::admin::meters_client::MetersClient;
-use protocol::api::admin::{
+use api_messages::admin::commands_client::CommandsClient;
+use api_messages::admin::lines_client::LinesClient;
+use api_messages::admin::meters_client::MetersClient;
+use api_messages::admin::{
     CheckProfileRequest, GetCommandRequest, GetProfileRequest, ImportLinesRequest, ImportMetersRequest, LineSpec,
     MeterSpec, SubmitCommandRequest,
 };
-use protocol::api::peer::spool_client::SpoolClient;
-use protocol::api::peer::spool_record::{Content, Kind};
-use protocol::api::peer::{PullRequest, SpoolRecord, SpooledReading};
+use api_messages::peer::spool_client::SpoolClient;
+use api_messages::peer::spool_record::{Content, Kind};
+use api_messages::peer::{PullRequest, SpoolRecord, SpooledReading};
+use prost::Message as _;
 use serde_json::Value;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpListener;

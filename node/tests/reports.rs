@@ -1,9 +1,9 @@
 //! Reports by the program itself, from a real database.
 
+use api_messages::admin::readings_client::ReadingsClient;
+use api_messages::admin::reports_client::ReportsClient;
+use api_messages::admin::{DayReportRequest, ExportReadingsRequest};
 use calamine::{Data, Reader as _, Xlsx, open_workbook};
-use protocol::api::admin::readings_client::ReadingsClient;
-use protocol::api::admin::reports_client::ReportsClient;
-use protocol::api::admin::{DayReportRequest, ExportReadingsRequest};
 use serde_json::Value;
 
 use crate::billing::workbooks::{downloaded, sheets, whole};

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::process::{Command, Output};
 
-use protocol::api::admin::RecentRequest;
-use protocol::api::admin::ledger_client::LedgerClient;
+use api_messages::admin::RecentRequest;
+use api_messages::admin::ledger_client::LedgerClient;
 use test_support::wmbus::{RadioMeter, Record};
 
 use crate::billing::office::{Clerk, pick};

@@ -2,19 +2,19 @@
 
 use std::time::{Duration, Instant};
 
-use base64::Engine as _;
-use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
-use prost::Message as _;
-use protocol::api::admin::access_client::AccessClient;
-use protocol::api::admin::audit_client::AuditClient;
-use protocol::api::admin::cluster_client::ClusterClient;
-use protocol::api::admin::{
+use api_messages::admin::access_client::AccessClient;
+use api_messages::admin::audit_client::AuditClient;
+use api_messages::admin::cluster_client::ClusterClient;
+use api_messages::admin::{
     CreateJoinTokenRequest, CreateTokenRequest, ListActsRequest, LoginRequest, SetUserRequest, StatusRequest,
     WatchStatusRequest,
 };
-use protocol::api::peer::cluster_client::ClusterClient as PeerClient;
-use protocol::api::peer::raft_client::RaftClient;
-use protocol::api::peer::{Ballot, HeartbeatRequest, JoinRequest, VoteRequest};
+use api_messages::peer::cluster_client::ClusterClient as PeerClient;
+use api_messages::peer::raft_client::RaftClient;
+use api_messages::peer::{Ballot, HeartbeatRequest, JoinRequest, VoteRequest};
+use base64::Engine as _;
+use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
+use prost::Message as _;
 use rcgen::{CertificateParams, DnType, KeyPair};
 use rustls::pki_types::CertificateSigningRequestDer;
 use rustls::pki_types::pem::PemObject as _;
@@ -164,7 +164,7 @@ fn request(node: &Node, token: &str, key: &str) -> (JoinRequest, KeyPair) {
         key: key.to_owned(),
         token: token.to_owned(),
         certificate_request: request,
-        feature_level: raft_store::state::level::FeatureLevel::NEWEST.0,
+        feature_level: plant_state::level::FeatureLevel::NEWEST.0,
         ..JoinRequest::default()
     };
     (request, pair)

@@ -1,6 +1,6 @@
 //! The rules for closing valves, and the order of valve commands, bind every node, whichever one was told.
 
-use protocol::api::admin::{Batch, ControlBatchRequest, GetBatchRequest, GetCommandRequest, SubmitCommandRequest};
+use api_messages::admin::{Batch, ControlBatchRequest, GetBatchRequest, GetCommandRequest, SubmitCommandRequest};
 use serde_json::Value;
 
 use crate::harness::{Node, cluster_of, complaint, eventually, import_lines, run};

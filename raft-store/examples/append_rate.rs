@@ -10,7 +10,7 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use openraft::storage::{RaftLogStorage, RaftLogStorageExt};
-use raft_store::state::{Entry, LogPosition};
+use plant_state::{Entry, LogPosition};
 use raft_store::types::{Payload, RaftEntry, log_id};
 use raft_store::{Limits, LogStore};
 

@@ -7,11 +7,11 @@
 use std::error::Error;
 use std::time::Instant;
 
-use protocol::meter::Address;
+use metering_model::meter::Address;
+use plant_state::membership::Labels;
+use plant_state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
+use plant_state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
 use raft_store::codec;
-use raft_store::state::membership::Labels;
-use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
-use raft_store::state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
 
 /// Meters on a line, as M-Bus has them.
 const METERS_ON_A_LINE: u32 = 250;

@@ -1,4 +1,4 @@
-//! What the cluster agrees on, made durable.
+//! Makes the plant's state durable: the Raft log, the snapshots, and their formats.
 //!
 //! ```text
 //!        node
@@ -13,12 +13,10 @@
 //!   |  codec      every durable byte, both directions     |
 //!   +-----+----------------------------------------------+
 //!         |
-//!       state     pure: entries in, replies out
+//!   plant-state   pure: entries in, replies out
 //! ```
 //!
 //! What is acknowledged survives a crash. The same entries give the same state on every node, byte for byte.
-//!
-//! [`planted`] is here because every other crate of a node depends on this one.
 
 #![warn(missing_docs)]
 
@@ -27,10 +25,8 @@ mod folder;
 pub mod log;
 pub mod machine;
 pub mod offline;
-pub mod planted;
 pub mod runtime;
 pub mod snapshot;
-pub mod state;
 pub mod types;
 
 pub use log::{Limits, LogStore, StoreError};

@@ -20,8 +20,8 @@ use tokio::sync::watch;
 use crate::log::LogStore;
 use crate::runtime::Runtime;
 use crate::snapshot::{Snapshot, SnapshotBytes, SnapshotError, SnapshotStore};
-use crate::state::{self, Entry, LogPosition, Reply, State};
 use crate::types::{LogId, RaftEntry, SnapshotContent, SnapshotMeta, StoredMembership, TypeConfig, log_id, position};
+use plant_state::{self as state, Entry, LogPosition, Reply, State};
 
 /// A running member of the consensus.
 pub type Raft = openraft::Raft<TypeConfig, StateMachine>;

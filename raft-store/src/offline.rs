@@ -10,9 +10,9 @@ use openraft::storage::RaftLogStorage as _;
 
 use crate::machine::apply_entry;
 use crate::snapshot::SnapshotStore;
-use crate::state::{LogPosition, State};
 use crate::types::{Membership, Node, SnapshotContent, StoredMembership, Vote, log_id};
 use crate::{Limits, LogStore, SnapshotError, StoreError};
+use plant_state::{LogPosition, State};
 
 /// Why a store cannot be read or written.
 #[derive(Debug, thiserror::Error)]

@@ -19,8 +19,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use crate::codec::{self, CodecError, Kind};
 use crate::folder;
-use crate::state::LogPosition;
 use crate::types::{SnapshotContent, SnapshotMeta, TypeConfig, position};
+use plant_state::LogPosition;
 
 /// The folder of the snapshots within the store's folder.
 const SNAPSHOT_FOLDER: &str = "snapshots";

@@ -4,7 +4,7 @@
 use std::fmt;
 
 use crate::runtime::Runtime;
-use crate::state::{self, LogPosition, State};
+use plant_state::{self as state, LogPosition, State};
 
 openraft::declare_raft_types!(
     /// What this cluster agrees on, for the consensus library.

@@ -12,7 +12,7 @@ use openraft::errors::{RPCError, ReplicationClosed, StreamingError, Unreachable}
 use openraft::network::{RPCOption, RaftNetworkFactory};
 use openraft::raft::{AppendEntriesRequest, AppendResult, SnapshotResponse, VoteRequest, VoteResponse};
 use openraft::{Config, RaftNetworkV2, SnapshotPolicy};
-use raft_store::state::{Entry, Reply, UnixMillis};
+use plant_state::{Entry, Reply, UnixMillis};
 use raft_store::types::{Node, TypeConfig, Vote};
 use raft_store::{Limits, LogStore, Raft, Snapshot, SnapshotBytes, StateMachine, StateReader, StoreError, codec};
 use tempfile::TempDir;
@@ -207,7 +207,7 @@ async fn a_restarted_node_holds_what_it_held() {
 }
 
 /// Where the log begins, once it was purged.
-async fn purged(raft: &Raft) -> raft_store::state::LogPosition {
+async fn purged(raft: &Raft) -> plant_state::LogPosition {
     let metrics = raft.wait(Some(PATIENCE)).metrics(|metrics| metrics.purged.is_some(), "purged").await.unwrap();
     raft_store::types::position(metrics.purged.unwrap())
 }

@@ -4,33 +4,33 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 
-use proptest::prelude::*;
-use protocol::codes::Message;
-use protocol::meter::{Action, Address, CommandId, Epoch, LineId, MeterId, NodeId};
-use protocol::wmbus::Key;
-use raft_store::codec::{self, CodecError, Kind};
-use raft_store::state::access::{AccessChange, Authority, JoinToken, Role, Secret, Token};
-use raft_store::state::alarms::{AlarmChange, Severity, Silence, Trouble};
-use raft_store::state::assignment::{Move, Revocation};
-use raft_store::state::batch::NewBatch;
-use raft_store::state::command::{Outcome, Request};
-use raft_store::state::database::{Checkpoint, DatabaseChange};
-use raft_store::state::fleet::{FleetChange, FleetRules};
-use raft_store::state::identity::Identity;
-use raft_store::state::inventory::{Count, InventoryChange, IssuedRun, JournalEntry, Missing, Undelivered};
-use raft_store::state::level::FeatureLevel;
-use raft_store::state::membership::NewNode;
-use raft_store::state::plant::Policy;
-use raft_store::state::plant::calendar::{Calendar, Date, MonthDay};
-use raft_store::state::radio::{DeliveryToken, KeyScope, Password, Radio, RadioChange};
-use raft_store::state::record::{Act, RecordedAct};
-use raft_store::state::recovery::{LastIds, RecoveryChange};
-use raft_store::state::registry::{
+use message_codes::Message;
+use meter_protocols::wmbus::Key;
+use metering_model::meter::{Action, Address, CommandId, Epoch, LineId, MeterId, NodeId};
+use plant_state::access::{AccessChange, Authority, JoinToken, Role, Secret, Token};
+use plant_state::alarms::{AlarmChange, Severity, Silence, Trouble};
+use plant_state::assignment::{Move, Revocation};
+use plant_state::batch::NewBatch;
+use plant_state::command::{Outcome, Request};
+use plant_state::database::{Checkpoint, DatabaseChange};
+use plant_state::fleet::{FleetChange, FleetRules};
+use plant_state::identity::Identity;
+use plant_state::inventory::{Count, InventoryChange, IssuedRun, JournalEntry, Missing, Undelivered};
+use plant_state::level::FeatureLevel;
+use plant_state::membership::NewNode;
+use plant_state::plant::Policy;
+use plant_state::plant::calendar::{Calendar, Date, MonthDay};
+use plant_state::radio::{DeliveryToken, KeyScope, Password, Radio, RadioChange};
+use plant_state::record::{Act, RecordedAct};
+use plant_state::recovery::{LastIds, RecoveryChange};
+use plant_state::registry::{
     Endpoint, LineSpec, LineUpdate, MeterSchedule, MeterSpec, MeterUpdate, Parity, RowFault, StopBits,
 };
-use raft_store::state::servers::ServerChange;
-use raft_store::state::valve_rules::Demands;
-use raft_store::state::{Entry, LogPosition, Refused, Reply, State, UnixMillis};
+use plant_state::servers::ServerChange;
+use plant_state::valve_rules::Demands;
+use plant_state::{Entry, LogPosition, Refused, Reply, State, UnixMillis};
+use proptest::prelude::*;
+use raft_store::codec::{self, CodecError, Kind};
 use raft_store::types::{Membership, Node, Payload, RaftEntry, SnapshotContent, StoredMembership, Vote, log_id};
 
 use crate::common;
@@ -606,7 +606,7 @@ fn entries_of_level_3_and_states_of_version_6_stay_readable_and_are_written_the_
     let mut state = state_with_fleet();
     for (name, entry) in entries_of_level_3("north-1") {
         assert_frozen(&format!("entry {name}"), &entry, codec::encode_entry, codec::decode_entry);
-        raft_store::state::apply(&mut state, LogPosition { term: 7, index: 99 }, &entry);
+        plant_state::apply(&mut state, LogPosition { term: 7, index: 99 }, &entry);
     }
     state.servers.ids.insert("north-1".to_owned(), "b2".to_owned());
     assert!(state.recovery.unverified.is_some() && state.database.rollback.is_some());
@@ -662,7 +662,7 @@ fn entries_of_level_4_and_states_of_version_7_stay_readable_and_are_written_the_
     let mut state = state_with_fleet();
     for (name, entry) in entries_of_level_4() {
         assert_frozen(&format!("entry {name}"), &entry, codec::encode_entry, codec::decode_entry);
-        let reply = raft_store::state::apply(&mut state, LogPosition { term: 7, index: 99 }, &entry);
+        let reply = plant_state::apply(&mut state, LogPosition { term: 7, index: 99 }, &entry);
         assert!(!common::is_refused(&reply), "{name}: {reply:?}");
     }
     assert_eq!(codec::encode_state(&state).unwrap()[6], 7);
@@ -745,7 +745,7 @@ fn entries_of_level_6_and_states_of_version_9_stay_readable_and_are_written_the_
     let missing = vec![Missing { what: "run 4".into(), run: 4, is_awaited: true }];
     let (runs, counts) = (vec![(1, run.clone())], vec![("edits".to_owned(), Count { upto: 9, rows: 8 })]);
     let records = Some(Undelivered { records: 28, since: AT });
-    let coded = Act { what: protocol::coded!(act::MeterRemoved { meter: "m99" }), ..act() };
+    let coded = Act { what: message_codes::coded!(act::MeterRemoved { meter: "m99" }), ..act() };
     let removal = Entry::RemoveMeter { at: AT, name: "m99".to_owned() };
     let payload = Payload::Normal(Entry::Recorded { at: AT, act: coded.clone(), entry: Box::new(removal.clone()) });
     assert_frozen("payload with a code", &payload, codec::encode_payload, codec::decode_payload);
@@ -807,7 +807,7 @@ fn entries_about_restores_and_states_of_version_10_stay_readable_and_are_written
         let entry = Entry::ChangeInventory { term: None, change };
         assert_frozen(&format!("entry change-inventory {name}"), &entry, codec::encode_entry, codec::decode_entry);
         common::run(&mut state, &entry);
-        let act = Act { what: protocol::coded!(act::RestoreAcknowledged), ..act() };
+        let act = Act { what: message_codes::coded!(act::RestoreAcknowledged), ..act() };
         assert_eq!(Entry::Recorded { at: AT, act, entry: Box::new(entry) }.level(), FeatureLevel::V7);
     }
     assert_eq!(codec::encode_state(&state).unwrap()[6], 10);
@@ -817,7 +817,7 @@ fn entries_about_restores_and_states_of_version_10_stay_readable_and_are_written
 
 #[test]
 fn entries_about_outlets_and_states_of_version_11_stay_readable_and_are_written_the_same() {
-    use raft_store::state::outlets::{Outlet, OutletChange, OutletSecrets, OutletSettings};
+    use plant_state::outlets::{Outlet, OutletChange, OutletSecrets, OutletSettings};
 
     let mut state = State { level: FeatureLevel::V7, ..state_with_fleet() };
     let url = Password { text: "mqtts://me@broker/plant".into() };
@@ -849,7 +849,7 @@ fn entries_about_outlets_and_states_of_version_11_stay_readable_and_are_written_
 
 #[test]
 fn entries_about_spools_and_states_of_version_12_stay_readable_and_are_written_the_same() {
-    use raft_store::state::spools::SpoolTally;
+    use plant_state::spools::SpoolTally;
 
     let mut state = State { level: FeatureLevel::V8, ..state_with_fleet() };
     let tally = SpoolTally { mark: 21, spool: 22, lost: 23, estimates: 24 };
@@ -868,8 +868,8 @@ fn entries_about_spools_and_states_of_version_12_stay_readable_and_are_written_t
 
 #[test]
 fn entries_about_alarm_rules_and_states_with_them_stay_readable_and_are_written_the_same() {
-    use raft_store::state::alarm_rules::AlarmRule;
-    use raft_store::state::alarms::{AlarmChange, Severity};
+    use plant_state::alarm_rules::AlarmRule;
+    use plant_state::alarms::{AlarmChange, Severity};
 
     let mut state = State { level: FeatureLevel::V8, ..state_with_fleet() };
     let (number, alarm) = state.alarms.alarms.get_min().cloned().unwrap();
@@ -888,7 +888,7 @@ fn entries_about_alarm_rules_and_states_with_them_stay_readable_and_are_written_
         set_by: "li".into(),
         set_at: UnixMillis(31),
     };
-    let trouble = raft_store::state::alarms::Trouble { code: "rule-broken".into(), ..alarm.trouble };
+    let trouble = plant_state::alarms::Trouble { code: "rule-broken".into(), ..alarm.trouble };
     let changes = vec![
         AlarmChange::OpenAt { trouble: trouble.clone(), is_told: true, opened_at: UnixMillis(32) },
         AlarmChange::Retime { number, since: UnixMillis(33), opened_at: UnixMillis(34) },
@@ -921,10 +921,10 @@ fn a_state_with_commands_to_replay_stays_readable_and_is_written_the_same() {
 
 #[test]
 fn entries_of_level_9_and_states_of_version_13_stay_readable_and_are_written_the_same() {
-    use protocol::place::{Place, Rename};
-    use raft_store::state::access::{AccessChange, Role, Secret};
-    use raft_store::state::expected::Expected;
-    use raft_store::state::recovery_key::RecoveryKeyChange;
+    use metering_model::place::{Place, Rename};
+    use plant_state::access::{AccessChange, Role, Secret};
+    use plant_state::expected::Expected;
+    use plant_state::recovery_key::RecoveryKeyChange;
 
     let mut state = State { level: FeatureLevel::V9, ..state_with_fleet() };
     let user = |role: Role| {
@@ -968,7 +968,7 @@ fn entries_of_level_9_and_states_of_version_13_stay_readable_and_are_written_the
     let node = state.assignment.owner(line).unwrap();
     let epoch = state.assignment.lines[&line].epoch;
     for key in ["running", "replaced", "newest"] {
-        let batch = raft_store::state::batch::NewBatch {
+        let batch = plant_state::batch::NewBatch {
             meters: vec![meter],
             action: Action::ValveClose,
             deadline: AT.plus(1),
@@ -1141,7 +1141,7 @@ fn decode_as_everything(bytes: &[u8]) {
 
 #[test]
 fn the_entry_that_adopts_changes_stays_readable_and_is_written_the_same() {
-    use raft_store::state::inventory::JournalEntry;
+    use plant_state::inventory::JournalEntry;
 
     let entries = vec![JournalEntry::without_file(AT, JournalEntry::SKIP.to_owned())];
     let entry =

@@ -16,7 +16,7 @@ use std::time::Duration;
 use crate::common::disk::{append, entry, read_all};
 use openraft::RaftLogReader;
 use openraft::storage::RaftLogStorage;
-use raft_store::state::LogPosition;
+use plant_state::LogPosition;
 use raft_store::types::Vote;
 use raft_store::{Limits, LogStore};
 

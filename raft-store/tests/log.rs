@@ -8,7 +8,7 @@ use crate::common::disk::{append, entry, open, read_all};
 use futures::StreamExt;
 use openraft::RaftLogReader;
 use openraft::storage::RaftLogStorage;
-use raft_store::state::LogPosition;
+use plant_state::LogPosition;
 use raft_store::types::{Vote, log_id};
 use raft_store::{Limits, LogStore, StoreError};
 

@@ -1,8 +1,8 @@
 //! Schedules and the plant's calendar, as people write them.
 
+use plant_state::plant::calendar::{Calendar, Date, MonthDay};
+use plant_state::plant::schedule::{Cron, Freeze, Priority, Rule, Schedule, Season, Times};
 use proptest::prelude::*;
-use raft_store::state::plant::calendar::{Calendar, Date, MonthDay};
-use raft_store::state::plant::schedule::{Cron, Freeze, Priority, Rule, Schedule, Season, Times};
 
 fn read(text: &str) -> Schedule {
     text.parse().unwrap_or_else(|error| panic!("{error}"))

@@ -9,8 +9,8 @@ use crate::common::{Step, disk, small_cluster, steps};
 use futures::stream;
 use openraft::RaftSnapshotBuilder;
 use openraft::storage::{RaftLogStorage, RaftStateMachine};
+use plant_state::{LogPosition, State, apply};
 use proptest::prelude::*;
-use raft_store::state::{LogPosition, State, apply};
 use raft_store::types::{Payload, RaftEntry, SnapshotContent, StoredMembership, log_id};
 use raft_store::{Limits, LogStore, SnapshotError, StateMachine, StateReader, codec};
 
@@ -79,8 +79,8 @@ async fn with_snapshots(folder: &Path, at: &[usize]) -> State {
         .map(|n| {
             (
                 1,
-                raft_store::state::Entry::AddNode {
-                    at: raft_store::state::UnixMillis(n),
+                plant_state::Entry::AddNode {
+                    at: plant_state::UnixMillis(n),
                     newcomer: common::newcomer(&format!("n{n}")),
                     key: format!("key-{n}"),
                 },

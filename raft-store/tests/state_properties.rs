@@ -4,12 +4,12 @@ use crate::common;
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::common::{Step, is_refused, run_all, steps};
+use metering_model::meter::{CommandId, Epoch, LineId, NodeId};
+use plant_state::assignment::Phase;
+use plant_state::command::Outcome;
+use plant_state::{Entry, LogPosition, Refused, Reply, State, apply};
 use proptest::prelude::*;
-use protocol::meter::{CommandId, Epoch, LineId, NodeId};
 use raft_store::codec;
-use raft_store::state::assignment::Phase;
-use raft_store::state::command::Outcome;
-use raft_store::state::{Entry, LogPosition, Refused, Reply, State, apply};
 
 /// Calls `look` with the state before and after every step.
 fn walk(steps: &[Step], mut look: impl FnMut(&State, &Step, &Reply, &State)) {
@@ -167,7 +167,7 @@ proptest! {
         let mut ended: BTreeMap<CommandId, Outcome> = BTreeMap::new();
         walk(&steps, |_, step, _, after| {
             for command in after.commands.commands.values() {
-                if let raft_store::state::command::Phase::Ended { outcome, .. } = &command.phase {
+                if let plant_state::command::Phase::Ended { outcome, .. } = &command.phase {
                     let first = ended.entry(command.id).or_insert_with(|| outcome.clone());
                     assert_eq!(first, outcome, "{step:?}");
                 } else {

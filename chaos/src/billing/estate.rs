@@ -6,8 +6,8 @@
 use std::fmt::Write as _;
 
 use anyhow::{Context as _, Result};
+use api_messages::admin::{LineSpec, MeterSpec, Tariff};
 use mysql_async::prelude::Queryable as _;
-use protocol::api::admin::{LineSpec, MeterSpec, Tariff};
 
 use super::plant::{Truth, connect, lines};
 

@@ -1,7 +1,7 @@
 //! Issues the runs that a plant has before the timed one.
 
 use anyhow::{Context as _, Result};
-use protocol::api::admin::{ConfirmRunRequest, RunRequest};
+use api_messages::admin::{ConfirmRunRequest, RunRequest};
 
 use super::{draft, with_reason};
 use crate::programs::Node;

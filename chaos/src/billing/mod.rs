@@ -17,10 +17,10 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, bail, ensure};
+use api_messages::admin::{DraftRunRequest, ExportRunRequest, ImportFileRequest, LineSpec, MeterSpec, Tariff};
 use estate::Estate;
 use mysql_async::prelude::Queryable as _;
 use plant::{Plant, Truth, connect};
-use protocol::api::admin::{DraftRunRequest, ExportRunRequest, ImportFileRequest, LineSpec, MeterSpec, Tariff};
 pub use report::Report;
 use report::{Files, Row};
 use tokio::time::{interval, sleep, timeout};

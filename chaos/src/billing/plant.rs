@@ -12,9 +12,9 @@
 use std::fmt::Write as _;
 
 use anyhow::{Context as _, Result};
+use api_messages::admin::{LineSpec, MeterSpec, Tariff};
 use mysql_async::prelude::Queryable as _;
 use mysql_async::{Conn, Opts};
-use protocol::api::admin::{LineSpec, MeterSpec, Tariff};
 
 use crate::partitions::split_first_partition;
 

@@ -1,6 +1,6 @@
 //! The figures of `chaos billing`, and which of them fail the run.
 
-use protocol::api::admin::RunTotals;
+use api_messages::admin::RunTotals;
 use serde::Serialize;
 
 use super::Options;

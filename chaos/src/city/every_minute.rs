@@ -1,7 +1,7 @@
 //! A policy that makes all meters due every minute, so that a few minutes have the slots of an hour.
 
 use anyhow::{Context as _, Result};
-use protocol::api::admin::{RemovePolicyRequest, SchedulePolicy, SetPolicyRequest};
+use api_messages::admin::{RemovePolicyRequest, SchedulePolicy, SetPolicyRequest};
 use tonic::{Code, Status};
 
 use crate::programs::Node;

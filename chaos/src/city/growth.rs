@@ -5,8 +5,8 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
+use api_messages::admin::{DrainRequest, RemoveRequest};
 use clap::Args;
-use protocol::api::admin::{DrainRequest, RemoveRequest};
 use serde::Serialize;
 use tokio::time::{Instant, sleep};
 

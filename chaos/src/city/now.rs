@@ -7,8 +7,8 @@
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
-use protocol::api::admin as api;
-use protocol::api::admin::heat_client::HeatClient;
+use api_messages::admin as api;
+use api_messages::admin::heat_client::HeatClient;
 use serde::Serialize;
 use tokio::time::{Instant, interval};
 

@@ -6,8 +6,8 @@
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
-use protocol::api::admin as api;
-use protocol::api::admin::alarms_client::AlarmsClient;
+use api_messages::admin as api;
+use api_messages::admin::alarms_client::AlarmsClient;
 use serde::Serialize;
 use tokio::time::{Instant, sleep};
 

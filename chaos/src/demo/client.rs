@@ -11,12 +11,12 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail};
-use protocol::api::admin::{
+use api_messages::admin::{
     Command, ConfirmRecoveryKeyRequest, GetCommandRequest, ListReadingsRequest, Reading, RevealRecoveryKeyRequest,
     StatusReply, StatusRequest, SubmitCommandRequest, backups_client::BackupsClient, cluster_client::ClusterClient,
     commands_client::CommandsClient, readings_client::ReadingsClient,
 };
-use protocol::meter::Action;
+use metering_model::meter::Action;
 use tokio::time::timeout;
 use tonic::{Code, Response, Status};
 

@@ -6,11 +6,11 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use anyhow::{Context as _, Result};
-use protocol::api::admin::alarms_client::AlarmsClient;
-use protocol::api::admin::{LineSpec, MeterSpec, SetAlarmRuleRequest};
-use protocol::modbus::mbap;
-use protocol::modbus::payload::Table;
-use protocol::modbus::slave::Bank;
+use api_messages::admin::alarms_client::AlarmsClient;
+use api_messages::admin::{LineSpec, MeterSpec, SetAlarmRuleRequest};
+use meter_protocols::modbus::mbap;
+use meter_protocols::modbus::payload::Table;
+use meter_protocols::modbus::slave::Bank;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpStream};
 use tokio_util::sync::CancellationToken;

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result};
-use protocol::api::admin::NodeHealth;
+use api_messages::admin::NodeHealth;
 
 use super::client::NodeProcesses;
 use super::operations::{CONTEXT, Demo};

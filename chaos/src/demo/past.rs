@@ -6,9 +6,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result};
-use protocol::api::admin::ListFindingsRequest;
-use protocol::api::admin::billing_client::BillingClient;
-use protocol::api::admin::heat_client::HeatClient;
+use api_messages::admin::ListFindingsRequest;
+use api_messages::admin::billing_client::BillingClient;
+use api_messages::admin::heat_client::HeatClient;
 use tokio::sync::watch;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;

@@ -1,6 +1,6 @@
 //! The schedules of the demo's meters: those of every second line are in words.
 
-use protocol::api::admin::MeterSpec;
+use api_messages::admin::MeterSpec;
 
 /// `meters` come line by line.
 pub(super) fn with_some_in_words(mut meters: Vec<MeterSpec>) -> Vec<MeterSpec> {

@@ -9,7 +9,7 @@
 
 use std::time::Duration;
 
-use protocol::api::admin::{Node, NodeHealth, NodeRole, database_status};
+use api_messages::admin::{Node, NodeHealth, NodeRole, database_status};
 use ratatui::Frame;
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::style::{Color, Modifier, Style};
@@ -98,7 +98,7 @@ fn database(view: &ClusterView) -> Span<'static> {
         .status
         .database
         .as_ref()
-        .map_or(database_status::State::Unspecified, protocol::api::admin::DatabaseStatus::state);
+        .map_or(database_status::State::Unspecified, api_messages::admin::DatabaseStatus::state);
     let word = match state {
         database_status::State::Ok => "database up",
         database_status::State::Connecting => "database connecting",

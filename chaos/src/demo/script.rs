@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, bail, ensure};
-use protocol::api::admin::{NodeHealth, NodeRole};
-use protocol::meter::Action;
+use api_messages::admin::{NodeHealth, NodeRole};
+use metering_model::meter::Action;
 use tokio::time::sleep;
 
 use super::events::EventLog;

@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, bail};
-use protocol::meter::Action;
+use metering_model::meter::Action;
 use tokio::time::{sleep, timeout};
 
 use super::client::Client;

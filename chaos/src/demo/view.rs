@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-use protocol::api::admin::{Event, Node, NodeHealth, StatusReply, database_status};
+use api_messages::admin::{Event, Node, NodeHealth, StatusReply, database_status};
 use tokio::sync::watch;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
@@ -226,7 +226,7 @@ const fn in_words(state: database_status::State) -> Option<&'static str> {
 #[cfg(test)]
 pub(super) mod samples {
     use super::*;
-    use protocol::api::admin::{DatabaseStatus, LineCounts, NodeReport, NodeRole};
+    use api_messages::admin::{DatabaseStatus, LineCounts, NodeReport, NodeRole};
 
     /// Three nodes, of which the first leads, with all lines held.
     pub(in crate::demo) fn view() -> ClusterView {

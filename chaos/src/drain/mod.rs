@@ -19,7 +19,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context, Result, ensure};
-use protocol::api::admin::StatusReply;
+use api_messages::admin::StatusReply;
 use tokio::time::sleep;
 
 use crate::programs::Cluster;

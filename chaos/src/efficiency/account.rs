@@ -15,7 +15,7 @@
 use std::collections::HashMap;
 use std::time::Duration;
 
-use protocol::meter::Dialect;
+use metering_model::meter::Dialect;
 use serde::Serialize;
 
 use crate::field::line_timing::LineTiming;

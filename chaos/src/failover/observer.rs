@@ -10,7 +10,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
 use anyhow::{Context, Result, ensure};
-use protocol::api::admin::{LineCounts, NodeHealth, NodeRole, StatusReply};
+use api_messages::admin::{LineCounts, NodeHealth, NodeRole, StatusReply};
 use tokio::time::sleep;
 
 use super::{NODES, SETTLE_LIMIT};

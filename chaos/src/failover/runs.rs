@@ -9,9 +9,9 @@ use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
+use api_messages::admin::commands_client::CommandsClient;
+use api_messages::admin::{NodeRole, SubmitCommandRequest};
 use futures::future::{join, select_ok};
-use protocol::api::admin::commands_client::CommandsClient;
-use protocol::api::admin::{NodeRole, SubmitCommandRequest};
 use tokio::time::{sleep, timeout};
 
 use super::RUN_LIMIT;

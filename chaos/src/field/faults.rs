@@ -7,7 +7,7 @@
 //!
 //! A faulty answer is never a sound frame by chance: its checksum or its last byte is always among what is changed.
 
-use protocol::meter::Dialect;
+use metering_model::meter::Dialect;
 
 use super::config::Fault;
 use super::reply::{AnswerFault, Reply};
@@ -87,8 +87,8 @@ pub fn noise(seed: u64) -> Vec<u8> {
 
 #[cfg(test)]
 mod tests {
+    use meter_protocols::{cjt188, mbus};
     use proptest::prelude::*;
-    use protocol::{cjt188, mbus};
 
     use super::*;
 

@@ -16,7 +16,7 @@ use std::fmt::Write;
 use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
-use protocol::api::admin::{LineSpec, MeterSpec};
+use api_messages::admin::{LineSpec, MeterSpec};
 
 use super::config::Config;
 

@@ -5,8 +5,8 @@
 
 use std::time::Duration;
 
-use protocol::exchange::Timing;
-use protocol::meter::Dialect;
+use meter_protocols::exchange::Timing;
+use metering_model::meter::Dialect;
 
 /// Bytes are handed on in pieces of about this time, as gateways do.
 const PIECE: Duration = Duration::from_millis(20);

@@ -6,9 +6,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, Result};
-use protocol::mbus;
-use protocol::meter::{Address, Dialect};
-use protocol::modbus::mbap;
+use meter_protocols::mbus;
+use meter_protocols::modbus::mbap;
+use metering_model::meter::{Address, Dialect};
 
 use super::calendar::Civil;
 use super::cjt188::Cjt188Slave;

@@ -45,7 +45,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
-use protocol::meter::Dialect;
+use metering_model::meter::Dialect;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -232,7 +232,7 @@ fn line_facts(line: &LineConfig, endpoint: &str, extra: Duration, told: LineTimi
         endpoint: endpoint.to_owned(),
         baud: line.told_baud(),
         extra_answer_us: micros(extra),
-        answer_timeout_us: micros(longest + told.characters(protocol::mbus::frame::LONGEST)),
+        answer_timeout_us: micros(longest + told.characters(meter_protocols::mbus::frame::LONGEST)),
     }
 }
 

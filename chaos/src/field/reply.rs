@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use protocol::meter::Dialect;
+use metering_model::meter::Dialect;
 
 use crate::ledger::{AnswerKind, Values, ValveIs};
 

@@ -3,8 +3,8 @@
 //! Every byte is given once, in a frame or as noise. A frame bears the moment of its first byte, and the speaker with the most
 //! holders seen while it came.
 
-use protocol::modbus::frame::Direction;
-use protocol::{cjt188, mbus, modbus};
+use meter_protocols::modbus::frame::Direction;
+use meter_protocols::{cjt188, mbus, modbus};
 
 use super::optical;
 use crate::clock::Stamp;

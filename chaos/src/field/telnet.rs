@@ -6,7 +6,7 @@ use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use protocol::telnet::{
+use meter_protocols::telnet::{
     ANSWER, BINARY, COM_PORT, Decoder, Item, Parity, SET_BAUDRATE, SET_PARITY, SUPPRESS_GO_AHEAD, Verb, escape,
 };
 use tokio::sync::Mutex;

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, HashSet};
 use std::fmt;
 
 use anyhow::{Context as _, Result};
-use protocol::api::admin::ListFindingsRequest;
-use protocol::api::admin::heat_client::HeatClient;
+use api_messages::admin::ListFindingsRequest;
+use api_messages::admin::heat_client::HeatClient;
 use serde::Serialize;
 
 use crate::programs::Console;

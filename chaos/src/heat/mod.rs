@@ -18,7 +18,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, ensure};
-use protocol::api::admin::{DraftRunRequest, LineSpec, MeterSpec};
+use api_messages::admin::{DraftRunRequest, LineSpec, MeterSpec};
 use serde::Serialize;
 use tokio::time::sleep;
 

@@ -14,9 +14,9 @@ use std::fmt;
 use std::time::Duration;
 
 use anyhow::{Context, Result};
+use metering_model::meter::Quality;
 use mysql_async::prelude::Queryable;
 use mysql_async::{Conn, Opts};
-use protocol::meter::Quality;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use tokio::time::timeout;

@@ -1,8 +1,8 @@
 //! The calls about households, accounts and a billing run.
 
-use protocol::api::admin as api;
-use protocol::api::admin::billing_client::BillingClient;
-use protocol::api::admin::delivery_client::DeliveryClient;
+use api_messages::admin as api;
+use api_messages::admin::billing_client::BillingClient;
+use api_messages::admin::delivery_client::DeliveryClient;
 
 use super::Pages;
 use crate::programs::Console;

@@ -1,9 +1,9 @@
 //! The calls about heat and findings, in the simulated town.
 
 use anyhow::{Context as _, Result};
-use protocol::api::admin as api;
-use protocol::api::admin::heat_client::HeatClient;
-use protocol::api::admin::readings_client::ReadingsClient;
+use api_messages::admin as api;
+use api_messages::admin::heat_client::HeatClient;
+use api_messages::admin::readings_client::ReadingsClient;
 
 use super::{Pages, RARE};
 use crate::clock::Stamp;

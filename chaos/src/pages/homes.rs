@@ -1,9 +1,9 @@
 //! The calls behind a resident's call: the search, and the page of a home.
 
 use anyhow::{Context as _, Result};
-use protocol::api::admin as api;
-use protocol::api::admin::billing_client::BillingClient;
-use protocol::api::admin::homes_client::HomesClient;
+use api_messages::admin as api;
+use api_messages::admin::billing_client::BillingClient;
+use api_messages::admin::homes_client::HomesClient;
 
 use super::Pages;
 use crate::programs::Console;

@@ -1,8 +1,8 @@
 //! The calls about past slots: a place's last days, read rates, unread meters, and the newest readings.
 
-use protocol::api::admin as api;
-use protocol::api::admin::ledger_client::LedgerClient;
-use protocol::api::admin::readings_client::ReadingsClient;
+use api_messages::admin as api;
+use api_messages::admin::ledger_client::LedgerClient;
+use api_messages::admin::readings_client::ReadingsClient;
 
 use super::meters::DAY_MS;
 use super::{Pages, RARE};

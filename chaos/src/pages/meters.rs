@@ -1,13 +1,13 @@
 //! The calls about lines, meters and their slots.
 
-use protocol::api::admin as api;
-use protocol::api::admin::cluster_client::ClusterClient;
-use protocol::api::admin::commands_client::CommandsClient;
-use protocol::api::admin::ledger_client::LedgerClient;
-use protocol::api::admin::lines_client::LinesClient;
-use protocol::api::admin::list_lines_request::Order;
-use protocol::api::admin::meters_client::MetersClient;
-use protocol::api::admin::readings_client::ReadingsClient;
+use api_messages::admin as api;
+use api_messages::admin::cluster_client::ClusterClient;
+use api_messages::admin::commands_client::CommandsClient;
+use api_messages::admin::ledger_client::LedgerClient;
+use api_messages::admin::lines_client::LinesClient;
+use api_messages::admin::list_lines_request::Order;
+use api_messages::admin::meters_client::MetersClient;
+use api_messages::admin::readings_client::ReadingsClient;
 
 use super::Pages;
 use crate::clock::Stamp;

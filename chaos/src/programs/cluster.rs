@@ -4,11 +4,11 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail, ensure};
-use futures::future::join_all;
-use protocol::api::admin::{
+use api_messages::admin::{
     Calendar, CreateJoinTokenRequest, ImportLinesRequest, ImportMetersRequest, ImportReply, Line, LineSpec,
     ListLinesRequest, MeterSpec, Node as NodeStatus, NodeRole, SetCalendarRequest, StatusReply,
 };
+use futures::future::join_all;
 use tokio::time::sleep;
 
 use super::node::{CONTEXTS, Host, Node};

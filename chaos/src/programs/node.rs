@@ -13,17 +13,17 @@ use std::sync::OnceLock;
 use std::time::Duration;
 
 use anyhow::{Context, Result, bail, ensure};
-use protocol::api::admin::access_client::AccessClient;
-use protocol::api::admin::billing_client::BillingClient;
-use protocol::api::admin::cluster_client::ClusterClient;
-use protocol::api::admin::commands_client::CommandsClient;
-use protocol::api::admin::heat_client::HeatClient;
-use protocol::api::admin::ledger_client::LedgerClient;
-use protocol::api::admin::lines_client::LinesClient;
-use protocol::api::admin::meters_client::MetersClient;
-use protocol::api::admin::plant_client::PlantClient;
-use protocol::api::admin::readings_client::ReadingsClient;
-use protocol::api::admin::{StatusReply, StatusRequest};
+use api_messages::admin::access_client::AccessClient;
+use api_messages::admin::billing_client::BillingClient;
+use api_messages::admin::cluster_client::ClusterClient;
+use api_messages::admin::commands_client::CommandsClient;
+use api_messages::admin::heat_client::HeatClient;
+use api_messages::admin::ledger_client::LedgerClient;
+use api_messages::admin::lines_client::LinesClient;
+use api_messages::admin::meters_client::MetersClient;
+use api_messages::admin::plant_client::PlantClient;
+use api_messages::admin::readings_client::ReadingsClient;
+use api_messages::admin::{StatusReply, StatusRequest};
 use tokio::process::Command;
 use tokio::time::timeout;
 

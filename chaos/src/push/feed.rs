@@ -6,10 +6,10 @@ use std::process::Stdio;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use anyhow::{Context as _, Result, ensure};
+use api_messages::admin as api;
+use api_messages::admin::outlets_client::OutletsClient;
 use mysql_async::Conn;
 use mysql_async::prelude::Queryable as _;
-use protocol::api::admin as api;
-use protocol::api::admin::outlets_client::OutletsClient;
 use serde::{Deserialize, Serialize};
 use tokio::io::AsyncReadExt as _;
 

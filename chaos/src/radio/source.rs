@@ -1,10 +1,10 @@
 //! Registers a radio network with hearth.
 
 use anyhow::{Context as _, Result};
-use protocol::api::admin::lines_client::LinesClient;
-use protocol::api::admin::meters_client::MetersClient;
-use protocol::api::admin::radio_client::RadioClient;
-use protocol::api::admin::{
+use api_messages::admin::lines_client::LinesClient;
+use api_messages::admin::meters_client::MetersClient;
+use api_messages::admin::radio_client::RadioClient;
+use api_messages::admin::{
     AddKeysRequest, CreateDeliveryTokenRequest, ImportLinesRequest, ImportMetersRequest, LineSpec, MeterSpec, NewKey,
 };
 

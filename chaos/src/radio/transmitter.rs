@@ -1,6 +1,6 @@
 //! One radio meter with its key.
 
-use protocol::api::admin::{KeyScope, MeterSpec, NewKey};
+use api_messages::admin::{KeyScope, MeterSpec, NewKey};
 use test_support::wmbus::{Key, RadioMeter, Record, hex};
 
 use crate::random::mix;

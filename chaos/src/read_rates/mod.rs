@@ -13,7 +13,7 @@ use std::path::Path;
 use std::time::Instant;
 
 use anyhow::{Context as _, Result, ensure};
-use protocol::api::admin as api;
+use api_messages::admin as api;
 use serde::Serialize;
 
 use crate::aim;

@@ -3,8 +3,8 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
+use api_messages::admin::Problem;
 use mysql_async::prelude::Queryable as _;
-use protocol::api::admin::Problem;
 use tokio::time::sleep;
 
 use super::site::{LOOK_EVERY, PATIENCE};

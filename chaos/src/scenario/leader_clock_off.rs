@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Instant;
 
 use anyhow::{Context, Result, ensure};
-use protocol::api::admin::{Node, StatusReply};
+use api_messages::admin::{Node, StatusReply};
 use tokio::time::sleep;
 
 use super::site::{LOOK_EVERY, PATIENCE};

@@ -1,7 +1,7 @@
 //! A cluster goes back in time while its database does not: by a backup, or by a copy of a data directory.
 
 use anyhow::{Context, Result};
-use protocol::api::admin::{LineSpec, MeterSpec};
+use api_messages::admin::{LineSpec, MeterSpec};
 use serde_json::Value;
 
 use super::operator::{

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
-use protocol::api::admin::{Line, LineSpec, StatusReply};
+use api_messages::admin::{Line, LineSpec, StatusReply};
 use tokio::time::sleep;
 
 use super::site::{LOOK_EVERY, PATIENCE};

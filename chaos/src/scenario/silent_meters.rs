@@ -8,8 +8,8 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::time::Instant;
 
 use anyhow::{Context, Result, ensure};
+use api_messages::admin::{ListLinesRequest, MeterSpec, MetersStatus, RemoveMeterRequest, StatusReply};
 use mysql_async::prelude::Queryable as _;
-use protocol::api::admin::{ListLinesRequest, MeterSpec, MetersStatus, RemoveMeterRequest, StatusReply};
 use tokio::io::copy_bidirectional;
 use tokio::net::{TcpListener, TcpSocket, TcpStream};
 use tokio::process::Command;
@@ -134,9 +134,8 @@ async fn down_lines(site: &Site) -> Result<Vec<(String, String)>> {
     let node = site.cluster.up().next().context("no node runs")?;
     let request = ListLinesRequest { down: true, ..Default::default() };
     let lines = node.lines().list(request).await?.into_inner().lines;
-    let shown = |line: protocol::api::admin::Line| {
-        (line.spec.unwrap_or_default().name, line.condition.unwrap_or_default().code)
-    };
+    let shown =
+        |line: api_messages::admin::Line| (line.spec.unwrap_or_default().name, line.condition.unwrap_or_default().code);
     Ok(lines.into_iter().map(shown).collect())
 }
 

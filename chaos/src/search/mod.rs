@@ -21,7 +21,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
-use protocol::api::admin::{FoundMeter, ScanLineRequest, ScanReport};
+use api_messages::admin::{FoundMeter, ScanLineRequest, ScanReport};
 use tokio::time::timeout;
 
 use crate::efficiency;

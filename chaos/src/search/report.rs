@@ -3,7 +3,7 @@
 //! `kept` means that the search looked at everything and found each meter once, and nobody else. Probes and efficiency
 //! are told and not judged.
 
-use protocol::api::admin::ScanReport;
+use api_messages::admin::ScanReport;
 use serde::Serialize;
 
 use super::addresses::Tally;

@@ -7,8 +7,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
+use api_messages::admin::{NodeReport, StatusReply};
 use futures::future::try_join_all;
-use protocol::api::admin::{NodeReport, StatusReply};
 use tokio::sync::mpsc::unbounded_channel;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep};

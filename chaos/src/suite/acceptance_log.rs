@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, anyhow};
+use api_messages::peer::spool_record::Content;
+use api_messages::peer::{SpoolRecord, SpooledReading};
+use meter_protocols::telegram::hex::digits;
+use metering_model::meter::Quantity;
 use prost::Message as _;
-use protocol::api::peer::spool_record::Content;
-use protocol::api::peer::{SpoolRecord, SpooledReading};
-use protocol::meter::Quantity;
-use protocol::telegram::hex::digits;
 
 use super::history::{Origin, SpoolEntry};
 use crate::field::responder::hex;

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
+use api_messages::admin::cluster_client::ClusterClient;
+use api_messages::admin::{NodeHealth, NodeRole, StatusReply, StatusRequest};
 use futures::future::join_all;
-use protocol::api::admin::cluster_client::ClusterClient;
-use protocol::api::admin::{NodeHealth, NodeRole, StatusReply, StatusRequest};
 use tokio::time::{sleep, timeout};
 
 use super::history::{ClusterStatus, Member, Ms, NodeState, Span, now};

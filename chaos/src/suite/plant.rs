@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 use std::path::Path;
 
 use anyhow::Result;
-use protocol::api::admin::MeterSpec;
+use api_messages::admin::MeterSpec;
 
 use super::fault::{Fault, Group};
 use crate::field::config::{Config, LineConfig, LineKind, MeterConfig, Mix, Registration, UnitConfig};

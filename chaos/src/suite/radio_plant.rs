@@ -1,6 +1,6 @@
 //! The radio meters of every run, and the gateways that hear them.
 
-use protocol::api::admin::MeterSpec;
+use api_messages::admin::MeterSpec;
 use test_support::wmbus::{self, HEAT};
 
 use super::history::Ms;

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use anyhow::{Context as _, Result};
-use protocol::api::admin::heat_client::HeatClient;
-use protocol::api::admin::{AnalyseRequest, Analysis, GetAnalysisRequest};
+use api_messages::admin::heat_client::HeatClient;
+use api_messages::admin::{AnalyseRequest, Analysis, GetAnalysisRequest};
 use tokio::time::sleep;
 
 use super::{DAY_S, Town, date};

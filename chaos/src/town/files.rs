@@ -3,8 +3,8 @@
 use std::fmt::Write as _;
 
 use anyhow::{Context as _, Result, bail};
-use protocol::api::admin::billing_client::BillingClient;
-use protocol::api::admin::{ImportFileRequest, Tariff};
+use api_messages::admin::billing_client::BillingClient;
+use api_messages::admin::{ImportFileRequest, Tariff};
 
 use super::building::Household;
 use super::{DAY_S, Town, date, names, weather};

@@ -26,7 +26,7 @@ use std::collections::HashMap;
 use std::ops::Range;
 use std::sync::Arc;
 
-use protocol::api::admin::{LineSpec, MeterSpec};
+use api_messages::admin::{LineSpec, MeterSpec};
 
 use crate::clock::{MICROS_PER_SECOND, Stamp};
 use crate::field::calendar::Civil;

@@ -3,9 +3,9 @@
 use std::fmt::Write as _;
 
 use anyhow::{Context as _, Result};
-use protocol::api::admin::Issuer;
-use protocol::api::admin::billing_client::BillingClient;
-use protocol::api::admin::delivery_client::DeliveryClient;
+use api_messages::admin::Issuer;
+use api_messages::admin::billing_client::BillingClient;
+use api_messages::admin::delivery_client::DeliveryClient;
 
 use super::files::import;
 use super::{DAY_S, Town, date};

@@ -4,8 +4,8 @@ use std::collections::{BTreeSet, HashMap};
 use std::fmt::Write as _;
 
 use anyhow::{Context as _, Result};
-use protocol::api::admin::billing_client::BillingClient;
-use protocol::api::admin::{Cost, Tariff};
+use api_messages::admin::billing_client::BillingClient;
+use api_messages::admin::{Cost, Tariff};
 
 use super::files::{import, tariff};
 use super::names::{self, Labels};

@@ -1,5 +1,5 @@
 // Writes src/api/generated, or another directory, from a descriptor set, which comes on standard input:
-//     cargo run -p protocol --example descriptors | node scripts/generate.mjs
+//     cargo run -p api-messages --example descriptors | node scripts/generate.mjs
 // The generator is a plugin of protoc. We ask it as protoc would, so that nobody needs protoc.
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";

@@ -8,15 +8,15 @@
 //! ```
 
 use ::api::Admin;
+use api_messages::admin as api;
+use api_messages::admin::access_server::Access as _;
 use axum::body::Bytes;
 use axum::extract::State;
 use axum::http::header::{CONTENT_TYPE, SET_COOKIE};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse as _, Response};
 use axum::{Extension, Json};
-use protocol::api::admin as api;
-use protocol::api::admin::access_server::Access as _;
-use protocol::codes::Message;
+use message_codes::Message;
 use security::caller::Caller;
 use serde::Deserialize;
 

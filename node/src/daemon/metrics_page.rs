@@ -2,13 +2,13 @@
 
 use std::sync::{Mutex, PoisonError};
 
+use api_messages::admin::database_status::State as DatabaseState;
 use axum::http::header;
 use axum::response::IntoResponse;
 use base::clock::{Moment, cluster_now, wall_now};
 use base::metrics::page::{ClusterFacts, NodeFacts};
-use protocol::api::admin::database_status::State as DatabaseState;
-use protocol::meter::NodeId;
-use raft_store::state::assignment::{Assignment, Phase};
+use metering_model::meter::NodeId;
+use plant_state::assignment::{Assignment, Phase};
 use status::database_at;
 
 use super::Shared;

@@ -5,15 +5,15 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alarms::notify::{Channel, Notice};
+use api_messages::admin::Problem;
 use base::backoff::Backoff;
 use base::clock::cluster_now;
 use base::config::Config;
 use base::metrics::Metrics;
 use cluster::Cluster;
 use futures::future::join_all;
-use protocol::api::admin::Problem;
-use raft_store::state::UnixMillis;
-use raft_store::state::alarms::{Alarm, End, Event, EventKind, Severity, Trouble};
+use plant_state::UnixMillis;
+use plant_state::alarms::{Alarm, End, Event, EventKind, Severity, Trouble};
 use status::{log_stalled, no_leader};
 use tokio::sync::broadcast::error::RecvError;
 use tokio::sync::broadcast::{self};

@@ -7,17 +7,17 @@
 use std::sync::LazyLock;
 use std::time::Duration;
 
+use api_messages::DESCRIPTORS;
+use api_messages::json_calls::JsonCall;
 use axum::body::{Body, HttpBody as _};
 use axum::extract::Request;
 use axum::middleware::Next;
 use axum::response::Response;
 use http_body_util::BodyExt as _;
+use message_codes::coded;
 use prost::bytes::{Buf as _, Bytes};
 use prost::encoding::{DecodeContext, WireType, decode_key, decode_varint, skip_field};
 use prost_reflect::{DescriptorPool, FieldDescriptor, Kind, MessageDescriptor};
-use protocol::api::DESCRIPTORS;
-use protocol::api::json_calls::JsonCall;
-use protocol::coded;
 use tokio::sync::{Semaphore, SemaphorePermit};
 use tonic::{Code, Status};
 

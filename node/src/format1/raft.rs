@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result};
 use openraft::storage::{RaftLogReader as _, RaftLogStorage as _, RaftLogStorageExt as _};
-use raft_store::state::State;
+use plant_state::State;
 use raft_store::types::{RaftEntry, log_id};
 use raft_store::{Limits, LogStore, codec, offline};
 

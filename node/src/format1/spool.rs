@@ -5,12 +5,12 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, anyhow};
+use api_messages::peer::SpoolRecord;
 use base::config;
 use base::metrics::Metrics;
 use bytesize::ByteSize;
 use futures::{FutureExt as _, StreamExt as _, TryStreamExt as _, stream};
 use prost::Message as _;
-use protocol::api::peer::SpoolRecord;
 use redb::{Database, ReadableDatabase as _, ReadableTable as _, TableDefinition};
 use spool::{Spool, SpoolError};
 

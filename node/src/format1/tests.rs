@@ -6,12 +6,12 @@ use std::path::Path;
 use std::process::Command;
 
 use base::identity::{Identity, IdentityError};
+use plant_state::registry::MeterSchedule;
+use plant_state::{Entry, LogPosition, State, apply};
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use proptest::test_runner::RngSeed;
 use raft_store::codec::{self, Kind};
-use raft_store::state::registry::MeterSchedule;
-use raft_store::state::{Entry, LogPosition, State, apply};
 use raft_store::types::Payload;
 use tempfile::TempDir;
 

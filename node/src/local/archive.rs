@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use client::confirm::confirm;
 use client::failure::Failure;
 use client::output::Out;
-use protocol::codes::counted;
+use message_codes::counted;
 use reading_store::archive::Fault;
 use reading_store::{ArchiveComparison, FileFault, KnownFaults, SessionPurpose};
 use serde_json::json;

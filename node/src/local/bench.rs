@@ -5,11 +5,11 @@
 use std::path::PathBuf;
 
 use anyhow::{Context as _, ensure};
+use api_messages::peer::spool_record::{Content, Kind};
+use api_messages::peer::{SpoolRecord, SpooledReading, SpooledValue};
 use base::config::{self, Config};
 use base::metrics::Metrics;
 use futures::future::try_join_all;
-use protocol::api::peer::spool_record::{Content, Kind};
-use protocol::api::peer::{SpoolRecord, SpooledReading, SpooledValue};
 use spool::Spool;
 
 /// Ids of meters begin far above those of real ones.

@@ -13,7 +13,7 @@ use client::session::Session;
 use control::backup::draft::Draft;
 use control::backup::encryption;
 use control::backup::recovery_key;
-use protocol::codes::counted;
+use message_codes::counted;
 use reading_store::dump::{self, Contents, Dump, DumpError};
 use serde_json::json;
 use tokio::time::{Instant, sleep};

@@ -14,7 +14,7 @@ use base::config::{Config, DatabaseMove, MoveLock, Mysql, database_url, password
 use client::failure::Failure;
 use client::output::Out;
 use client::progress;
-use protocol::codes::counted;
+use message_codes::counted;
 use reading_store::dump::{Contents, Mirror};
 use reading_store::{DatabaseError, SessionPurpose};
 use serde_json::json;

@@ -7,14 +7,14 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use anyhow::{Context as _, bail};
+use api_messages::peer::cluster_client::ClusterClient;
+use api_messages::peer::{JoinReply, JoinRequest};
 use base::clock::Moment;
 use base::config::{CommonSettings, Config};
 use base::identity::Identity;
 use client::random_id;
 use cluster::peers::connect_lazily;
-use protocol::api::peer::cluster_client::ClusterClient;
-use protocol::api::peer::{JoinReply, JoinRequest};
-use raft_store::state::level::FeatureLevel;
+use plant_state::level::FeatureLevel;
 use security::tls::authority::{self, KeyAndCertificate};
 use security::tls::certificate;
 use security::tls::connector::trust_fingerprint;

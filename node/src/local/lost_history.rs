@@ -6,8 +6,8 @@ use base::clock::wall_now;
 use base::config::Config;
 use client::format::utc_time;
 use control::backup::later_history::{self, LaterActs};
-use protocol::codes::counted;
-use raft_store::state::{State, UnixMillis};
+use message_codes::counted;
+use plant_state::{State, UnixMillis};
 use reading_store::{DatabaseError, SessionPurpose};
 
 use super::builtin;

@@ -4,11 +4,11 @@ use std::io::ErrorKind;
 use std::time::Duration;
 
 use anyhow::Context as _;
+use api_messages::admin as api;
 use base::config::Config;
 use cli::login;
 use client::failure::Failure;
 use client::session::Session;
-use protocol::api::admin as api;
 use tonic::metadata::MetadataValue;
 use tonic::{Code, Request};
 

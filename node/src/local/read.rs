@@ -3,10 +3,10 @@
 use cli::read::{Args, MeterResult, RegisterView, Request, Results};
 use client::failure::Failure;
 use client::output::Out;
+use meter_protocols::MissReason;
+use metering_model::meter::{Address, Dialect, Reading};
+use plant_state::registry::LineSpec;
 use polling::standalone::{LineDown, NotRead, ScanPlan, StandaloneLine};
-use protocol::MissReason;
-use protocol::meter::{Address, Dialect, Reading};
-use raft_store::state::registry::LineSpec;
 
 pub async fn run(args: &Args, out: Out) -> Result<(), Failure> {
     let request = args.request()?;

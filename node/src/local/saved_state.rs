@@ -8,10 +8,10 @@ use client::format::utc_time;
 use client::output::Out;
 use control::backup::file::Backup;
 use control::backup::restore;
-use protocol::codes::{Message, counted};
-use protocol::meter::NodeId;
-use raft_store::state::UnixMillis;
-use raft_store::state::record::Act;
+use message_codes::{Message, counted};
+use metering_model::meter::NodeId;
+use plant_state::UnixMillis;
+use plant_state::record::Act;
 use reading_store::dump::Contents;
 use serde_json::json;
 

@@ -10,7 +10,7 @@ use base::identity::Identity;
 use client::contexts::{Context, Contexts};
 use client::random_id;
 use cluster::founding::Founding;
-use raft_store::state::access::{Authority, Secret};
+use plant_state::access::{Authority, Secret};
 use security::tls::authority::{self, Subject};
 use security::tls::certificate::NodeName;
 use security::tls::company_authority;

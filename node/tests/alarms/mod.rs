@@ -12,9 +12,9 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use protocol::api::admin::access_client::AccessClient;
-use protocol::api::admin::alarms_client::AlarmsClient;
-use protocol::api::admin::{AcknowledgeAlarmsRequest, CreateTokenRequest, ListAlarmsRequest, SetUserRequest};
+use api_messages::admin::access_client::AccessClient;
+use api_messages::admin::alarms_client::AlarmsClient;
+use api_messages::admin::{AcknowledgeAlarmsRequest, CreateTokenRequest, ListAlarmsRequest, SetUserRequest};
 use serde_json::Value;
 use tonic::Code;
 

@@ -2,8 +2,8 @@
 
 use std::fmt::Write as _;
 
-use protocol::api::admin::ListAlarmsRequest;
-use protocol::api::admin::alarms_client::AlarmsClient;
+use api_messages::admin::ListAlarmsRequest;
+use api_messages::admin::alarms_client::AlarmsClient;
 use serde_json::Value;
 use test_support::wmbus::Record;
 

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use protocol::api::names::{NamingField, naming_fields};
+use api_messages::names::{NamingField, naming_fields};
 use tonic::Code;
 
 use super::requests::{Api, send};

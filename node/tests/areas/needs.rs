@@ -1,7 +1,7 @@
 //! What waits for a person follows the role and the area of whoever asks.
 
-use protocol::api::admin as api;
-use protocol::api::admin::needs_client::NeedsClient;
+use api_messages::admin as api;
+use api_messages::admin::needs_client::NeedsClient;
 
 use super::two_communities;
 use crate::billing::office::{Office, pick};

@@ -1,6 +1,6 @@
 //! The roles readings and metrics see no tenant.
 
-use protocol::api::{Caller, callers};
+use api_messages::{Caller, callers};
 
 use super::two_communities;
 use crate::access::call;

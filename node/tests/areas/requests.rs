@@ -28,7 +28,7 @@ pub struct Api {
 impl Api {
     pub fn new() -> Self {
         let mut api = Self { messages: HashMap::new(), inputs: HashMap::new() };
-        for file in FileDescriptorSet::decode(protocol::api::DESCRIPTORS).expect("descriptors").file {
+        for file in FileDescriptorSet::decode(api_messages::DESCRIPTORS).expect("descriptors").file {
             let package = file.package();
             api.messages.extend(file.message_type.iter().map(|it| (format!(".{package}.{}", it.name()), it.clone())));
             for service in &file.service {

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use protocol::meter::Quality;
+use metering_model::meter::Quality;
 
 use super::office::{Office, Reading, daily, items, pick};
 

@@ -1,6 +1,6 @@
 //! Ordinary entries that could be taken for something else than they mean. Each gives the right amount, or is stopped.
 
-use protocol::meter::Quality;
+use metering_model::meter::Quality;
 
 use super::case::{Case, YEAR, bands, import_heat, import_months, surcharge, used};
 use super::office::{Office, Reading, daily};

@@ -1,6 +1,6 @@
 //! A silent meter is estimated by the best method there is, and its row names it.
 
-use protocol::meter::Quality;
+use metering_model::meter::Quality;
 
 use super::office::{NOVEMBER, Office, Reading, daily, reading};
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use calamine::{Data, Reader as _, Xlsx, open_workbook};
-use protocol::meter::Quality;
+use metering_model::meter::Quality;
 
 use super::office::{Clerk, NOVEMBER, Office, Reading, daily, items, pick, reading};
 

@@ -1,6 +1,6 @@
 //! Issued runs on a Galera cluster, whose servers step their automatic numbers by its size.
 
-use protocol::api::admin::database_status::State as DatabaseState;
+use api_messages::admin::database_status::State as DatabaseState;
 use reading_store::testing::Galera;
 
 use super::office::{Clerk, pick};

@@ -1,9 +1,9 @@
 //! What a clerk looks up: sorted lists, the period before, an account, and homes that lack an entry or a meter.
 
-use protocol::api::admin as api;
-use protocol::api::admin::audit_client::AuditClient;
-use protocol::api::admin::billing_client::BillingClient;
-use protocol::api::admin::delivery_client::DeliveryClient;
+use api_messages::admin as api;
+use api_messages::admin::audit_client::AuditClient;
+use api_messages::admin::billing_client::BillingClient;
+use api_messages::admin::delivery_client::DeliveryClient;
 use tonic::Code;
 
 use super::office::{Office, daily};

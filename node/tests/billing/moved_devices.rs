@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use jiff::ToSpan as _;
-use protocol::meter::Quality;
+use metering_model::meter::Quality;
 
 use super::case::Case;
 use super::office::{Clerk, Office, Reading, items, pick, reading};

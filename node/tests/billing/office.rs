@@ -4,9 +4,9 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
+use api_messages::admin::database_status::State as DatabaseState;
 use jiff::ToSpan as _;
-use protocol::api::admin::database_status::State as DatabaseState;
-use protocol::meter::Quality;
+use metering_model::meter::Quality;
 use serde_json::Value;
 use tempfile::TempDir;
 

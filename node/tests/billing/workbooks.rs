@@ -2,11 +2,11 @@
 
 use std::io::Cursor;
 
+use api_messages::admin as api;
+use api_messages::admin::readings_client::ReadingsClient;
+use api_messages::admin::workbooks_client::WorkbooksClient;
 use calamine::{Data, Reader as _, Xlsx};
 use futures::TryStreamExt as _;
-use protocol::api::admin as api;
-use protocol::api::admin::readings_client::ReadingsClient;
-use protocol::api::admin::workbooks_client::WorkbooksClient;
 use tonic::{Response, Status, Streaming};
 
 use super::office::Office;

@@ -1,6 +1,6 @@
-use protocol::api::admin::LoginRequest;
-use protocol::api::admin::access_client::AccessClient;
-use protocol::api::json_calls::{JSON_CALLS, Reply};
+use api_messages::admin::LoginRequest;
+use api_messages::admin::access_client::AccessClient;
+use api_messages::json_calls::{JSON_CALLS, Reply};
 use serde_json::json;
 use tonic::Code;
 

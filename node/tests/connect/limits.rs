@@ -2,9 +2,9 @@
 
 use std::process::Command;
 
+use api_messages::json_calls::JSON_CALLS;
 use bytes::Bytes;
-use protocol::api::json_calls::JSON_CALLS;
-use protocol::codes::Message;
+use message_codes::Message;
 use tonic::Code;
 
 use super::http::client;

@@ -94,7 +94,7 @@ async fn a_webhook_that_is_down_delays_no_folder_raises_an_alarm_and_gets_everyt
     let stored = readings(&server);
     eventually("the folder has all", async || BTreeSet::from_iter(filed(&folder)).is_superset(&stored).then_some(()))
         .await;
-    let is_refused = |problem: &protocol::api::admin::Problem| {
+    let is_refused = |problem: &api_messages::admin::Problem| {
         problem.code == "outlet-behind" && problem.what.contains("502 Bad Gateway")
     };
     plant.status("the webhook is a problem", |status| status.problems.into_iter().find(is_refused)).await;

@@ -6,10 +6,10 @@ mod retention;
 use std::io::Write as _;
 use std::process::Stdio;
 
-use protocol::api::admin::lines_client::LinesClient;
-use protocol::api::admin::meters_client::MetersClient;
-use protocol::api::admin::problem::Severity;
-use protocol::api::admin::{
+use api_messages::admin::lines_client::LinesClient;
+use api_messages::admin::meters_client::MetersClient;
+use api_messages::admin::problem::Severity;
+use api_messages::admin::{
     CancelCommandRequest, ImportLinesRequest, ImportMetersRequest, LineSpec, MeterSpec, Node, Problem, StatusReply,
     SubmitBatchRequest,
 };

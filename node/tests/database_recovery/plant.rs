@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::process::Output;
 
+use api_messages::admin::lines_client::LinesClient;
+use api_messages::admin::meters_client::MetersClient;
+use api_messages::admin::{ImportLinesRequest, ImportMetersRequest, LineSpec, MeterSpec, Problem, StatusReply};
+use api_messages::peer::SpoolRecord;
+use api_messages::peer::spool_record::Content;
 use prost::Message as _;
-use protocol::api::admin::lines_client::LinesClient;
-use protocol::api::admin::meters_client::MetersClient;
-use protocol::api::admin::{ImportLinesRequest, ImportMetersRequest, LineSpec, MeterSpec, Problem, StatusReply};
-use protocol::api::peer::SpoolRecord;
-use protocol::api::peer::spool_record::Content;
 use redb::{ReadableDatabase as _, ReadableTable as _, TableDefinition};
 
 use crate::field;

@@ -4,10 +4,10 @@ use std::io::{Read as _, Write as _};
 use std::net::{TcpListener, TcpStream};
 use std::sync::{Arc, Mutex};
 
-use protocol::mbus::frame::{Frame, SELECTED, Scanner, ci, control};
-use protocol::mbus::header::{Header, Status, manufacturer};
-use protocol::mbus::reply::{EnergyUnit, ReplyBuilder};
-use protocol::mbus::selection::Selection;
+use meter_protocols::mbus::frame::{Frame, SELECTED, Scanner, ci, control};
+use meter_protocols::mbus::header::{Header, Status, manufacturer};
+use meter_protocols::mbus::reply::{EnergyUnit, ReplyBuilder};
+use meter_protocols::mbus::selection::Selection;
 
 /// One slave.
 #[derive(Debug, Clone)]

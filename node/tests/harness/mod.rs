@@ -8,17 +8,17 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 use std::time::{Duration, Instant};
 
-use protocol::api::admin::cluster_client::ClusterClient;
-use protocol::api::admin::commands_client::CommandsClient;
-use protocol::api::admin::database_client::DatabaseClient;
-use protocol::api::admin::database_status::State as DatabaseState;
-use protocol::api::admin::lines_client::LinesClient;
-use protocol::api::admin::meters_client::MetersClient;
-use protocol::api::admin::{
+use api_messages::admin::cluster_client::ClusterClient;
+use api_messages::admin::commands_client::CommandsClient;
+use api_messages::admin::database_client::DatabaseClient;
+use api_messages::admin::database_status::State as DatabaseState;
+use api_messages::admin::lines_client::LinesClient;
+use api_messages::admin::meters_client::MetersClient;
+use api_messages::admin::{
     FlushDatabaseRequest, ImportLinesRequest, ImportMetersRequest, LineSpec, MeterSpec, NodeRole, StatusReply,
     StatusRequest,
 };
-use protocol::codes::Message;
+use message_codes::Message;
 
 use access::Console;
 pub use test_support::ports::free_port;

@@ -1,7 +1,7 @@
 //! Meters and places beside each other.
 
-use protocol::api::admin as api;
-use protocol::api::admin::heat_client::HeatClient;
+use api_messages::admin as api;
+use api_messages::admin::heat_client::HeatClient;
 use tonic::Code;
 
 use super::town::{DAYS, Town};

@@ -1,8 +1,8 @@
 //! A resident's call: the search, and the verdict on a home.
 
-use protocol::api::admin as api;
-use protocol::api::admin::homes_client::HomesClient;
-use protocol::api::admin::meters_client::MetersClient;
+use api_messages::admin as api;
+use api_messages::admin::homes_client::HomesClient;
+use api_messages::admin::meters_client::MetersClient;
 use tonic::Code;
 
 use super::answer;

@@ -11,11 +11,11 @@ mod rooms;
 mod suspension;
 pub mod town;
 
+use api_messages::admin as api;
+use api_messages::admin::alarms_client::AlarmsClient;
+use api_messages::admin::heat_client::HeatClient;
+use api_messages::admin::meters_client::MetersClient;
 use futures::TryStreamExt as _;
-use protocol::api::admin as api;
-use protocol::api::admin::alarms_client::AlarmsClient;
-use protocol::api::admin::heat_client::HeatClient;
-use protocol::api::admin::meters_client::MetersClient;
 use tonic::Code;
 use town::{DAYS, KWH, Town};
 

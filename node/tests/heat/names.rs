@@ -1,6 +1,6 @@
 //! Selectors that name a unit or a home in many buildings.
 
-use protocol::api::admin as api;
+use api_messages::admin as api;
 
 use super::heat;
 use super::town::{DAYS, KWH, Town};

@@ -1,7 +1,7 @@
 //! The network now: main meters, stale meters, areas, alarms and the curve.
 
-use protocol::api::admin as api;
-use protocol::api::admin::heat_client::HeatClient;
+use api_messages::admin as api;
+use api_messages::admin::heat_client::HeatClient;
 use tonic::Code;
 
 use super::answer;

@@ -1,7 +1,7 @@
 //! Room temperatures, units across buildings, and what visits say of findings.
 
+use api_messages::admin as api;
 use jiff::ToSpan as _;
-use protocol::api::admin as api;
 
 use super::town::{DAYS, Town};
 use super::{figures, heat, kwh};

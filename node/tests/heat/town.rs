@@ -10,10 +10,10 @@ use std::fmt::Write as _;
 use std::path::Path;
 use std::time::Instant;
 
+use api_messages::admin as api;
+use api_messages::admin::heat_client::HeatClient;
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use protocol::api::admin as api;
-use protocol::api::admin::heat_client::HeatClient;
 
 use crate::harness::access::Console;
 use crate::harness::{Node, PATIENCE, cluster, complaint, eventually, hearth};

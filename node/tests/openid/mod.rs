@@ -6,8 +6,8 @@ use std::io::{BufRead as _, BufReader, Read as _};
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use protocol::api::admin::access_client::AccessClient;
-use protocol::api::admin::{
+use api_messages::admin::access_client::AccessClient;
+use api_messages::admin::{
     BeginDeviceLoginRequest, CreateTokenRequest, FinishDeviceLoginRequest, ListUsersRequest, LoginReply, LoginRequest,
     SetUserRequest, WhoAmIRequest,
 };

@@ -1,7 +1,7 @@
 //! Deliveries by HTTP: their slots, their refusals, the ledger and the bill.
 
-use protocol::api::admin::ListHeardRequest;
-use protocol::api::admin::radio_client::RadioClient;
+use api_messages::admin::ListHeardRequest;
+use api_messages::admin::radio_client::RadioClient;
 use serde_json::json;
 use test_support::wmbus::{ALLOCATOR, ROOM_SENSOR, RadioMeter, Record, hex};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};

@@ -54,7 +54,7 @@ async fn old_data_is_at_the_present_level_by_the_first_answer_although_a_member_
     site.start_first(2);
     site.answer("meter list").await;
     let status: Value = serde_json::from_slice(&site.fixture.run("status -o json").stdout).expect("JSON");
-    assert_eq!(status["feature_level"], raft_store::state::level::FeatureLevel::NEWEST.0);
+    assert_eq!(status["feature_level"], plant_state::level::FeatureLevel::NEWEST.0);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -12,7 +12,7 @@ use super::fixture::Fixture;
 fn every_call_field_and_enum_value_is_unchanged() {
     let fixture = Fixture::of_last_release();
     let then = api(&std::fs::read(fixture.path("descriptors.bin")).expect("descriptors"));
-    fixture.assert_kept("API", &then, &api(protocol::api::DESCRIPTORS));
+    fixture.assert_kept("API", &then, &api(api_messages::DESCRIPTORS));
 }
 
 fn api(descriptors: &[u8]) -> BTreeSet<String> {

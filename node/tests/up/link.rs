@@ -1,7 +1,7 @@
 //! The link of `hearth up`, and the password that earlier releases printed in its place.
 
-use protocol::api::admin::WhoAmIRequest;
-use protocol::api::admin::access_client::AccessClient;
+use api_messages::admin::WhoAmIRequest;
+use api_messages::admin::access_client::AccessClient;
 use serde_json::json;
 
 use super::folder::Folder;

@@ -14,12 +14,12 @@ use bincode::de::read::Reader as _;
 use bincode::enc::Encoder;
 use bincode::error::{DecodeError, EncodeError};
 use bincode::{Decode, Encode};
-use protocol::codes::Message;
-use protocol::meter::{CommandId, Epoch, LineId, MeterId, NodeId};
+use message_codes::Message;
+use metering_model::meter::{CommandId, Epoch, LineId, MeterId, NodeId};
 
 use super::CodecError;
-use crate::state::UnixMillis;
-use crate::state::registry::MeterLabels;
+use plant_state::UnixMillis;
+use plant_state::registry::MeterLabels;
 
 /// A type that has a layout.
 pub(super) trait HasLayout: Sized {

@@ -45,8 +45,8 @@ pub use envelope::{CodecError, HEADER_LEN, Header, Kind, MAGIC, open, seal, veri
 use layout::HasLayout;
 use sha2::{Digest as _, Sha256};
 
-use crate::state::{Entry, Reply, State};
 use crate::types::{LogId, Membership, Payload, RaftEntry, SnapshotContent, Vote};
+use plant_state::{Entry, Reply, State};
 
 /// An encoded entry is at most this long, bytes. Larger imports are split by whoever proposes them.
 pub const ENTRY_LIMIT: usize = 8 << 20;

@@ -25,7 +25,7 @@ use std::io::Write;
 
 use bincode::error::EncodeError;
 use imbl::OrdMap;
-use protocol::meter::CommandId;
+use metering_model::meter::CommandId;
 
 use super::layout::{HasLayout, List, layout_struct, unique};
 use super::v1_entry::Action;
@@ -47,9 +47,9 @@ use super::v12_command_replay::CommandReplay;
 use super::v12_spools::Spools;
 use super::v13_state::Version13;
 use super::{CodecError, Kind, Versioned, from_bytes, v1_raft, v1_state, write_layout};
-use crate::state::level::FeatureLevel;
-use crate::state::{State, access, alarms, batch, fleet, radio, record, restores, spools};
 use crate::types::SnapshotContent;
+use plant_state::level::FeatureLevel;
+use plant_state::{State, access, alarms, batch, fleet, radio, record, restores, spools};
 
 layout_struct!(Batch = batch::Batch {
     count: u32,

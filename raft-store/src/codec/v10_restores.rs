@@ -1,7 +1,7 @@
 //! What is in doubt after a restore, as states have it since version 10. Frozen.
 
 use super::layout::{List, layout_struct};
-use crate::state::restores;
+use plant_state::restores;
 
 layout_struct!(Restores = restores::Restores { last: Option<Restore>, links: Links });
 

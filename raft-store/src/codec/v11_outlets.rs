@@ -4,7 +4,7 @@ use bincode::{Decode, Encode};
 
 use super::layout::{List, layout_enum, layout_struct};
 use super::v9_radio::Password;
-use crate::state::outlets;
+use plant_state::outlets;
 
 layout_struct!(Outlets = outlets::Outlets { all: List<(String, Outlet)> });
 

@@ -2,7 +2,7 @@
 
 use super::layout::{List, layout_struct};
 use super::v4_alarms::Severity;
-use crate::state::alarm_rules;
+use plant_state::alarm_rules;
 
 layout_struct!(AlarmRules = alarm_rules::AlarmRules { all: List<(String, AlarmRule)> });
 

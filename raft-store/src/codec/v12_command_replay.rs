@@ -3,7 +3,7 @@
 use super::CodecError;
 use super::layout::{HasLayout, List, layout_struct};
 use super::v1_state::Command;
-use crate::state::command_replay;
+use plant_state::command_replay;
 
 layout_struct!(DetachedCommand = command_replay::DetachedCommand { command: Command, batch: Option<u64>, asked_by: String });
 

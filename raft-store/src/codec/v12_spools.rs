@@ -1,7 +1,7 @@
 //! What spools have lost, as states have it since version 12. Frozen.
 
 use super::layout::{List, layout_struct};
-use crate::state::spools;
+use plant_state::spools;
 
 layout_struct!(Spools = spools::Spools { tallies: List<(u64, SpoolTally)>, losses: List<(u64, SpoolLoss)> });
 

@@ -1,7 +1,7 @@
 //! The parts of conditional changes and of renames, as entries have them since feature level 9. Frozen.
 
 use bincode::{Decode, Encode};
-use protocol::place::{self, Place};
+use metering_model::place::{self, Place};
 
 use super::CodecError;
 use super::layout::{HasLayout, List, layout_enum};
@@ -11,7 +11,7 @@ use super::v5_fleet::FleetRules;
 use super::v8_valve_rules::Demands;
 use super::v11_outlets::OutletSettings;
 use super::v12_alarm_rules::AlarmRule;
-use crate::state::expected;
+use plant_state::expected;
 
 layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Expected = expected::Expected {
     Calendar(calendar: Calendar),

@@ -3,7 +3,7 @@
 use bincode::{Decode, Encode};
 
 use super::layout::{layout_enum, layout_struct};
-use crate::state::recovery_key;
+use plant_state::recovery_key;
 
 layout_struct!(RecoveryKey = recovery_key::RecoveryKey { key: String, is_confirmed: bool });
 

@@ -6,7 +6,7 @@ use super::CodecError;
 use super::layout::HasLayout;
 use super::v13_recovery_key::RecoveryKey;
 use super::v13_replacements::Replacements;
-use crate::state::State;
+use plant_state::State;
 
 /// The parts that version 13 appends, in the order of their bytes.
 #[derive(Debug, Clone, PartialEq, Encode, Decode)]

@@ -19,10 +19,10 @@ use super::v12_alarm_rules::AlarmRule;
 use super::v13_edits::{Expected, Rename};
 use super::v13_recovery_key::RecoveryKeyChange;
 use super::{CodecError, Kind, from_bytes};
-use crate::state::plant::schedule::Schedule;
-use crate::state::plant::{self, Selector, calendar};
-use crate::state::registry::{Parity, StopBits};
-use crate::state::{self, assignment, batch, command, membership, registry};
+use plant_state::plant::schedule::Schedule;
+use plant_state::plant::{self, Selector, calendar};
+use plant_state::registry::{Parity, StopBits};
+use plant_state::{self as state, assignment, batch, command, membership, registry};
 
 layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Entry = state::Entry {
     CreateCluster { at: u64, cluster_id: String, cluster_name: String, first: NewNode },
@@ -209,7 +209,7 @@ layout_struct!(LineUpdate = registry::LineUpdate { before: Option<LineSpec>, aft
 
 layout_struct!(MeterUpdate = registry::MeterUpdate { before: Option<MeterSpec>, after: MeterSpec });
 
-layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Address = protocol::meter::Address {
+layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Address = metering_model::meter::Address {
     MbusPrimary(address: u8),
     MbusSecondary { id: u32, manufacturer: u16, version: u8, medium: u8 },
     Cjt188(digits: [u8; 7]),
@@ -270,7 +270,7 @@ layout_struct!(Revocation = assignment::Revocation { line: u64, epoch: u64, to: 
 
 layout_struct!(Request = command::Request { meter: u64, action: Action, deadline: u64, key: String });
 
-layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Action = protocol::meter::Action {
+layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Action = metering_model::meter::Action {
     ReadNow,
     ValveOpen,
     ValveClose,

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::layout::{HasLayout, List, layout_struct, unique};
 use super::v9_codes::{Codes, coded_entry, codes_of};
 use super::{CodecError, v1_entry, v1_state};
-use crate::state::LogPosition;
 use crate::types::{self, LogId};
+use plant_state::LogPosition;
 
 layout_struct!(Position = LogPosition { term: u64, index: u64 });
 

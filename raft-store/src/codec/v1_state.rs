@@ -10,15 +10,15 @@ use bincode::enc::Encoder;
 use bincode::error::{DecodeError, EncodeError};
 use bincode::{Decode, Encode};
 use imbl::{OrdMap, OrdSet};
-use protocol::meter::{CommandId, LineId, MeterId};
+use metering_model::meter::{CommandId, LineId, MeterId};
 
 use super::CodecError;
 use super::layout::{HasLayout, List, layout_enum, layout_struct, unique};
 use super::v1_duties::SharedDuties;
 use super::v1_entry::{Action, Address, Calendar, LineSpec, MeterSchedule, Outcome, Policy, Request};
-use crate::state::by_meter::ByMeter;
-use crate::state::plant;
-use crate::state::{self, assignment, command, membership, presence, registry};
+use plant_state::by_meter::ByMeter;
+use plant_state::plant;
+use plant_state::{self as state, assignment, command, membership, presence, registry};
 
 #[derive(Debug, Clone, PartialEq, Encode, Decode)]
 pub(super) struct State {

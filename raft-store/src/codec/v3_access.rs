@@ -5,7 +5,7 @@ use bincode::{Decode, Encode};
 use super::CodecError;
 use super::layout::{HasLayout, List, layout_enum, layout_struct};
 use super::v7_identities::Identity;
-use crate::state::{access, record};
+use plant_state::{access, record};
 
 #[derive(Debug, Clone, PartialEq, Encode, Decode)]
 pub(super) struct Access {

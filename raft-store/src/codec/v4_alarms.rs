@@ -3,7 +3,7 @@
 use bincode::{Decode, Encode};
 
 use super::layout::{List, layout_enum, layout_struct};
-use crate::state::alarms;
+use plant_state::alarms;
 
 layout_struct!(Alarms = alarms::Alarms {
     alarms: List<(u64, Alarm)>,

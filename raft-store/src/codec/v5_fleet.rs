@@ -3,7 +3,7 @@
 use bincode::{Decode, Encode};
 
 use super::layout::{List, layout_enum, layout_struct};
-use crate::state::fleet;
+use plant_state::fleet;
 
 layout_struct!(Fleet = fleet::Fleet {
     rules: Option<FleetRules>,

@@ -3,7 +3,7 @@
 use bincode::{Decode, Encode};
 
 use super::layout::{List, layout_enum, layout_struct};
-use crate::state::database;
+use plant_state::database;
 
 layout_struct!(Database = database::Database {
     checkpoint: Checkpoint,

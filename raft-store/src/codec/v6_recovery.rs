@@ -4,8 +4,8 @@ use bincode::{Decode, Encode};
 
 use super::CodecError;
 use super::layout::{HasLayout, List, layout_enum, layout_struct};
-use crate::state::level::FeatureLevel;
-use crate::state::recovery;
+use plant_state::level::FeatureLevel;
+use plant_state::recovery;
 
 impl HasLayout for FeatureLevel {
     type Layout = u32;

@@ -3,7 +3,7 @@
 use bincode::{Decode, Encode};
 
 use super::layout::{List, layout_enum, layout_struct};
-use crate::state::servers;
+use plant_state::servers;
 
 layout_struct!(Servers = servers::Servers { ids: List<(String, String)> });
 

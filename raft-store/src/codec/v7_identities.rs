@@ -1,7 +1,7 @@
 //! The OpenID identities of users, as states have them since version 7. Frozen.
 
 use super::layout::{List, layout_struct};
-use crate::state::identity;
+use plant_state::identity;
 
 layout_struct!(Identities = identity::Identities { users: List<(Identity, String)> });
 

@@ -1,7 +1,7 @@
 //! The rules for closing valves, as states have them since version 8. Frozen.
 
 use super::layout::{List, layout_struct};
-use crate::state::valve_rules;
+use plant_state::valve_rules;
 
 layout_struct!(ValveRules = valve_rules::ValveRules { cluster: Demands, nodes: List<(u64, Demands)> });
 

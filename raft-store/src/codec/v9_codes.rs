@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use protocol::codes::Message;
+use message_codes::Message;
 
 use super::layout::{HasLayout, List};
 use super::{CodecError, v1_entry};
-use crate::state::Entry;
+use plant_state::Entry;
 
 /// Code and parameters of each text, in the order of the texts. An empty code stands for none.
 pub(super) type Codes = List<(String, List<(String, String)>)>;

@@ -4,7 +4,7 @@ use bincode::{Decode, Encode};
 
 use super::layout::{List, layout_enum, layout_struct};
 use super::v12_spools::{SpoolLoss, SpoolTally};
-use crate::state::{inventory, mail};
+use plant_state::{inventory, mail};
 
 layout_struct!(Inventory = inventory::Inventory {
     journal: List<(u64, JournalEntry)>,

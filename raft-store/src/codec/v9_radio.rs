@@ -1,12 +1,12 @@
 //! What meters that push need, as states have it since version 9. Frozen: variants may be appended.
 
 use bincode::{Decode, Encode};
-use protocol::wmbus::Key;
+use meter_protocols::wmbus::Key;
 
 use super::CodecError;
 use super::layout::{HasLayout, List, layout_enum, layout_struct};
-use crate::state::listener::Listener;
-use crate::state::radio;
+use plant_state::listener::Listener;
+use plant_state::radio;
 
 type Gateways = List<((u64, String), Option<u64>)>;
 

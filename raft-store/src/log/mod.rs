@@ -27,9 +27,9 @@ use tokio::sync::oneshot;
 use crate::codec;
 use crate::folder;
 pub use crate::folder::{FolderLock, LockError};
-use crate::planted::Bug;
-use crate::state::LogPosition;
 use crate::types::{IoFlushed, LogId, LogState, RaftEntry, TypeConfig, Vote, log_id, position};
+use plant_state::LogPosition;
+use plant_state::planted::Bug;
 
 pub use inspect::Damage;
 use inspect::InspectError;

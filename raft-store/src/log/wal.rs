@@ -16,8 +16,8 @@ use tokio::sync::oneshot;
 
 use crate::codec::{self, Kind};
 use crate::codec::{HEADER_LEN, Header};
-use crate::state::LogPosition;
 use crate::types::{IoFlushed, Vote};
+use plant_state::LogPosition;
 
 /// Type parameters of the write-ahead log.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use openraft::RaftLogReader;
 use openraft::storage::RaftLogStorageExt;
-use raft_store::state::{Entry, LogPosition};
+use plant_state::{Entry, LogPosition};
 use raft_store::types::{Payload, RaftEntry, log_id};
 use raft_store::{Limits, LogStore};
 

@@ -4,22 +4,20 @@ pub(crate) mod disk;
 
 use std::collections::BTreeMap;
 
+use metering_model::meter::{Action, Address, CommandId, Epoch, LineId, MeterId, NodeId};
+use plant_state::assignment::{Move, Revocation};
+use plant_state::batch::NewBatch;
+use plant_state::command::{Outcome, Request};
+use plant_state::membership::{Labels, NewNode};
+use plant_state::plant::Policy;
+use plant_state::plant::calendar::{Calendar, Date, MonthDay};
+use plant_state::plant::schedule::Schedule;
+use plant_state::registry::{Endpoint, LineSpec, LineUpdate, MeterSchedule, MeterSpec, MeterUpdate, Parity, StopBits};
+use plant_state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
 use proptest::collection::vec;
 use proptest::option;
 use proptest::prelude::*;
 use proptest::test_runner::FileFailurePersistence;
-use protocol::meter::{Action, Address, CommandId, Epoch, LineId, MeterId, NodeId};
-use raft_store::state::assignment::{Move, Revocation};
-use raft_store::state::batch::NewBatch;
-use raft_store::state::command::{Outcome, Request};
-use raft_store::state::membership::{Labels, NewNode};
-use raft_store::state::plant::Policy;
-use raft_store::state::plant::calendar::{Calendar, Date, MonthDay};
-use raft_store::state::plant::schedule::Schedule;
-use raft_store::state::registry::{
-    Endpoint, LineSpec, LineUpdate, MeterSchedule, MeterSpec, MeterUpdate, Parity, StopBits,
-};
-use raft_store::state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
 
 /// So many cases; a case that fails is kept beside the test.
 pub(crate) fn cases(count: u32) -> ProptestConfig {

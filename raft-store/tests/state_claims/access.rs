@@ -1,7 +1,7 @@
 //! Who may use the cluster: users, tokens, authorities, new nodes.
 
-use raft_store::state::access::{AccessChange, Authority, JoinToken, Role, Secret, Token};
-use raft_store::state::{Entry, Reply, State, UnixMillis};
+use plant_state::access::{AccessChange, Authority, JoinToken, Role, Secret, Token};
+use plant_state::{Entry, Reply, State, UnixMillis};
 
 use crate::common::{is_refused, newcomer, run, small_cluster};
 

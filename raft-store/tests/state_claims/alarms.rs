@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use proptest::prelude::*;
-use raft_store::state::alarms::{
+use plant_state::alarms::{
     AlarmChange, ENDED_KEPT_MS, ENDED_MAX, EVENTS_MAX, EventKind, OPEN_MAX, Severity, Silence, Trouble,
 };
-use raft_store::state::{Entry, Reply, State, UnixMillis};
+use plant_state::{Entry, Reply, State, UnixMillis};
+use proptest::prelude::*;
 
 use crate::common::{is_refused, run};
 

@@ -1,8 +1,8 @@
 //! What a batch of commands promises.
 
-use protocol::meter::{Address, MeterId};
-use raft_store::state::batch::NewBatch;
-use raft_store::state::level::FeatureLevel;
+use metering_model::meter::{Address, MeterId};
+use plant_state::batch::NewBatch;
+use plant_state::level::FeatureLevel;
 
 use super::*;
 

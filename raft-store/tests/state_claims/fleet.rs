@@ -1,8 +1,8 @@
 //! The machines of the cloud: wanted once, retired before they are forgotten, and decided by the present leader only.
 
-use raft_store::state::access::{AccessChange, JoinToken};
-use raft_store::state::fleet::{FleetChange, FleetRules, MACHINES_MAX};
-use raft_store::state::{Entry, Reply, State, UnixMillis};
+use plant_state::access::{AccessChange, JoinToken};
+use plant_state::fleet::{FleetChange, FleetRules, MACHINES_MAX};
+use plant_state::{Entry, Reply, State, UnixMillis};
 
 use super::refused;
 use crate::common::{newcomer, run, small_cluster};

@@ -1,9 +1,9 @@
 //! A company account belongs to one person at the OpenID provider.
 
+use plant_state::access::{AccessChange, Authority, Role, Secret, Token};
+use plant_state::identity::Identity;
 use proptest::prelude::*;
 use raft_store::codec::{decode_state, encode_state};
-use raft_store::state::access::{AccessChange, Authority, Role, Secret, Token};
-use raft_store::state::identity::Identity;
 
 use super::*;
 use crate::common;

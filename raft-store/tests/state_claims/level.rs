@@ -1,10 +1,10 @@
 //! Lines and addresses that older nodes cannot use wait for their feature level.
 
-use protocol::meter::Address;
-use raft_store::state::access::{AccessChange, Role};
-use raft_store::state::batch::NewBatch;
-use raft_store::state::record::Act;
-use raft_store::state::registry::StopBits;
+use metering_model::meter::Address;
+use plant_state::access::{AccessChange, Role};
+use plant_state::batch::NewBatch;
+use plant_state::record::Act;
+use plant_state::registry::StopBits;
 
 use super::*;
 

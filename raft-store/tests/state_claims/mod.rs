@@ -19,13 +19,13 @@ mod replacements;
 mod restores;
 mod valve_rules;
 
-use protocol::codes::Message;
-use protocol::meter::{Action, CommandId, Epoch, LineId, MeterId, NodeId};
-use raft_store::state::assignment::{Move, Ownership, Phase, Revocation};
-use raft_store::state::command::{self, KEY_WINDOW_MS, Outcome, Request};
-use raft_store::state::level::FeatureLevel;
-use raft_store::state::registry::{Endpoint, LineSpec, LineUpdate, MeterSchedule, MeterSpec, MeterUpdate};
-use raft_store::state::{Entry, LogPosition, Refused, Reply, State, UnixMillis, apply};
+use message_codes::Message;
+use metering_model::meter::{Action, CommandId, Epoch, LineId, MeterId, NodeId};
+use plant_state::assignment::{Move, Ownership, Phase, Revocation};
+use plant_state::command::{self, KEY_WINDOW_MS, Outcome, Request};
+use plant_state::level::FeatureLevel;
+use plant_state::registry::{Endpoint, LineSpec, LineUpdate, MeterSchedule, MeterSpec, MeterUpdate};
+use plant_state::{Entry, LogPosition, Refused, Reply, State, UnixMillis, apply};
 
 use crate::common::{create_cluster, dial_in_spec, is_refused, line_spec, meter_spec, newcomer, run, small_cluster};
 

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use protocol::meter::{Address, MeterId};
-use raft_store::state::plant::calendar::Calendar;
-use raft_store::state::plant::duty::{CurrentDuty, ENDED_KEPT};
-use raft_store::state::plant::{Policy, Selector};
+use metering_model::meter::{Address, MeterId};
+use plant_state::plant::calendar::Calendar;
+use plant_state::plant::duty::{CurrentDuty, ENDED_KEPT};
+use plant_state::plant::{Policy, Selector};
 
 use super::*;
 

@@ -1,11 +1,11 @@
 //! Sources, their meters, and what belongs to them.
 
-use protocol::meter::{Address, Dialect, LineId};
-use protocol::wmbus::Key;
-use raft_store::state::level::FeatureLevel;
-use raft_store::state::radio::{DeliveryToken, KEYS_PER_SCOPE, KeyScope, Password, Radio, RadioChange};
-use raft_store::state::registry::{Endpoint, LineSpec, MeterSpec};
-use raft_store::state::{Entry, Reply, State, UnixMillis};
+use meter_protocols::wmbus::Key;
+use metering_model::meter::{Address, Dialect, LineId};
+use plant_state::level::FeatureLevel;
+use plant_state::radio::{DeliveryToken, KEYS_PER_SCOPE, KeyScope, Password, Radio, RadioChange};
+use plant_state::registry::{Endpoint, LineSpec, MeterSpec};
+use plant_state::{Entry, Reply, State, UnixMillis};
 
 use crate::common::{line_spec, meter_spec, run};
 

@@ -1,10 +1,10 @@
 //! The record of what users do.
 
-use protocol::coded;
-use protocol::codes::Message;
-use raft_store::state::level::FeatureLevel;
-use raft_store::state::record::{Act, RecordedAct, WAITING_MAX};
-use raft_store::state::{Entry, Reply, State, UnixMillis};
+use message_codes::Message;
+use message_codes::coded;
+use plant_state::level::FeatureLevel;
+use plant_state::record::{Act, RecordedAct, WAITING_MAX};
+use plant_state::{Entry, Reply, State, UnixMillis};
 
 use crate::common::{is_refused, run, small_cluster};
 

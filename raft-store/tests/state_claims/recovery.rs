@@ -1,10 +1,10 @@
 //! Feature levels, and states that may be older than their database.
 
+use plant_state::level::FeatureLevel;
+use plant_state::record::Act;
+use plant_state::recovery::{Held, LastIds, RecoveryChange};
 use proptest::prelude::*;
 use raft_store::codec::{decode_state, encode_state};
-use raft_store::state::level::FeatureLevel;
-use raft_store::state::record::Act;
-use raft_store::state::recovery::{Held, LastIds, RecoveryChange};
 
 use super::*;
 use crate::common::{self, run_all, steps};

@@ -108,7 +108,7 @@ fn only_modbus_units_are_on_a_line_of_modbus_tcp() {
     all(&mut state, [lines(vec![LineSpec { endpoint, ..line_spec("l3", 3) }])]);
     let primary = meters(vec![meter_spec("m9", "l3", 7)]);
     faulty(&mut state, &primary, 1, "address", "7 is no Modbus unit, and line l3 carries nothing else");
-    let unit = MeterSpec { address: protocol::meter::Address::ModbusUnit(7), ..meter_spec("m9", "l3", 7) };
+    let unit = MeterSpec { address: metering_model::meter::Address::ModbusUnit(7), ..meter_spec("m9", "l3", 7) };
     all(&mut state, [meters(vec![unit])]);
     let endpoint = Endpoint::ModbusTcp { host: "plc.example".to_owned(), port: 503 };
     let moved = lines(vec![LineSpec { endpoint, ..line_spec("l1", 1) }]);
@@ -145,9 +145,9 @@ fn an_update_is_refused_once_a_line_or_a_meter_is_not_as_it_was_found() {
 
 #[test]
 fn unit_255_needs_modbus_tcp_and_address_254_a_line_of_its_own() {
-    use protocol::meter::Address;
+    use metering_model::meter::Address;
     let mut state = small_cluster();
-    state.level = raft_store::state::level::FeatureLevel::V4;
+    state.level = plant_state::level::FeatureLevel::V4;
     let at = |name: &str, line: &str, address| meters(vec![MeterSpec { address, ..meter_spec(name, line, 7) }]);
     let endpoint = Endpoint::ModbusTcp { host: "plc.example".to_owned(), port: 502 };
     all(&mut state, [lines(vec![LineSpec { endpoint, ..line_spec("l3", 3) }, line_spec("l4", 4)])]);

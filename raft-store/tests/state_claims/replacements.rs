@@ -1,10 +1,10 @@
 //! A valve ends where its newest command puts it.
 
+use plant_state::batch::NewBatch;
+use plant_state::recovery::Unverified;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use raft_store::codec::{decode_state, encode_state};
-use raft_store::state::batch::NewBatch;
-use raft_store::state::recovery::Unverified;
 
 use super::*;
 

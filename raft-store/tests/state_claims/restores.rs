@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use plant_state::inventory::InventoryChange;
+use plant_state::level::FeatureLevel;
+use plant_state::numbering::run_delay;
+use plant_state::record::Act;
+use plant_state::recovery::{LastIds, RecoveryChange};
+use plant_state::{Entry, State, UnixMillis};
 use proptest::prelude::*;
-use raft_store::state::inventory::InventoryChange;
-use raft_store::state::level::FeatureLevel;
-use raft_store::state::numbering::run_delay;
-use raft_store::state::record::Act;
-use raft_store::state::recovery::{LastIds, RecoveryChange};
-use raft_store::state::{Entry, State, UnixMillis};
 
 use crate::common::{self, newcomer, run, small_cluster};
 

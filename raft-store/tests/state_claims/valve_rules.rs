@@ -1,6 +1,6 @@
 //! A rule for closing valves holds while anybody demands it.
 
-use raft_store::state::valve_rules::Demands;
+use plant_state::valve_rules::Demands;
 
 use super::*;
 

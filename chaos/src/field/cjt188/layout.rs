@@ -10,7 +10,7 @@
 //!
 //! The fields are put together here, byte by byte from the standard's tables, and not by the code under test.
 
-use protocol::bytes::bcd_encode;
+use meter_protocols::bytes::bcd_encode;
 
 use crate::field::calendar::Civil;
 use crate::field::config::{Layout, Measures};

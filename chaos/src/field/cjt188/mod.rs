@@ -11,9 +11,9 @@
 
 pub mod layout;
 
-use protocol::bytes::{bcd_decode, bcd_encode};
-use protocol::cjt188::frame::{ANYONE, Frame, control};
-use protocol::meter::{Address, Dialect};
+use meter_protocols::bytes::{bcd_decode, bcd_encode};
+use meter_protocols::cjt188::frame::{ANYONE, Frame, control};
+use metering_model::meter::{Address, Dialect};
 
 use super::calendar::Civil;
 use super::config::{CjtOptions, DiOrder, Measures, Ser};

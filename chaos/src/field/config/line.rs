@@ -4,8 +4,8 @@ use std::collections::HashSet;
 use std::time::Duration;
 
 use anyhow::{Result, bail, ensure};
-use protocol::meter::Dialect;
-use protocol::optical::UNNAMED_BAUD;
+use meter_protocols::optical::UNNAMED_BAUD;
+use metering_model::meter::Dialect;
 use serde::Deserialize;
 
 use super::line_kind::LineKind;

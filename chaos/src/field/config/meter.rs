@@ -18,7 +18,7 @@
 use std::sync::Arc;
 
 use anyhow::{Context, Result, ensure};
-use protocol::meter::{Address, Dialect};
+use metering_model::meter::{Address, Dialect};
 use serde::Deserialize;
 
 use super::line_kind::LineKind;

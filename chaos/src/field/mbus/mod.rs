@@ -15,8 +15,8 @@ pub mod telegram;
 
 use std::collections::VecDeque;
 
-use protocol::mbus::frame::{ANYONE, Frame, SELECTED, ci, control};
-use protocol::meter::{Address, Dialect};
+use meter_protocols::mbus::frame::{ANYONE, Frame, SELECTED, ci, control};
+use metering_model::meter::{Address, Dialect};
 
 use super::config::{Fault, LaterTelegrams, MbusOptions};
 use super::instrument::Instrument;

@@ -11,9 +11,9 @@
 //!
 //! Records and selections are handled here byte by byte from the standard's tables, and not by the code under test.
 
-use protocol::bytes::bcd_encode;
-use protocol::mbus::frame::{Frame, ci, control};
-use protocol::meter::{Address, Dialect};
+use meter_protocols::bytes::bcd_encode;
+use meter_protocols::mbus::frame::{Frame, ci, control};
+use metering_model::meter::{Address, Dialect};
 
 use crate::field::calendar::Civil;
 use crate::field::config::{Cooling, Fault, MbusOptions};
@@ -289,7 +289,7 @@ impl Identity {
     pub fn new(address: Address, options: &MbusOptions, seed: u64) -> Self {
         let digits = |text: &str| u32::from_str_radix(text, 16).ok();
         let made_up = digits(&format!("{:08}", seed % 100_000_000)).unwrap_or_default();
-        let configured = Address::parse(protocol::meter::Dialect::Mbus, &options.secondary).ok();
+        let configured = Address::parse(metering_model::meter::Dialect::Mbus, &options.secondary).ok();
         let own_medium = match options.cooling {
             Cooling::None => MEDIUM,
             Cooling::Medium => COOLING_MEDIUM,
@@ -365,7 +365,7 @@ mod tests {
 
     #[test]
     fn digits_fields_and_the_fabrication_number_may_be_left_open() {
-        let address = Address::parse(protocol::meter::Dialect::Mbus, "123456782C2D0104").expect("an address");
+        let address = Address::parse(metering_model::meter::Dialect::Mbus, "123456782C2D0104").expect("an address");
         let options = MbusOptions { fabrication: "87654321".to_owned(), ..MbusOptions::default() };
         let slave = Identity::new(address, &options, 0);
         for meant in [

@@ -1,7 +1,7 @@
 //! The register maps of models, as the profile files of `protocol` have them: what a slave of that model holds.
 //!
 //! ```text
-//!   protocol/profiles/modbus-*.toml --> quantity: table, address, type, order, unit x scale
+//!   protocol/meters/profiles/modbus-*.toml --> quantity: table, address, type, order, unit x scale
 //!                                       valve: what moves it, what tells its state
 //!   steps 0xAABBCCDD      ABCD  AABB CCDD      CDAB  CCDD AABB      BADC  BBAA DDCC      DCBA  DDCC BBAA
 //! ```
@@ -11,8 +11,8 @@
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use protocol::modbus::payload::Table;
-use protocol::modbus::slave::Bank;
+use meter_protocols::modbus::payload::Table;
+use meter_protocols::modbus::slave::Bank;
 use serde::Deserialize;
 
 use crate::field::physics::Resolution;
@@ -22,10 +22,10 @@ use crate::ledger::{Values, ValveIs};
 pub const GENERATED: &str = "modbus-onicon-system-10";
 
 const FILES: [&str; 4] = [
-    include_str!("../../../../protocol/profiles/modbus-tuf-2000m.toml"),
-    include_str!("../../../../protocol/profiles/modbus-onicon-system-10.toml"),
-    include_str!("../../../../protocol/profiles/modbus-belimo-energy-valve-4.toml"),
-    include_str!("../../../../protocol/profiles/modbus-belimo-uk24mod.toml"),
+    include_str!("../../../../protocol/meters/profiles/modbus-tuf-2000m.toml"),
+    include_str!("../../../../protocol/meters/profiles/modbus-onicon-system-10.toml"),
+    include_str!("../../../../protocol/meters/profiles/modbus-belimo-energy-valve-4.toml"),
+    include_str!("../../../../protocol/meters/profiles/modbus-belimo-uk24mod.toml"),
 ];
 
 static MAPS: LazyLock<Vec<Map>> =

@@ -10,10 +10,10 @@
 
 pub mod map;
 
-use protocol::meter::Dialect;
-use protocol::modbus::payload::{Request, Table};
-use protocol::modbus::slave::Bank;
-use protocol::modbus::{frame, mbap};
+use meter_protocols::modbus::payload::{Request, Table};
+use meter_protocols::modbus::slave::Bank;
+use meter_protocols::modbus::{frame, mbap};
+use metering_model::meter::Dialect;
 
 use super::instrument::Instrument;
 use super::physics::Resolution;

@@ -1,6 +1,6 @@
 //! A Kamstrup MULTICAL, which speaks KMP. It has the info code of the older models, and no cooling energy.
 
-use protocol::meter::Dialect;
+use metering_model::meter::Dialect;
 
 use crate::clock::Stamp;
 use crate::field::config::OpticalOptions;

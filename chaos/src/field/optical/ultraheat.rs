@@ -1,6 +1,6 @@
 //! A Landis+Gyr UH50, which speaks EN 61107 in mode B: it names itself at 300 bit/s, and then sends its data at 2400.
 
-use protocol::meter::Dialect;
+use metering_model::meter::Dialect;
 
 use crate::clock::Stamp;
 use crate::field::config::OpticalOptions;

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use anyhow::{Context, Result, bail, ensure};
+use api_messages::admin::StatusRequest;
+use api_messages::admin::cluster_client::ClusterClient;
 use futures::future::try_join_all;
-use protocol::api::admin::StatusRequest;
-use protocol::api::admin::cluster_client::ClusterClient;
 use tokio::time::sleep;
 
 use super::{Injection, network, operator};

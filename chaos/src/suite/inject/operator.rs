@@ -2,8 +2,8 @@
 //! repeated until it succeeds.
 
 use anyhow::{Context, Result, bail, ensure};
-use protocol::api::admin::StatusRequest;
-use protocol::api::admin::cluster_client::ClusterClient;
+use api_messages::admin::StatusRequest;
+use api_messages::admin::cluster_client::ClusterClient;
 use serde_json::Value;
 
 use super::Injection;

@@ -1,8 +1,8 @@
 //! What an operator does once the cluster has healed from a damaged spool: note the loss, and acknowledge it.
 
 use anyhow::{Context as _, Result, ensure};
-use protocol::api::admin::cluster_client::ClusterClient;
-use protocol::api::admin::{StatusReply, StatusRequest};
+use api_messages::admin::cluster_client::ClusterClient;
+use api_messages::admin::{StatusReply, StatusRequest};
 
 use crate::suite::retry::retry;
 use crate::suite::testbed::Testbed;

@@ -3,8 +3,8 @@
 use std::collections::HashMap;
 
 use anyhow::{Result, ensure};
-use protocol::api::admin as api;
-use protocol::api::admin::alarms_client::AlarmsClient;
+use api_messages::admin as api;
+use api_messages::admin::alarms_client::AlarmsClient;
 
 use crate::random::Random;
 use crate::suite::alarm_rules::RULES;

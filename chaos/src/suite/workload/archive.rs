@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use anyhow::{Result, ensure};
+use api_messages::admin::ExportReadingsRequest;
+use api_messages::admin::readings_client::ReadingsClient;
 use mysql_async::Conn;
-use protocol::api::admin::ExportReadingsRequest;
-use protocol::api::admin::readings_client::ReadingsClient;
 use tonic::{Response, Status};
 
 use super::Client;

@@ -5,14 +5,14 @@ use std::fmt::Write as _;
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
-use protocol::api::admin::billing_client::BillingClient;
-use protocol::api::admin::meters_client::MetersClient;
-use protocol::api::admin::reports_client::ReportsClient;
-use protocol::api::admin::{
+use api_messages::admin::billing_client::BillingClient;
+use api_messages::admin::meters_client::MetersClient;
+use api_messages::admin::reports_client::ReportsClient;
+use api_messages::admin::{
     BillRequest, BillRow, ConfirmRunRequest, Doubt, DraftRunRequest, ListRunRowsRequest, ListRunsRequest, Run,
     RunRequest, SetMeterEnabledRequest,
 };
-use protocol::codes::{Message, error, remark};
+use message_codes::{Message, error, remark};
 use tonic::metadata::MetadataValue;
 use tonic::{Code, Request, Response, Status};
 

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use anyhow::{Result, ensure};
-use protocol::api::admin::commands_client::CommandsClient;
-use protocol::api::admin::{Command, GetCommandRequest, SubmitBatchRequest, SubmitCommandRequest};
-use protocol::mbus::frame::Frame;
+use api_messages::admin::commands_client::CommandsClient;
+use api_messages::admin::{Command, GetCommandRequest, SubmitBatchRequest, SubmitCommandRequest};
+use meter_protocols::mbus::frame::Frame;
 use tonic::Code;
 
 use super::Client;

@@ -6,11 +6,11 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use anyhow::{Result, ensure};
-use protocol::api::admin as api;
-use protocol::api::admin::outlets_client::OutletsClient;
-use protocol::api::admin::readings_client::ReadingsClient;
-use protocol::codes::Message;
-use protocol::codes::error::FeedRestored;
+use api_messages::admin as api;
+use api_messages::admin::outlets_client::OutletsClient;
+use api_messages::admin::readings_client::ReadingsClient;
+use message_codes::Message;
+use message_codes::error::FeedRestored;
 use serde::Deserialize;
 
 use super::Client;

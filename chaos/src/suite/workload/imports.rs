@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use anyhow::Result;
-use protocol::api::admin::meters_client::MetersClient;
-use protocol::api::admin::{GetMeterRequest, ImportMetersRequest, MeterSpec};
+use api_messages::admin::meters_client::MetersClient;
+use api_messages::admin::{GetMeterRequest, ImportMetersRequest, MeterSpec};
 use tonic::Status;
 
 use super::Client;

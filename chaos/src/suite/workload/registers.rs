@@ -4,10 +4,10 @@
 use std::time::Duration;
 
 use anyhow::{Context, Result};
-use protocol::api::admin::access_client::AccessClient;
-use protocol::api::admin::lines_client::LinesClient;
-use protocol::api::admin::plant_client::PlantClient;
-use protocol::api::admin::{
+use api_messages::admin::access_client::AccessClient;
+use api_messages::admin::lines_client::LinesClient;
+use api_messages::admin::plant_client::PlantClient;
+use api_messages::admin::{
     GetLineRequest, ImportLinesRequest, ImportOptions, LineSpec, ListPoliciesRequest, ListUsersRequest, SchedulePolicy,
     SetPolicyRequest, SetUserRequest,
 };

@@ -6,9 +6,9 @@ use std::future::poll_fn;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result};
+use api_messages::admin::delivery_client::DeliveryClient;
+use api_messages::admin::{AccountRequest, ListAccountsRequest};
 use futures::future::join_all;
-use protocol::api::admin::delivery_client::DeliveryClient;
-use protocol::api::admin::{AccountRequest, ListAccountsRequest};
 use tonic::body::Body;
 use tonic::codegen::Service as _;
 use tonic::codegen::http::{Request, StatusCode};

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use anyhow::Result;
+use api_messages::admin::access_client::AccessClient;
+use api_messages::admin::{CreateTokenRequest, RemoveTokenRequest, SetUserRequest, WhoAmIRequest};
 use futures::future::join_all;
-use protocol::api::admin::access_client::AccessClient;
-use protocol::api::admin::{CreateTokenRequest, RemoveTokenRequest, SetUserRequest, WhoAmIRequest};
 use tokio::time::sleep;
 use tonic::{Code, Status};
 

@@ -4,11 +4,11 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use protocol::api::admin::LineCondition;
-use protocol::api::admin::line_condition::State as LineState;
-use protocol::meter::{LineId, NodeId};
-use raft_store::state::State;
-use raft_store::state::alarms::{Alarm, Trouble};
+use api_messages::admin::LineCondition;
+use api_messages::admin::line_condition::State as LineState;
+use metering_model::meter::{LineId, NodeId};
+use plant_state::State;
+use plant_state::alarms::{Alarm, Trouble};
 use status::source::StatusSource;
 
 use super::troubles::FoundTrouble;

@@ -17,14 +17,14 @@ mod troubles;
 
 use std::sync::Arc;
 
+use api_messages::admin as api;
+use api_messages::peer::HeardNode;
 use base::clock::cluster_now;
 use base::config::{self, Config};
 use cluster::ticks::Ticks;
 use cluster::{Applied, Cluster};
-use protocol::api::admin as api;
-use protocol::api::peer::HeardNode;
-use raft_store::state::Entry;
-use raft_store::state::alarms::{AlarmChange, Alarms};
+use plant_state::Entry;
+use plant_state::alarms::{AlarmChange, Alarms};
 use reading_store::MarkedMeters;
 use reminders::Reminders;
 use sender::Sender;

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use base::clock::millis;
-use raft_store::state::alarms::{AlarmChange, Severity};
-use raft_store::state::level::FeatureLevel;
-use raft_store::state::{State, UnixMillis};
+use plant_state::alarms::{AlarmChange, Severity};
+use plant_state::level::FeatureLevel;
+use plant_state::{State, UnixMillis};
 
 /// When each such alarm was sent last. A new leader counts from its first look.
 #[derive(Debug, Default)]
@@ -38,8 +38,8 @@ impl Reminders {
 
 #[cfg(test)]
 mod tests {
-    use raft_store::state::Entry;
-    use raft_store::state::alarms::{EventKind, Silence, Trouble};
+    use plant_state::Entry;
+    use plant_state::alarms::{EventKind, Silence, Trouble};
     use status::testing;
 
     use super::*;

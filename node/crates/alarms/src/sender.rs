@@ -4,13 +4,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use api_messages::admin::AlarmChannel;
 use base::backoff::Backoff;
 use base::clock::cluster_now;
 use base::config::Config;
 use cluster::{Applied, Cluster};
-use protocol::api::admin::AlarmChannel;
-use raft_store::state::Entry;
-use raft_store::state::alarms::{AlarmChange, Alarms, Event};
+use plant_state::Entry;
+use plant_state::alarms::{AlarmChange, Alarms, Event};
 use status::leader_status::LeaderStatus;
 use tokio::time::{Instant, sleep, sleep_until};
 
@@ -159,7 +159,7 @@ fn next(alarms: &Alarms, channel: &Channel, accepted: u64) -> Option<NextMessage
 
 #[cfg(test)]
 mod tests {
-    use raft_store::state::alarms::{EventKind, Severity};
+    use plant_state::alarms::{EventKind, Severity};
 
     use super::*;
     use crate::notify::testing::notice;

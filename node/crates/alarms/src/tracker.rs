@@ -9,10 +9,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use protocol::coded;
-use protocol::codes::Coded;
-use raft_store::state::UnixMillis;
-use raft_store::state::alarms::{Alarm, AlarmChange, Alarms, OPEN_MAX, Severity, Trouble};
+use message_codes::Coded;
+use message_codes::coded;
+use plant_state::UnixMillis;
+use plant_state::alarms::{Alarm, AlarmChange, Alarms, OPEN_MAX, Severity, Trouble};
 
 use super::troubles::FoundTrouble;
 

@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use protocol::api::admin as api;
-use protocol::api::admin::problem::Severity as Urgency;
-use protocol::coded;
-use protocol::codes::Coded;
-use protocol::meter::{LineId, Quality};
-use raft_store::state::alarms::{Severity, Trouble};
-use raft_store::state::{State, UnixMillis};
+use api_messages::admin as api;
+use api_messages::admin::problem::Severity as Urgency;
+use message_codes::Coded;
+use message_codes::coded;
+use metering_model::meter::{LineId, Quality};
+use plant_state::alarms::{Severity, Trouble};
+use plant_state::{State, UnixMillis};
 use status::ClusterView;
 use status::meter_marks::MarkedGroup;
 use status::names::{line_name, meter_name};
@@ -30,7 +30,7 @@ fn identifying(code: &str) -> &'static [&'static str] {
         "line-silent" | "line-overloaded" | "radio-gateways-silent" | "radio-meters-unread" => &["line"],
         "radio-meters-unreadable" => &["line"],
         "radio-gateway-silent" | "radio-messages-unreadable" | "radio-gateway-clock-off" => &["line", "gateway"],
-        "building-silent" => raft_store::state::registry::BUILDING_LABELS,
+        "building-silent" => plant_state::registry::BUILDING_LABELS,
         "meters-silent" => &["reason"],
         "model-undecodable" => &["profile"],
         "lines-without-node" => &["requires"],
@@ -246,8 +246,8 @@ fn of_marks(state: &State, group: &MarkedGroup) -> FoundTrouble {
 
 #[cfg(test)]
 mod tests {
-    use protocol::codes::{alarm, cause, problem};
-    use protocol::meter::MeterId;
+    use message_codes::{alarm, cause, problem};
+    use metering_model::meter::MeterId;
     use status::testing;
 
     use super::*;

@@ -3,12 +3,12 @@
 
 use std::collections::BTreeMap;
 
+use api_messages::admin as api;
 use heat_store::{FindingFilter, HeatStore};
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Coded;
-use raft_store::state::alarms::{Alarm, AlarmChange, Alarms, Severity, Trouble};
-use raft_store::state::{State, UnixMillis};
+use message_codes::Coded;
+use message_codes::coded;
+use plant_state::alarms::{Alarm, AlarmChange, Alarms, Severity, Trouble};
+use plant_state::{State, UnixMillis};
 use reading_store::{DatabaseError, Page, PlantZone};
 
 use super::wording;
@@ -118,7 +118,7 @@ fn the_rest(findings: u64, now: UnixMillis) -> Trouble {
 
 #[cfg(test)]
 mod tests {
-    use raft_store::state::Entry;
+    use plant_state::Entry;
     use status::testing;
 
     use super::*;

@@ -5,6 +5,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use api_messages::admin::database_status::State as DatabaseState;
 use base::clock::{Moment, cluster_now};
 use base::config::Config;
 use cluster::Cluster;
@@ -13,10 +14,9 @@ use heat_store::{AnalysedDays, HeatStore};
 use imbl::OrdMap;
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use protocol::api::admin::database_status::State as DatabaseState;
-use protocol::coded;
-use raft_store::state::alarms::Alarm;
-use raft_store::state::{Entry, UnixMillis};
+use message_codes::coded;
+use plant_state::alarms::Alarm;
+use plant_state::{Entry, UnixMillis};
 use reading_store::{DatabaseError, PlantZone, SessionPurpose};
 use status::leader_status::LeaderStatus;
 use tokio::runtime::Handle;

@@ -9,8 +9,8 @@ mod measure;
 mod plan;
 mod values;
 
+use api_messages::admin as api;
 use billing::Unit;
-use protocol::api::admin as api;
 use reading_store::PlantZone;
 
 pub use calendar::Timeline;

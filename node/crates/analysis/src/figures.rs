@@ -2,16 +2,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use api_messages::admin as api;
 use billing::{BUILDING, Days, Place, Unit};
 use heat::{RoomSums, Sums};
 use heat_store::{FindingFilter, HeatStore};
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
-use raft_store::state::plant::Selector;
-use raft_store::state::registry::PLACES;
+use message_codes::Message;
+use message_codes::coded;
+use plant_state::plant::Selector;
+use plant_state::registry::PLACES;
 use reading_store::{DatabaseError, MeterCondition, PlantZone};
 
 use super::selection::{Selection, narrowed};

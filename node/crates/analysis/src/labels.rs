@@ -2,8 +2,8 @@
 
 use billing::{Decimal, Labels};
 use jiff::civil::Date;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 const CALIBRATION_DUE: &str = "calibration_due";
 const TARGET_COOLING: &str = "target_cooling";

@@ -15,7 +15,7 @@ use cluster::Cluster;
 use heat_store::{AnalysedDays, HeatStore, Requests};
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use raft_store::state::{State, UnixMillis};
+use plant_state::{State, UnixMillis};
 use reading_store::heat_requests::{Request, Step};
 use reading_store::{DatabaseError, PlantZone};
 

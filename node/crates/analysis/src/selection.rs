@@ -13,9 +13,9 @@ use std::ops::Range;
 use billing::{BUILDING, Days, Place};
 use heat::Sums;
 use heat_store::{HeatStore, Members, Places};
-use protocol::place::{HOME, STATION, UNIT};
-use raft_store::state::plant::Selector;
-use raft_store::state::registry::PLACES;
+use metering_model::place::{HOME, STATION, UNIT};
+use plant_state::plant::Selector;
+use plant_state::registry::PLACES;
 use reading_store::{DatabaseError, MeterCondition};
 
 use super::tree::{Sources, add_to};

@@ -216,7 +216,7 @@ mod tests {
     use super::*;
 
     fn place(building: &str, household: &str) -> Place {
-        protocol::place::PlacePath(
+        metering_model::place::PlacePath(
             ["", "", if building.is_empty() { "" } else { "Elm" }, building, "", household].map(str::to_owned),
         )
     }

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use api_messages::admin as api;
 use billing::{BUILDING, Decimal, Place, Tariffs, Unit};
 use heat::{Finding, Indication, Measure};
 use heat_store::{HeatStore, StoredFinding};
 use jiff::ToSpan as _;
-use protocol::api::admin as api;
-use protocol::codes::{Message, finding, indication};
-use raft_store::state::registry::PLACES;
+use message_codes::{Message, finding, indication};
+use plant_state::registry::PLACES;
 use reading_store::{DatabaseError, MeterPlace};
 
 /// Of the amounts in a sentence.

@@ -5,15 +5,15 @@
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::meter::{Action, CommandId, LineId, MeterId};
-use raft_store::state::access::AccessChange;
-use raft_store::state::alarms::AlarmChange;
-use raft_store::state::inventory::InventoryChange;
-use raft_store::state::plant::Selector;
-use raft_store::state::registry::{Line, LineUpdate, MeterUpdate, Registry};
-use raft_store::state::{Entry, State};
+use message_codes::Message;
+use message_codes::coded;
+use metering_model::meter::{Action, CommandId, LineId, MeterId};
+use plant_state::access::AccessChange;
+use plant_state::alarms::AlarmChange;
+use plant_state::inventory::InventoryChange;
+use plant_state::plant::Selector;
+use plant_state::registry::{Line, LineUpdate, MeterUpdate, Registry};
+use plant_state::{Entry, State};
 use security::openid::is_from_provider;
 
 /// Areas whose lines and meters are remembered.
@@ -133,7 +133,7 @@ pub fn refuse_outside(visible: &State, state: &State, area: &Selector, entry: &E
         } => Ok(()),
         Entry::RenamePlace { rename, .. } => {
             let outside = [&rename.from, &rename.to].into_iter().find(|place| !place.is_selected_by(area));
-            refuse(outside.map(protocol::place::Place::path))
+            refuse(outside.map(metering_model::place::Place::path))
         }
         Entry::Recorded { entry, .. } | Entry::IfUnchanged { entry, .. } => refuse_outside(visible, state, area, entry),
         // Whatever is not allowed above is refused, a new entry too.
@@ -164,7 +164,7 @@ fn refuse_lines(visible: &State, state: &State, area: &Selector, lines: &[LineUp
 
 #[deny(clippy::wildcard_enum_match_arm, reason = "a new change must not be allowed by default")]
 fn is_alarm_inside(visible: &State, state: &State, area: &Selector, change: &AlarmChange) -> bool {
-    let is_own_finding = |trouble: &raft_store::state::alarms::Trouble| {
+    let is_own_finding = |trouble: &plant_state::alarms::Trouble| {
         trouble.meter_of_finding().is_some_and(|meter| visible.registry.meter_named(meter).is_some())
     };
     match change {
@@ -211,12 +211,12 @@ fn is_about_own_account(change: &AccessChange) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use protocol::meter::{Epoch, NodeId};
-    use raft_store::state::UnixMillis;
-    use raft_store::state::assignment::Revocation;
-    use raft_store::state::batch::NewBatch;
-    use raft_store::state::database::DatabaseChange;
-    use raft_store::state::registry::MeterSpec;
+    use metering_model::meter::{Epoch, NodeId};
+    use plant_state::UnixMillis;
+    use plant_state::assignment::Revocation;
+    use plant_state::batch::NewBatch;
+    use plant_state::database::DatabaseChange;
+    use plant_state::registry::MeterSpec;
     use status::testing;
 
     use super::*;

@@ -1,9 +1,9 @@
 //! Who changed what, for administrators: from the database, and what is not there yet from the replicated state.
 
-use protocol::api::admin as api;
-use protocol::api::admin::audit_server::Audit;
-use protocol::coded;
-use protocol::codes::{Message, act};
+use api_messages::admin as api;
+use api_messages::admin::audit_server::Audit;
+use message_codes::coded;
+use message_codes::{Message, act};
 use reading_store::{ActQuery, ActRow, Columns, Order};
 use tonic::Status;
 

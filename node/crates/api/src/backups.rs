@@ -4,16 +4,16 @@ use std::io::{self, BufWriter, Write};
 use std::sync::Arc;
 use std::time::Duration;
 
+use api_messages::admin as api;
+use api_messages::admin::backups_server::Backups;
 use base::clock::cluster_now;
 use cluster::Applied;
 use control::backup::encryption::encrypt;
 use control::backup::file::{Backup, Head};
 use control::backup::recovery_key::{self, Key};
-use protocol::api::admin as api;
-use protocol::api::admin::backups_server::Backups;
-use protocol::coded;
-use raft_store::state::Entry;
-use raft_store::state::recovery_key::RecoveryKeyChange;
+use message_codes::coded;
+use plant_state::Entry;
+use plant_state::recovery_key::RecoveryKeyChange;
 use tokio::runtime::Handle;
 use tonic::{Request, Response, Status};
 

@@ -14,7 +14,7 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use futures::Stream;
-use protocol::coded;
+use message_codes::coded;
 use tokio::sync::{OwnedSemaphorePermit, mpsc};
 use tonic::Status;
 

@@ -3,14 +3,14 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use api_messages::admin as api;
+use api_messages::admin::cluster_server::Cluster;
+use api_messages::peer::{HeardNode, LeaderViewReply};
 use cluster::{Applied, Leadership};
-use protocol::api::admin as api;
-use protocol::api::admin::cluster_server::Cluster;
-use protocol::api::peer::{HeardNode, LeaderViewReply};
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::meter::NodeId;
-use raft_store::state::{Entry, State};
+use message_codes::Message;
+use message_codes::coded;
+use metering_model::meter::NodeId;
+use plant_state::{Entry, State};
 use status::ClusterView;
 use status::silent_meters::ListedMeter;
 use status::source::{SilentMeters, Subject};
@@ -59,7 +59,7 @@ impl Admin {
         if let Some(role) = self.caller.role_without_tenants() {
             // Every command begins with a local status.
             if !local {
-                self.caller.check(protocol::api::Caller::Viewer)?;
+                self.caller.check(api_messages::Caller::Viewer)?;
             }
             return Ok(self.status_without_tenants(role));
         }

@@ -5,10 +5,10 @@
 
 use std::time::Duration;
 
+use api_messages::{Caller as Needed, caller_of};
 use base::clock::{cluster_clock, cluster_now, cluster_time_known};
-use protocol::api::{Caller as Needed, caller_of};
-use protocol::coded;
-use raft_store::state::UnixMillis;
+use message_codes::coded;
+use plant_state::UnixMillis;
 use tonic::Status;
 
 /// How long a change waits for the cluster's time: for an election, and a heartbeat after it.

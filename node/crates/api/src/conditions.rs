@@ -4,12 +4,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use api_messages::admin as api;
+use api_messages::admin::line_condition::State as LineState;
 use futures::future::join_all;
-use protocol::api::admin as api;
-use protocol::api::admin::line_condition::State as LineState;
-use protocol::meter::{LineId, MeterId, NodeId};
-use raft_store::state::State;
-use raft_store::state::assignment::Phase;
+use metering_model::meter::{LineId, MeterId, NodeId};
+use plant_state::State;
+use plant_state::assignment::Phase;
 use status::source::SilentMeters;
 
 use super::Admin;

@@ -1,13 +1,13 @@
 //! Decisions about the database that hearth leaves to a person (docs/operate/recovery.md).
 
+use api_messages::admin as api;
+use api_messages::admin::database_server::Database;
 use base::clock::cluster_now;
-use protocol::api::admin as api;
-use protocol::api::admin::database_server::Database;
-use protocol::coded;
-use protocol::codes::Message;
-use raft_store::state::database::DatabaseChange;
-use raft_store::state::inventory::InventoryChange;
-use raft_store::state::{Entry, State, UnixMillis};
+use message_codes::Message;
+use message_codes::coded;
+use plant_state::database::DatabaseChange;
+use plant_state::inventory::InventoryChange;
+use plant_state::{Entry, State, UnixMillis};
 use reading_store::Retention;
 use status::names::utc_text;
 use tonic::Status;

@@ -1,13 +1,13 @@
 //! The report of a day as a file for the console.
 
+use api_messages::admin as api;
 use base::clock::cluster_now;
 use jiff::civil::Date;
 use lists::day_report::{Report, html};
 use lists::language::Language;
 use lists::sheet::XlsxWriter;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::{Message, escaped};
+use message_codes::coded;
+use message_codes::{Message, escaped};
 use tonic::Status;
 
 use crate::client_stream::ClientStream;

@@ -5,9 +5,9 @@ use std::fs::File;
 use std::io::Seek as _;
 use std::path::PathBuf;
 
+use api_messages::admin as api;
 use lists::language::Language;
-use protocol::api::admin as api;
-use protocol::codes::Message;
+use message_codes::Message;
 use tokio::io::AsyncReadExt as _;
 use tonic::Status;
 

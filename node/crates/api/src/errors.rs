@@ -1,9 +1,9 @@
 //! What went wrong, as the gRPC status of a call: the code is for programs, the text says what to do.
 
 use cluster::ProposeError;
-use protocol::coded;
-use protocol::codes::Message;
-use raft_store::state::{Refused, Reply};
+use message_codes::Message;
+use message_codes::coded;
+use plant_state::{Refused, Reply};
 use reading_store::DatabaseError;
 use tonic::{Code, Status};
 

@@ -1,13 +1,14 @@
 //! What the bytes of a telegram mean, for the web console.
 
-use protocol::api::admin as api;
-use protocol::codes::Message;
-use protocol::meter::Dialect;
-use protocol::profile::{Catalogue, Entry};
-use protocol::telegram::broken::{Explained, explained};
-use protocol::telegram::explain::Part;
-use protocol::telegram::rules;
-use protocol::{coded, pushed};
+use api_messages::admin as api;
+use message_codes::Message;
+use message_codes::coded;
+use meter_protocols::profile::{Catalogue, Entry};
+use meter_protocols::pushed;
+use meter_protocols::telegram::broken::{Explained, explained};
+use meter_protocols::telegram::explain::Part;
+use meter_protocols::telegram::rules;
+use metering_model::meter::Dialect;
 use tonic::Status;
 
 /// The longest telegram that is explained. The database keeps no more of a reading.

@@ -9,12 +9,12 @@
 
 use std::sync::Arc;
 
+use api_messages::admin as api;
 use base::config;
 use feed::rows::MeterNames;
+use message_codes::coded;
+use plant_state::State;
 use prost::Message as _;
-use protocol::api::admin as api;
-use protocol::coded;
-use raft_store::state::State;
 use reading_store::{Export, ExportQuery};
 use tokio::sync::OwnedSemaphorePermit;
 use tonic::Status;

@@ -1,10 +1,10 @@
 //! Pages of the feed, within the caller's area.
 
 use ::feed::{FeedError, FeedQuery, Start};
+use api_messages::admin as api;
 use imports::fields;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::{Message, escaped};
+use message_codes::coded;
+use message_codes::{Message, escaped};
 use tonic::Status;
 
 use super::Admin;

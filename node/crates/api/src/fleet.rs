@@ -2,17 +2,17 @@
 
 use std::time::Duration;
 
+use api_messages::admin as api;
+use api_messages::admin::fleet_server::Fleet;
 use base::clock::cluster_now;
 use cloud::names::launches;
 use cloud::{Finding, OpenStack};
 use cluster::join::refuse_builtin_database;
-use protocol::api::admin as api;
-use protocol::api::admin::fleet_server::Fleet;
-use protocol::coded;
-use protocol::codes::Message;
-use raft_store::state::expected::Expected;
-use raft_store::state::fleet::{FleetChange, FleetRules, Machine};
-use raft_store::state::{Entry, State};
+use message_codes::Message;
+use message_codes::coded;
+use plant_state::expected::Expected;
+use plant_state::fleet::{FleetChange, FleetRules, Machine};
+use plant_state::{Entry, State};
 use tonic::{Request, Response, Status};
 
 use super::Admin;

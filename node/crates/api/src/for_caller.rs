@@ -5,10 +5,10 @@ use std::convert::Infallible;
 use std::pin::Pin;
 use std::task::{Context, Poll};
 
+use api_messages::names::has_names;
+use api_messages::{Caller as Needed, caller_of};
 use axum::http::{Request, Response};
-use protocol::api::names::has_names;
-use protocol::api::{Caller as Needed, caller_of};
-use protocol::codes::Message;
+use message_codes::Message;
 use security::caller::Caller;
 use tonic::body::Body;
 use tonic::codegen::Service;

@@ -7,11 +7,11 @@
 //! The comparison and the save are one step. For the database, the caller of [`Admin::check_etag`] holds the lock of its last
 //! change. For the replicated state, the entry carries the object as it was read.
 
-use protocol::coded;
-use protocol::etag::{self, ABSENT};
-use raft_store::state::expected::Expected;
-use raft_store::state::level::FeatureLevel;
-use raft_store::state::{Entry, Reply};
+use api_messages::etag::{self, ABSENT};
+use message_codes::coded;
+use plant_state::expected::Expected;
+use plant_state::level::FeatureLevel;
+use plant_state::{Entry, Reply};
 use tonic::{Code, Status};
 
 use crate::Admin;

@@ -8,15 +8,15 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use api_messages::admin::{ImportOptions, ImportReply, RowError, RowWarning};
 use base::clock::cluster_now;
 use base::config;
 use cluster::capacity::{LineLoads, Load};
 use imports::{Listed, Plan, PlanOutline, row_warning};
-use protocol::api::admin::{ImportOptions, ImportReply, RowError, RowWarning};
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::place::Rename;
-use raft_store::state::{Reply, State};
+use message_codes::Message;
+use message_codes::coded;
+use metering_model::place::Rename;
+use plant_state::{Reply, State};
 use tonic::{Code, Status};
 
 use super::errors::{not_found, unexpected_reply};
@@ -98,7 +98,9 @@ impl Admin {
     /// Compares the caller's tag with that of the only row's line or meter.
     fn check_etag_of_row<R: Listed>(&self, state: &State, rows: &[R]) -> Result<(), Status> {
         match rows {
-            [row] => self.check_etag(R::KIND, row.name(), R::find(state, row.name()).as_ref().map(protocol::etag::of)),
+            [row] => {
+                self.check_etag(R::KIND, row.name(), R::find(state, row.name()).as_ref().map(api_messages::etag::of))
+            }
             _ if self.caller.if_match.is_some() => Err(crate::if_match::not_taken("Import")),
             _ => Ok(()),
         }
@@ -164,12 +166,12 @@ fn overload_warnings<'a>(
 
 #[cfg(test)]
 mod tests {
+    use api_messages::admin::{FieldChange, MeterSpec};
     use cluster::capacity::MeasuredReadTimes;
-    use protocol::api::admin::{FieldChange, MeterSpec};
-    use protocol::profile::Catalogue;
-    use raft_store::state::membership::Labels;
-    use raft_store::state::registry::LineSpec;
-    use raft_store::state::{Entry, UnixMillis};
+    use meter_protocols::profile::Catalogue;
+    use plant_state::membership::Labels;
+    use plant_state::registry::LineSpec;
+    use plant_state::{Entry, UnixMillis};
     use status::testing;
 
     use super::*;
@@ -242,7 +244,7 @@ mod tests {
     fn zeros_that_a_spreadsheet_removed_are_noticed() {
         let mut state = testing::cluster_of_three();
         let labels = [("household".to_owned(), "0401".to_owned())].into();
-        let meters = vec![raft_store::state::registry::MeterSpec { labels, ..testing::meter("0012", "l2", 9) }];
+        let meters = vec![plant_state::registry::MeterSpec { labels, ..testing::meter("0012", "l2", 9) }];
         testing::applied(&mut state, vec![Entry::ImportMeters { at: UnixMillis(9), meters }]);
         let fault = |row, options: &ImportOptions| {
             let errors = import(&state, &[row], options).err();

@@ -2,12 +2,12 @@
 //!
 //! An answer with more groups than the limit is refused, not cut: its totals would be wrong.
 
+use api_messages::admin as api;
+use api_messages::admin::ledger_server::Ledger;
 use base::clock::cluster_now;
 use base::timetable::Zone;
 use ledger::{GROUPS, Group, LedgerSummary, SlotFilter, UNREAD_COLUMNS, UnreadPage, UnreadQuery, UnreadRow};
-use protocol::api::admin as api;
-use protocol::api::admin::ledger_server::Ledger;
-use protocol::coded;
+use message_codes::coded;
 use reading_store::{MeterCondition, PlantZone};
 use tonic::Status;
 

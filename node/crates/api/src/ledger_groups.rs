@@ -2,9 +2,9 @@
 
 use std::cmp::Reverse;
 
+use api_messages::admin::LedgerGroup;
 use ledger::{Group, SlotCounts};
 use lists::read_rate;
-use protocol::api::admin::LedgerGroup;
 use reading_store::{Columns, Order};
 use tonic::Status;
 

@@ -3,15 +3,15 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use api_messages::admin as api;
+use api_messages::admin::list_lines_request::Order;
 use base::config;
 use cluster::capacity::LineLoads;
 use imports::line_message;
-use protocol::api::admin as api;
-use protocol::api::admin::list_lines_request::Order;
-use protocol::coded;
-use protocol::meter::{LineId, NodeId};
-use raft_store::state::State;
-use raft_store::state::registry::Line;
+use message_codes::coded;
+use metering_model::meter::{LineId, NodeId};
+use plant_state::State;
+use plant_state::registry::Line;
 use tonic::Status;
 
 use super::conditions::LineFault;

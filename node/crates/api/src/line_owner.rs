@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use protocol::coded;
-use protocol::meter::{Epoch, LineId, NodeId};
+use message_codes::coded;
+use metering_model::meter::{Epoch, LineId, NodeId};
+use plant_state::State;
+use plant_state::assignment::{Ownership, Phase};
 use raft_store::Applied;
-use raft_store::state::State;
-use raft_store::state::assignment::{Ownership, Phase};
 use tokio::sync::watch;
 use tokio::time::timeout;
 use tonic::{Code, Status};

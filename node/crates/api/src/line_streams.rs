@@ -9,18 +9,18 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use api_messages::admin as api;
+use api_messages::peer::survey_client::SurveyClient;
+use api_messages::peer::trace_client::TraceClient;
+use api_messages::peer::{ListenRequest, SurveyRequest};
 use base::clock::cluster_now;
 use cluster::peers::owner_error;
-use protocol::api::admin as api;
-use protocol::api::peer::survey_client::SurveyClient;
-use protocol::api::peer::trace_client::TraceClient;
-use protocol::api::peer::{ListenRequest, SurveyRequest};
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::meter::{Dialect, LineId, MeterId};
-use protocol::scan::Method;
-use raft_store::state::State;
-use raft_store::state::registry::Endpoint;
+use message_codes::Message;
+use message_codes::coded;
+use meter_protocols::scan::Method;
+use metering_model::meter::{Dialect, LineId, MeterId};
+use plant_state::State;
+use plant_state::registry::Endpoint;
 use tokio::time::Instant;
 use tonic::{Code, Status};
 
@@ -230,9 +230,9 @@ fn default_scan_methods(state: &State, line: LineId) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
-    use raft_store::state::membership::Labels;
-    use raft_store::state::registry::LineSpec;
-    use raft_store::state::{Entry, UnixMillis};
+    use plant_state::membership::Labels;
+    use plant_state::registry::LineSpec;
+    use plant_state::{Entry, UnixMillis};
     use status::testing;
 
     use super::*;

@@ -6,18 +6,18 @@
 
 use std::sync::Arc;
 
+use api_messages::admin as api;
+use api_messages::admin::lines_server::Lines;
 use base::clock::cluster_now;
 use cluster::Applied;
 use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
 use imports::line_message;
-use protocol::api::admin as api;
-use protocol::api::admin::lines_server::Lines;
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::meter::LineId;
-use raft_store::state::assignment::{Ownership, Phase, Revocation};
-use raft_store::state::{Entry, State};
+use message_codes::Message;
+use message_codes::coded;
+use metering_model::meter::LineId;
+use plant_state::assignment::{Ownership, Phase, Revocation};
+use plant_state::{Entry, State};
 use tonic::{Request, Response, Status};
 
 use super::Admin;
@@ -182,8 +182,8 @@ fn changed_lines(before: &OrdMap<LineId, Ownership>, after: &OrdMap<LineId, Owne
 
 #[cfg(test)]
 mod tests {
-    use protocol::meter::{Epoch, NodeId};
-    use raft_store::state::UnixMillis;
+    use metering_model::meter::{Epoch, NodeId};
+    use plant_state::UnixMillis;
     use status::testing;
 
     use super::*;

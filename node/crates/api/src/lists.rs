@@ -4,14 +4,14 @@ use std::collections::HashMap;
 use std::ops::Bound;
 use std::sync::Arc;
 
+use api_messages::admin as api;
+use api_messages::admin::lists_server::Lists;
 use encoding_rs::Encoding;
 use lists::csv_writer::{BYTE_ORDER_MARK, CsvWriter};
 use lists::table::{Choices, Outline, Refusal, Table};
 use lists::{Edits, Listed, UPLOAD_LIMITS};
-use protocol::api::admin as api;
-use protocol::api::admin::lists_server::Lists;
-use protocol::coded;
-use raft_store::state::State;
+use message_codes::coded;
+use plant_state::State;
 use tokio::sync::Semaphore;
 use tonic::{Request, Response, Status};
 

@@ -4,16 +4,16 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use api_messages::admin as api;
+use api_messages::admin::meters_server::Meters;
 use base::clock::cluster_now;
 use imbl::OrdMap;
 use imports::meter_message;
-use protocol::api::admin as api;
-use protocol::api::admin::meters_server::Meters;
-use protocol::coded;
-use protocol::meter::{LineId, MeterId};
-use raft_store::state::plant::Selector;
-use raft_store::state::registry::Meter;
-use raft_store::state::{Entry, State};
+use message_codes::coded;
+use metering_model::meter::{LineId, MeterId};
+use plant_state::plant::Selector;
+use plant_state::registry::Meter;
+use plant_state::{Entry, State};
 use status::silent_meters::ListedMeter;
 use tonic::{Request, Response, Status};
 

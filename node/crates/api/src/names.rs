@@ -1,8 +1,8 @@
 //! Lines and meters by what people call them: a name, or `#7` for the one with the id 7.
 
-use protocol::meter::{LineId, MeterId};
-use raft_store::state::State;
-use raft_store::state::registry::{Line, Meter};
+use metering_model::meter::{LineId, MeterId};
+use plant_state::State;
+use plant_state::registry::{Line, Meter};
 use tonic::Status;
 
 use super::errors::not_found;

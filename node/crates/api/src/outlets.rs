@@ -2,13 +2,13 @@
 
 use ::feed::Start;
 use ::feed::outlets::settings;
-use protocol::api::admin as api;
-use protocol::api::admin::outlets_server::Outlets;
-use protocol::coded;
-use protocol::codes::Message;
-use raft_store::state::expected::Expected;
-use raft_store::state::outlets::{Outlet, OutletChange, OutletSettings};
-use raft_store::state::{Entry, State};
+use api_messages::admin as api;
+use api_messages::admin::outlets_server::Outlets;
+use message_codes::Message;
+use message_codes::coded;
+use plant_state::expected::Expected;
+use plant_state::outlets::{Outlet, OutletChange, OutletSettings};
+use plant_state::{Entry, State};
 use std::sync::Arc;
 use tonic::Status;
 

@@ -11,7 +11,7 @@ use std::ops::Bound;
 
 use base::config;
 use imbl::OrdMap;
-use protocol::coded;
+use message_codes::coded;
 use tonic::Status;
 
 #[derive(Debug, Clone, Copy)]

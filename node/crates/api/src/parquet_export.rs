@@ -1,8 +1,8 @@
 //! Readings as a Parquet file for the console. Each row group is sent when it is full, so the node keeps only one.
 
+use api_messages::admin as api;
 use lists::reading_export::parquet::ParquetWriter;
-use protocol::api::admin as api;
-use protocol::coded;
+use message_codes::coded;
 use tonic::Status;
 
 use crate::client_stream::ClientStream;

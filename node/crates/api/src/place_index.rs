@@ -6,9 +6,9 @@
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use protocol::meter::LineId;
-use raft_store::state::plant::Selector;
-use raft_store::state::registry::{Line, Meter, Meters, PLACES, Registry};
+use metering_model::meter::LineId;
+use plant_state::plant::Selector;
+use plant_state::registry::{Line, Meter, Meters, PLACES, Registry};
 use status::silent_meters::ListedMeter;
 
 /// Areas whose indexes are kept.
@@ -129,9 +129,9 @@ impl PlaceIndex {
 
 #[cfg(test)]
 pub(super) mod tests {
+    use metering_model::meter::MeterId;
+    use plant_state::State;
     use proptest::prelude::*;
-    use protocol::meter::MeterId;
-    use raft_store::state::State;
     use status::testing;
 
     use super::*;

@@ -2,10 +2,10 @@
 
 use std::borrow::Cow;
 
+use api_messages::admin as api;
 use base::spelling::Spellings;
-use protocol::api::admin as api;
-use protocol::place::PlaceRef;
-use raft_store::state::registry::{MeterPlaces, PLACES, Registry};
+use metering_model::place::PlaceRef;
+use plant_state::registry::{MeterPlaces, PLACES, Registry};
 
 const FOUND_MAX: usize = 20;
 /// Further words are ignored.
@@ -67,7 +67,7 @@ fn place(path: &PlaceRef<'_>) -> api::Place {
 
 #[cfg(test)]
 mod tests {
-    use protocol::meter::MeterId;
+    use metering_model::meter::MeterId;
     use status::testing;
 
     use super::*;

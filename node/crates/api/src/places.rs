@@ -8,12 +8,12 @@
 
 use std::collections::BTreeMap;
 
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::meter::LineId;
-use raft_store::state::State;
-use raft_store::state::plant::Selector;
-use raft_store::state::registry::{Line, Meter, PLACES, Registry};
+use api_messages::admin as api;
+use message_codes::coded;
+use metering_model::meter::LineId;
+use plant_state::State;
+use plant_state::plant::Selector;
+use plant_state::registry::{Line, Meter, PLACES, Registry};
 use status::silent_meters::ListedMeter;
 use tonic::Status;
 
@@ -184,7 +184,7 @@ mod tests {
         let mut state = testing::cluster_of_three();
         for (meter, building, unit) in [(1, "10", "1"), (2, "2", "1"), (3, "2", "2")] {
             let labels = [("building", building), ("unit", unit)].into();
-            state.registry.change_meter(protocol::meter::MeterId(meter), |meter| meter.labels = labels);
+            state.registry.change_meter(metering_model::meter::MeterId(meter), |meter| meter.labels = labels);
         }
         state
     }

@@ -4,19 +4,19 @@
 
 use std::sync::Arc;
 
+use api_messages::admin as api;
+use api_messages::admin::plant_server::Plant;
 use base::clock::cluster_now;
 use base::timetable::{self, Zone};
 use imports::{SOURCES, fields, schedule_source};
-use protocol::api::admin as api;
-use protocol::api::admin::plant_server::Plant;
-use protocol::coded;
-use protocol::codes::Message;
-use raft_store::state::expected::Expected;
-use raft_store::state::level::FeatureLevel;
-use raft_store::state::plant::calendar::{Calendar, Date};
-use raft_store::state::plant::{Policy, Selector};
-use raft_store::state::registry::{Meter, MeterSchedule};
-use raft_store::state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
+use message_codes::Message;
+use message_codes::coded;
+use plant_state::expected::Expected;
+use plant_state::level::FeatureLevel;
+use plant_state::plant::calendar::{Calendar, Date};
+use plant_state::plant::{Policy, Selector};
+use plant_state::registry::{Meter, MeterSchedule};
+use plant_state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
 use tonic::Status;
 
 use super::area::is_narrower;
@@ -224,7 +224,7 @@ fn policy_from(message: api::SchedulePolicy) -> Result<Policy, Message> {
 
 #[cfg(test)]
 mod tests {
-    use raft_store::state::registry::{LineSpec, MeterSchedule, MeterSpec};
+    use plant_state::registry::{LineSpec, MeterSchedule, MeterSpec};
     use status::testing;
 
     use super::*;

@@ -1,16 +1,17 @@
 //! What `hearth profile` does, for the web console.
 
+use api_messages::admin as api;
 use base::encoding;
 use base::profiles::FILE_BYTES_MAX;
-use protocol::api::admin as api;
-use protocol::check::{CheckedProfile, Difference};
-use protocol::codes::Message;
-use protocol::decoded::Decoded;
-use protocol::exchange::LineFault;
-use protocol::meter::{Dialect, ValveState};
-use protocol::profile::{Catalogue, MOST_TEXT, Summary};
-use protocol::telegram::{front, hex, stored as preview};
-use protocol::{coded, stored};
+use message_codes::Message;
+use message_codes::coded;
+use meter_protocols::check::{CheckedProfile, Difference};
+use meter_protocols::decoded::Decoded;
+use meter_protocols::exchange::LineFault;
+use meter_protocols::profile::{Catalogue, MOST_TEXT, Summary};
+use meter_protocols::stored;
+use meter_protocols::telegram::{front, hex, stored as preview};
+use metering_model::meter::{Dialect, ValveState};
 use tonic::Status;
 
 use crate::explain::check_length;

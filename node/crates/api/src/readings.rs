@@ -9,15 +9,15 @@
 
 use std::sync::Arc;
 
+use api_messages::admin as api;
+use api_messages::admin::readings_client::ReadingsClient;
+use api_messages::admin::readings_server::Readings;
+use api_messages::peer::spool_record::Content;
+use api_messages::peer::{SpoolRecord, SpooledMiss, SpooledReading, SpooledValue};
 use feed::rows::{kind, valve};
-use protocol::api::admin as api;
-use protocol::api::admin::readings_client::ReadingsClient;
-use protocol::api::admin::readings_server::Readings;
-use protocol::api::peer::spool_record::Content;
-use protocol::api::peer::{SpoolRecord, SpooledMiss, SpooledReading, SpooledValue};
-use protocol::coded;
-use protocol::meter::{Declaration, MeterId, NodeId, PointValue, Quality, booked_at};
-use raft_store::state::State;
+use message_codes::coded;
+use metering_model::meter::{Declaration, MeterId, NodeId, PointValue, Quality, booked_at};
+use plant_state::State;
 use reading_store::{ReadingQuery, ReadingRow};
 use security::caller::Caller;
 use status::leader_status::WatchEnd;
@@ -92,7 +92,7 @@ fn searched_marks(flagged: bool, flags: &[String]) -> Result<Option<Quality>, St
     let named = flags.iter().map(|flag| {
         Quality::named(flag).ok_or_else(|| {
             let names = Quality::NAMED.map(|(_, name)| name).join(", ");
-            coded!(error::ChoiceUnknown { kind: "flag", text: protocol::codes::escaped(flag), choices: names })
+            coded!(error::ChoiceUnknown { kind: "flag", text: message_codes::escaped(flag), choices: names })
                 .invalid_argument()
         })
     });
@@ -254,8 +254,8 @@ fn value_message(quantity: &Declaration, value: i64) -> api::Value {
 
 #[cfg(test)]
 mod tests {
-    use protocol::api::peer::spool_record::Kind;
-    use protocol::meter::Quantity;
+    use api_messages::peer::spool_record::Kind;
+    use metering_model::meter::Quantity;
     use status::testing;
 
     use super::*;

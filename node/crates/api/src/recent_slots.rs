@@ -1,8 +1,8 @@
 //! How the slots of the last two days went: this node works out which meters are asked about, and the leader counts.
 
-use protocol::api::admin as api;
-use protocol::coded;
-use raft_store::state::State;
+use api_messages::admin as api;
+use message_codes::coded;
+use plant_state::State;
 use roaring::RoaringTreemap;
 use tonic::Status;
 

@@ -4,18 +4,18 @@
 //!   propose: entry --> what? --> Entry::Recorded { who, what, entry }     done and recorded, or neither
 //! ```
 
+use api_messages::admin as api;
 use imports::changes_text;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::{Message, counted};
-use protocol::meter::{CommandId, NodeId};
-use raft_store::state::access::{AccessChange, Role};
-use raft_store::state::batch::NewBatch;
-use raft_store::state::inventory::InventoryChange;
-use raft_store::state::plant::{Policy, Selector};
-use raft_store::state::record::{Act, shortened};
-use raft_store::state::recovery_key::RecoveryKeyChange;
-use raft_store::state::{Entry, State};
+use message_codes::coded;
+use message_codes::{Message, counted};
+use metering_model::meter::{CommandId, NodeId};
+use plant_state::access::{AccessChange, Role};
+use plant_state::batch::NewBatch;
+use plant_state::inventory::InventoryChange;
+use plant_state::plant::{Policy, Selector};
+use plant_state::record::{Act, shortened};
+use plant_state::recovery_key::RecoveryKeyChange;
+use plant_state::{Entry, State};
 use security::caller::Caller;
 use security::openid::is_from_provider;
 use status::names::meter_name;
@@ -83,7 +83,7 @@ fn describe(state: &State, entry: &Entry) -> Audited<Message> {
         Entry::SetMeterEnabled { name, enabled: true, .. } => coded!(act::MeterEnabled { meter: name }),
         Entry::SetMeterEnabled { name, enabled: false, .. } => coded!(act::MeterDisabled { meter: name }),
         Entry::SetCalendar { calendar, .. } | Entry::ChooseCalendar { calendar, .. } => {
-            let text = |calendar: &raft_store::state::plant::calendar::Calendar| {
+            let text = |calendar: &plant_state::plant::calendar::Calendar| {
                 let yearly = calendar
                     .yearly
                     .map(|(begin, end)| format!(", season {}-{}..{}-{}", begin.month, begin.day, end.month, end.day));
@@ -246,8 +246,8 @@ fn user_change(state: &State, name: &str, role: Role, area: Option<&Selector>, h
 
 #[cfg(test)]
 mod tests {
-    use raft_store::state::UnixMillis;
-    use raft_store::state::registry::LineUpdate;
+    use plant_state::UnixMillis;
+    use plant_state::registry::LineUpdate;
     use status::testing;
 
     use super::*;
@@ -256,7 +256,7 @@ mod tests {
     fn a_change_of_a_line_says_what_was_there_before() {
         let state = testing::cluster_of_three();
         let before = state.registry.line_spec("l1").expect("a line").clone();
-        let after = raft_store::state::registry::LineSpec { baud: 9600, ..before.clone() };
+        let after = plant_state::registry::LineSpec { baud: 9600, ..before.clone() };
         let entry = Entry::UpdateLines { at: UnixMillis(1), lines: vec![LineUpdate { before: Some(before), after }] };
         let what = "import 1 line: l1: baud \"2400\" -> \"9600\"";
         assert!(matches!(act(&Caller::default(), &state, &entry), Audited::As(act) if act.what == what));

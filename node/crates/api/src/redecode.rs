@@ -5,13 +5,13 @@
 
 use std::sync::Arc;
 
+use api_messages::admin as api;
 use base::change_limits::ChangeLimits;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::meter::MeterId;
-use raft_store::state::State;
-use raft_store::state::registry::Meter;
+use message_codes::Message;
+use message_codes::coded;
+use metering_model::meter::MeterId;
+use plant_state::State;
+use plant_state::registry::Meter;
 use reading_store::{SlotSpan, TelegramStore};
 use tonic::Status;
 

@@ -2,16 +2,16 @@
 
 use std::sync::Arc;
 
+use api_messages::admin as api;
+use api_messages::admin::reports_server::Reports;
 use billing::{Counter, Days, Groups, ROW_FIELDS, Unit};
 use billing_store::BillingStore;
 use consumption::bills::{Calculator, PAGE_METERS};
-use protocol::api::admin as api;
-use protocol::api::admin::reports_server::Reports;
-use protocol::coded;
-use protocol::codes::Message;
-use raft_store::state::plant::Selector;
-use raft_store::state::registry::PLACES;
-use raft_store::state::{State, UnixMillis};
+use message_codes::Message;
+use message_codes::coded;
+use plant_state::plant::Selector;
+use plant_state::registry::PLACES;
+use plant_state::{State, UnixMillis};
 use reading_store::PlantZone;
 use tonic::Status;
 

@@ -1,10 +1,10 @@
 //! Checks what a request names against the caller's area, before its call runs. `protocol/proto/names.toml` says which fields those are.
 
+use api_messages::names::{Name, names_in};
 use billing::Mailing;
-use protocol::api::names::{Name, names_in};
-use protocol::codes::Message;
-use raft_store::state::State;
-use raft_store::state::plant::Selector;
+use message_codes::Message;
+use plant_state::State;
+use plant_state::plant::Selector;
 use tonic::Status;
 
 use crate::Admin;

@@ -1,10 +1,10 @@
 //! The meters that a scan has found so far, as its reports list them: each once, with its name or a free one.
 
+use api_messages::admin as api;
 use discovery::found::{FoundMeter, RegisteredMeters, has_tried, import_rows, merge};
 use imports::meter_message;
-use protocol::api::admin as api;
-use protocol::meter::LineId;
-use raft_store::state::State;
+use metering_model::meter::LineId;
+use plant_state::State;
 
 /// The list is made of so many: 250 meters, each found in two ways. Only noise brings many more.
 const SIGHTINGS_MAX: usize = 1_000;

@@ -4,13 +4,13 @@
 
 use std::collections::BTreeSet;
 
+use api_messages::admin as api;
 use imports::fields;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
-use raft_store::state::State;
-use raft_store::state::plant::Selector;
-use raft_store::state::registry::PLACES;
+use message_codes::Message;
+use message_codes::coded;
+use plant_state::State;
+use plant_state::plant::Selector;
+use plant_state::registry::PLACES;
 use reading_store::MeterCondition;
 use tonic::Status;
 

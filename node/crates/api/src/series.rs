@@ -9,16 +9,16 @@
 
 use std::collections::BTreeMap;
 
+use api_messages::admin as api;
 use base::clock::cluster_now;
 use billing::{Counter, Days};
 use consumption::bills::MeterBill;
 use jiff::ToSpan as _;
 use jiff::civil::{Date, date};
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::meter::Quantity;
-use raft_store::state::UnixMillis;
-use raft_store::state::plant::Selector;
+use message_codes::coded;
+use metering_model::meter::Quantity;
+use plant_state::UnixMillis;
+use plant_state::plant::Selector;
 use reading_store::{MeterDay, PlantZone};
 use tonic::Status;
 

@@ -2,8 +2,8 @@
 
 use std::cmp::Ordering;
 
-use protocol::place::PlaceRef;
-use raft_store::state::registry::{Meter, MeterPlaces, Registry};
+use metering_model::place::PlaceRef;
+use plant_state::registry::{Meter, MeterPlaces, Registry};
 use reading_store::{Columns, Order};
 use status::silent_meters::ListedMeter;
 use tonic::Status;
@@ -73,7 +73,7 @@ pub fn page<'a, T>(
 
 #[cfg(test)]
 mod tests {
-    use protocol::meter::MeterId;
+    use metering_model::meter::MeterId;
     use status::testing;
 
     use super::*;

@@ -1,9 +1,9 @@
 //! Gathers the readings and the commands that tell where a meter's valve stands.
 
 use analysis::now::home::{Order, valve_message};
+use api_messages::admin as api;
 use heat::now::Reading;
-use protocol::api::admin as api;
-use protocol::meter::{Dialect, Quality};
+use metering_model::meter::{Dialect, Quality};
 use tonic::Status;
 
 use crate::Admin;

@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
+use api_messages::admin as api;
 use billing::Days;
 use billing_store::BillingStore;
 use control::derived::{Derived, DerivedTables};
 use jiff::ToSpan as _;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use reading_store::PlantZone;
 use reading_store::derived::{Scope, blocks, first_day};
 use tonic::Status;

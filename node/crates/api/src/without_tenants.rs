@@ -1,11 +1,11 @@
 //! What the roles readings and metrics are shown. A meter's labels may be a tenant's address or any text, and so may a problem or an event.
 
+use api_messages::admin as api;
 use imports::fields;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::{Coded, Message, escaped};
-use raft_store::state::access::Role;
-use raft_store::state::plant::Selector;
+use message_codes::coded;
+use message_codes::{Coded, Message, escaped};
+use plant_state::access::Role;
+use plant_state::plant::Selector;
 use tonic::Status;
 
 use crate::Admin;

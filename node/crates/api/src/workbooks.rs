@@ -1,13 +1,13 @@
 //! XLSX files for the console. Their rows wait in the node's data directory, so their number is limited.
 
+use api_messages::admin as api;
+use api_messages::admin::workbooks_server::Workbooks;
 use consumption::bills::PAGE_METERS;
 use lists::bill_report::{self, BillReport};
 use lists::reading_export::xlsx;
 use lists::sheet::{Cell, FileTable, XlsxWriter};
-use protocol::api::admin as api;
-use protocol::api::admin::workbooks_server::Workbooks;
-use protocol::coded;
-use raft_store::state::State;
+use message_codes::coded;
+use plant_state::State;
 use tonic::Status;
 
 use crate::client_stream::ClientStream;

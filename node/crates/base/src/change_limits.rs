@@ -1,6 +1,6 @@
 //! How far a register can move between two readings, by the section `[sanity]`.
 
-use protocol::meter::Quality;
+use metering_model::meter::Quality;
 
 use crate::config;
 

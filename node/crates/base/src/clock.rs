@@ -11,8 +11,8 @@ use std::ops::Add;
 use std::sync::LazyLock;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use raft_store::planted::Bug;
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
+use plant_state::planted::Bug;
 use rustix::time::{ClockId, clock_gettime};
 use tokio::sync::watch;
 

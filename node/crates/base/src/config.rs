@@ -90,7 +90,7 @@ pub use dialin::DialIn;
 pub use lines::{Backfill, Polling, Sanity, Units};
 pub use mail::{Mail, MailEncryption, MailServer, mail_address, name_and_address};
 pub use openid::{OpenId, is_protected};
-use raft_store::state::level::FeatureLevel;
+use plant_state::level::FeatureLevel;
 pub use sections::{ChangedSetting, changed_settings};
 use serde::{Deserialize, Serialize};
 pub use storage::{ClusterName, Ledger, Mysql, Spool, WhenFull, password_variable};

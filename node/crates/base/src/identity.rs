@@ -13,7 +13,7 @@ use std::fs::{self, File};
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
-use protocol::meter::NodeId;
+use metering_model::meter::NodeId;
 use serde::{Deserialize, Serialize};
 
 use crate::config::ClusterName;

@@ -9,11 +9,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use api_messages::admin::{BackupReport, MeterCounts, NodeReport, PublicCertificate, UnknownUnit};
 use kinds::{Durations, Reasons};
+use meter_protocols::miss_reason::MissReason;
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::gauge::Gauge;
-use protocol::api::admin::{BackupReport, MeterCounts, NodeReport, PublicCertificate, UnknownUnit};
-use protocol::miss_reason::MissReason;
 
 use crate::clock::{Moment, cluster_now};
 

@@ -4,7 +4,7 @@
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
-use protocol::profile::{Catalogue, MOST_FILES, MOST_TEXT, ProfileFault};
+use meter_protocols::profile::{Catalogue, MOST_FILES, MOST_TEXT, ProfileFault};
 
 /// A longer file is no profile: no encoding takes more than four bytes for a byte of UTF-8.
 pub const FILE_BYTES_MAX: usize = 4 * (MOST_TEXT + 1);

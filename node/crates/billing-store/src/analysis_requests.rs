@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use billing::Days;
 use jiff::civil::Date;
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use reading_store::PlantZone;
 use reading_store::heat_requests::{Request, request};
 use sql::connection::{DatabaseError, day_cell};

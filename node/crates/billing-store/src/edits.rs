@@ -1,9 +1,9 @@
 //! What people have said about meters: the tables `billing_edit` and `imported_reading`.
 
+use api_messages::admin as api;
 use billing::{Counter, Days, Labels};
+use message_codes::Message;
 use mysql_async::{Row, Value};
-use protocol::api::admin as api;
-use protocol::codes::Message;
 use sql::connection::{DatabaseError, OnDuplicate, Table, as_ms, cell, day_cell, day_value, millis, only};
 use sql::row;
 

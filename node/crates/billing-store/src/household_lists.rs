@@ -5,7 +5,7 @@ use std::hash::BuildHasher as _;
 
 use billing::Place;
 use mysql_async::{Row, Value};
-use raft_store::state::registry::PLACES;
+use plant_state::registry::PLACES;
 use sql::connection::{DatabaseError, cell};
 
 use super::entry_groups::{EntryGroups, newest};

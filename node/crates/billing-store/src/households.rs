@@ -21,7 +21,7 @@ pub(super) const IN_EFFECT: &str = "NOT m.cancels AND m.entry_id NOT IN (SELECT 
 /// From this column on.
 pub fn place(row: &Row) -> Option<Place> {
     let mut place = Place::default();
-    for (name, level) in raft_store::state::registry::PLACES.iter().zip(&mut place.0) {
+    for (name, level) in plant_state::registry::PLACES.iter().zip(&mut place.0) {
         *level = cell(row, name)?;
     }
     Some(place)
@@ -29,7 +29,7 @@ pub fn place(row: &Row) -> Option<Place> {
 
 /// The SQL for [`Place::path`].
 pub(super) fn path() -> String {
-    let levels = raft_store::state::registry::PLACES.map(|level| format!("NULLIF({level}, '')"));
+    let levels = plant_state::registry::PLACES.map(|level| format!("NULLIF({level}, '')"));
     format!("CONCAT_WS(' / ', {})", levels.join(", "))
 }
 

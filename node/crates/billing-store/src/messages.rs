@@ -2,9 +2,9 @@
 
 use std::collections::HashMap;
 
+use api_messages::admin as api;
 use billing::{Mailing, MessageState, Run};
 use mysql_async::{Row, Value};
-use protocol::api::admin as api;
 use sql::connection::{DatabaseError, as_ms, cell, only};
 
 use crate::cells::containing;

@@ -1,7 +1,7 @@
 //! What became of meters without an edit: another device answered, or they were removed.
 
 use jiff::civil::Date;
-use protocol::meter::Quality;
+use metering_model::meter::Quality;
 use reading_store::meter_sets::list;
 use sql::connection::{DatabaseError, as_ms, cell, day_cell};
 

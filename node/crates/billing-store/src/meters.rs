@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use billing::{Counter, Days, Labels, Place};
 use jiff::civil::Date;
+use metering_model::meter::ExtraQuantity;
+use metering_model::meter::Quality;
 use mysql_async::Value;
-use protocol::meter::ExtraQuantity;
-use protocol::meter::Quality;
 use sql::connection::{DatabaseError, as_ms, cell, day_cell, day_value, only, optional_day};
 
 use crate::store::BillingStore;

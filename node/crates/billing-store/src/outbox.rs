@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use api_messages::admin as api;
 use base::clock::cluster_now;
 use billing::{Mailing, MessageState};
 use mysql_async::Row;
-use protocol::api::admin as api;
 use sql::connection::{DatabaseError, OnDuplicate, Table, as_ms, cell};
 use sql::row;
 

@@ -15,7 +15,7 @@ use archive::Reading;
 use billing::{Counter, Days};
 use jiff::civil::Date;
 use mysql_async::Row;
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use sql::connection::{DatabaseError, as_ms, cell, day_cell, day_value, millis};
 use sql::schema::progress;
 

@@ -4,11 +4,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use api_messages::admin as api;
 use billing::{Balance, Labels, Place, PlaceKey, Run, RunRow, RunState, Statement};
+use metering_model::place::Rename;
 use mysql_async::{Row, Value};
 use prost::Message as _;
-use protocol::api::admin as api;
-use protocol::place::Rename;
 use reading_store::extra::json_cell;
 use reading_store::heat_requests::Request;
 use sql::connection::{DatabaseError, cell, day_cell, only};

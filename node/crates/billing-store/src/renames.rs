@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use billing::{Labels, Place, Run};
+use metering_model::labels::PLACES;
+use metering_model::place::{KnownPlaces, Rename};
 use mysql_async::{Row, Value};
-use protocol::labels::PLACES;
-use protocol::place::{KnownPlaces, Rename};
 use reading_store::extra::json_cell;
 use sql::connection::{DatabaseError, as_ms, cell};
 

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use billing::{Labels, Place};
 use heat::RoomDay;
+use metering_model::meter::ExtraQuantity;
 use mysql_async::{Row, Value};
-use protocol::meter::ExtraQuantity;
-use raft_store::state::registry::PLACES;
+use plant_state::registry::PLACES;
 use reading_store::meter_sets::list;
 use sql::connection::{DatabaseError, as_ms, cell, millis};
 

@@ -4,10 +4,10 @@
 
 use std::collections::HashMap;
 
+use api_messages::admin as api;
 use billing::{Balance, Run, RunRow, Statement, Use, usual_change};
 use mysql_async::{Row, Value};
 use prost::Message as _;
-use protocol::api::admin as api;
 use sql::connection::{DatabaseError, cell, only};
 
 use super::stored::Stored;

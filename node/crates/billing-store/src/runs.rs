@@ -2,10 +2,10 @@
 //!
 //! Whoever changes a run or its contents locks its row first, and looks at its state and version.
 
+use api_messages::admin as api;
 use billing::{Balance, Counter, Days, Decimal, PlaceKey, Run, RunState, money};
 use mysql_async::{Row, Value};
 use prost::Message as _;
-use protocol::api::admin as api;
 use sql::connection::{DatabaseError, as_ms, cell, day_cell, day_value, only};
 use vee::Status;
 

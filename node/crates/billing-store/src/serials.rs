@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use jiff::civil::Date;
+use metering_model::meter::Quality;
 use mysql_async::Row;
-use protocol::meter::Quality;
 use reading_store::meter_sets::list;
 use reading_store::{PlantZone, RollupSpan};
 use sql::connection::{DatabaseError, cell};

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use archive::Reading;
 use billing::{Counter, TemperatureBasis, TemperatureSeries, WaterSample};
+use metering_model::meter::{ExtraQuantity, Quality, ValueUse, sound_temperature};
 use mysql_async::Row;
-use protocol::meter::{ExtraQuantity, Quality, ValueUse, sound_temperature};
 use reading_store::archive::{ArchiveQuery, archived};
 use reading_store::extra;
 use reading_store::meter_sets::list;

@@ -1,10 +1,10 @@
 //! An account: the homes that it has had, and where it is reached.
 
+use api_messages::admin as api;
 use jiff::civil::Date;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::labels::Selector;
+use message_codes::Message;
+use message_codes::coded;
+use metering_model::labels::Selector;
 
 use crate::days::Days;
 use crate::households::Households;
@@ -55,7 +55,7 @@ pub enum Reach {
 impl Contact {
     /// Returns the tag of what people enter of it.
     pub fn etag(&self) -> String {
-        protocol::etag::of(&(&self.address, &self.email, &self.language, self.is_erased))
+        api_messages::etag::of(&(&self.address, &self.email, &self.language, self.is_erased))
     }
 
     /// Returns the contact with the changes of `request`. A link that went to a wrong e-mail address ends with its correction.
@@ -104,7 +104,7 @@ fn email(text: &str) -> Result<String, Message> {
     if text.is_empty() || is_address && text.len() <= EMAIL_BYTES_MAX {
         return Ok(text.to_owned());
     }
-    Err(coded!(error::EmailWrong { text: protocol::codes::escaped(text) }))
+    Err(coded!(error::EmailWrong { text: message_codes::escaped(text) }))
 }
 
 impl Account {

@@ -1,10 +1,10 @@
 //! What an account has paid in advance. Hearth is told these sums; it keeps no accounts.
 
+use api_messages::admin as api;
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use rust_decimal::Decimal;
 
 use crate::accounts::Account;
@@ -85,6 +85,6 @@ impl Advance {
 
     /// Returns the tag of its amount.
     pub fn etag(&self) -> String {
-        protocol::etag::of(&(self.amount.normalize(), &self.currency))
+        api_messages::etag::of(&(self.amount.normalize(), &self.currency))
     }
 }

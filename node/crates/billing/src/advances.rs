@@ -1,7 +1,7 @@
 //! Deducts advances from statements.
 
 use jiff::civil::Date;
-use protocol::coded;
+use message_codes::coded;
 use rust_decimal::Decimal;
 
 use crate::advance_entry::Advance;

@@ -49,7 +49,7 @@ impl MonthlyUse {
     /// Returns the groups that it is compared with: its building, its community, and the plant.
     pub fn groups(&self, part: CostPart) -> [ComparisonGroup; 3] {
         let is_by_area = self.area.is_some_and(|area| !area.is_zero());
-        [self.place.top(BUILDING), self.place.top(protocol::place::COMMUNITY), Place::default()]
+        [self.place.top(BUILDING), self.place.top(metering_model::place::COMMUNITY), Place::default()]
             .map(|place| ComparisonGroup { place: place.key(), part, is_by_area })
     }
 

@@ -3,11 +3,11 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use api_messages::admin as api;
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use rust_decimal::Decimal;
 
 use crate::days::Days;

@@ -1,7 +1,7 @@
 //! The names of the classes of homes.
 
-use protocol::coded;
-use protocol::codes::{Message, escaped};
+use message_codes::coded;
+use message_codes::{Message, escaped};
 
 /// The name of the fact, and of the term in a tariff's selector.
 pub const CLASS: &str = "class";

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, HashMap};
 
 use jiff::civil::Date;
-use protocol::codes::Message;
-use protocol::labels::Selector;
+use message_codes::Message;
+use metering_model::labels::Selector;
 
 use crate::class_names::{CLASS, DWELLING, SUSPENDED, checked_class};
 use crate::days::Days;

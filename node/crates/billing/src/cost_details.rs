@@ -1,8 +1,8 @@
 //! What a cost has beside its amount: the quantity of fuel, its CO2, the labour and taxes that the amount includes, and its own key.
 
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
+use api_messages::admin as api;
+use message_codes::Message;
+use message_codes::coded;
 use rust_decimal::Decimal;
 
 use crate::input;

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use api_messages::admin as api;
 use jiff::ToSpan as _;
 use jiff::civil::date;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use rust_decimal::Decimal;
 
 use crate::cost_details::CostDetails;
@@ -186,7 +186,7 @@ impl Cost {
     }
 
     pub fn etag(&self) -> String {
-        protocol::etag::of(&api::Cost { place: Default::default(), ..self.message() })
+        api_messages::etag::of(&api::Cost { place: Default::default(), ..self.message() })
     }
 
     /// Whether it is a stock, or a delivery into one.

@@ -1,9 +1,9 @@
 //! What the labels of a meter say of it. Like all labels they have dates.
 
 use jiff::civil::Date;
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::labels::{HOT_WATER, MEASURES, RATING_FACTOR};
+use message_codes::Message;
+use message_codes::coded;
+use metering_model::labels::{HOT_WATER, MEASURES, RATING_FACTOR};
 use rust_decimal::Decimal;
 
 use crate::input;

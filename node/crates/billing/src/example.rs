@@ -2,11 +2,11 @@
 
 use std::collections::HashMap;
 
+use api_messages::admin as api;
 use jiff::ToSpan as _;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::labels::{HOT_WATER, MEASURES};
+use message_codes::Message;
+use message_codes::coded;
+use metering_model::labels::{HOT_WATER, MEASURES};
 use rust_decimal::Decimal;
 use vee::Status;
 

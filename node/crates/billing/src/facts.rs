@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 use crate::class_names::{CLASS, checked_class};
 use crate::input;

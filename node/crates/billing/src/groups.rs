@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use protocol::api::admin as api;
-use protocol::labels::PLACES;
+use api_messages::admin as api;
+use metering_model::labels::PLACES;
 use rust_decimal::Decimal;
 use vee::Status;
 

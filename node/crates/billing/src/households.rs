@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use api_messages::admin as api;
 use jiff::civil::Date;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use rust_decimal::Decimal;
 
 use crate::class_names::CLASS;
@@ -227,7 +227,7 @@ impl Household {
 
     /// Returns the tag of all its entries.
     pub fn etag(&self) -> String {
-        if *self == Self::default() { protocol::etag::ABSENT.to_owned() } else { protocol::etag::of(self) }
+        if *self == Self::default() { api_messages::etag::ABSENT.to_owned() } else { api_messages::etag::of(self) }
     }
 
     pub fn message(&self, place: &Place) -> api::Household {

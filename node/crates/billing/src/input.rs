@@ -1,8 +1,8 @@
 //! Checks what people type into billing: days, decimals, names and keywords. Each error names the field, the value and the remedy.
 
 use jiff::civil::Date;
-use protocol::coded;
-use protocol::codes::{Message, escaped};
+use message_codes::coded;
+use message_codes::{Message, escaped};
 use rust_decimal::Decimal;
 
 /// The most characters of an account, a name or a label.

@@ -1,7 +1,7 @@
 //! Days that another run has billed.
 
+use api_messages::admin as api;
 use jiff::civil::Date;
-use protocol::api::admin as api;
 
 use crate::days::Days;
 

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::labels::Selector;
+use api_messages::admin as api;
+use message_codes::Message;
+use message_codes::coded;
+use metering_model::labels::Selector;
 
 use crate::input;
 use crate::place::Place;
@@ -60,7 +60,7 @@ impl Issuer {
     pub fn etag(&self) -> String {
         let maps = [&self.message.notes, &self.message.credit_notes].map(BTreeMap::from_iter);
         let rest = api::Issuer { notes: HashMap::new(), credit_notes: HashMap::new(), ..self.message.clone() };
-        protocol::etag::of(&(rest, maps))
+        api_messages::etag::of(&(rest, maps))
     }
 }
 

@@ -3,8 +3,8 @@
 use std::fmt;
 
 use jiff::civil::Date;
-use protocol::coded;
-use protocol::codes::{Message, escaped};
+use message_codes::coded;
+use message_codes::{Message, escaped};
 
 use crate::input;
 

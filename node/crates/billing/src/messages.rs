@@ -2,8 +2,8 @@
 //!
 //! `read` gives `None` for a message with any value that cannot be read.
 
-use protocol::api::admin as api;
-use protocol::codes::Message;
+use api_messages::admin as api;
+use message_codes::Message;
 use rust_decimal::Decimal;
 use vee::Status;
 

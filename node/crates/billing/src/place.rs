@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::labels::PLACES;
-pub(crate) use protocol::place::UNIT;
-pub use protocol::place::{BUILDING, Place, PlaceKey, content_id, push_sort_key};
+use message_codes::Message;
+use message_codes::coded;
+use metering_model::labels::PLACES;
+pub(crate) use metering_model::place::UNIT;
+pub use metering_model::place::{BUILDING, Place, PlaceKey, content_id, push_sort_key};
 
 use crate::input;
 
@@ -31,6 +31,6 @@ pub(crate) mod tests {
     use super::*;
 
     pub(crate) fn place(building: &str, unit: &str, household: &str) -> Place {
-        protocol::place::PlacePath(["", "", "Elm", building, unit, household]).owned()
+        metering_model::place::PlacePath(["", "", "Elm", building, unit, household]).owned()
     }
 }

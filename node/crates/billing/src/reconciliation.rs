@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use rust_decimal::Decimal;
 use rust_decimal::prelude::ToPrimitive as _;
 

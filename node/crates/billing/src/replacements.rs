@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 // The API has one message for a changed field of any entry, and names it after tariffs.
-use protocol::api::admin::TariffChange as FieldChange;
+use api_messages::admin::TariffChange as FieldChange;
 
 use crate::advance_entry::Advance;
 use crate::costs::Cost;

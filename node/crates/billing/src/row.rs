@@ -1,7 +1,7 @@
 //! What one register of one device counted in a part of a period.
 
-use protocol::api::admin as api;
-use protocol::codes::Message;
+use api_messages::admin as api;
+use message_codes::Message;
 use vee::Status;
 
 use crate::days::Days;

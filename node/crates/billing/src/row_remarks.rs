@@ -1,7 +1,7 @@
 //! What the remarks of a row say. A run stores them as messages, and this is the one place that reads them back.
 
 use jiff::civil::Date;
-use protocol::codes::{Message, remark};
+use message_codes::{Message, remark};
 
 use crate::days::Days;
 use crate::row::Row;

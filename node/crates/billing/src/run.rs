@@ -5,10 +5,10 @@
 //!      ^-----------+-----> discarded
 //! ```
 
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::labels::Selector;
+use api_messages::admin as api;
+use message_codes::Message;
+use message_codes::coded;
+use metering_model::labels::Selector;
 
 use crate::days::Days;
 

@@ -2,9 +2,9 @@
 
 use std::collections::HashMap;
 
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
+use api_messages::admin as api;
+use message_codes::Message;
+use message_codes::coded;
 use rust_decimal::Decimal;
 
 use crate::left_out::LeftOut;
@@ -37,7 +37,7 @@ fn is_further(doubt: &api::Doubt) -> bool {
 
 /// Whether it is a doubt of the whole run, and not counted from its statements.
 fn is_of_zone(doubt: &api::Doubt) -> bool {
-    doubt.what.as_ref().is_some_and(|what| what.code == protocol::codes::remark::ZoneNotChosen::CODE)
+    doubt.what.as_ref().is_some_and(|what| what.code == message_codes::remark::ZoneNotChosen::CODE)
 }
 
 fn add_money(sums: &mut HashMap<String, String>, currency: &str, amount: Decimal) {

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use api_messages::admin as api;
 use jiff::civil::Date;
-use protocol::api::admin as api;
-use protocol::codes::Message;
+use message_codes::Message;
 use rust_decimal::Decimal;
 use vee::Status;
 

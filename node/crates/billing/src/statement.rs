@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use protocol::api::admin as api;
-use protocol::codes::{Message, remark};
+use api_messages::admin as api;
+use message_codes::{Message, remark};
 use rust_decimal::Decimal;
 use vee::Status;
 

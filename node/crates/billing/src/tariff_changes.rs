@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
+use api_messages::admin as api;
+use message_codes::Message;
+use message_codes::coded;
 
 use crate::input;
 use crate::item::Item;

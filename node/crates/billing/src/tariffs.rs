@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, HashMap};
 
+use api_messages::admin as api;
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use rust_decimal::Decimal;
 
 use crate::classes::HomeSelector;
@@ -74,7 +74,7 @@ impl Tariff {
     pub fn etag(&self) -> String {
         let maps = [&self.message.rules, &self.message.information].map(BTreeMap::from_iter);
         let rest = api::Tariff { rules: HashMap::new(), information: HashMap::new(), ..self.message.clone() };
-        protocol::etag::of(&(rest, maps))
+        api_messages::etag::of(&(rest, maps))
     }
 
     pub fn parse(given: &api::Tariff) -> Result<Self, Message> {

@@ -1,6 +1,6 @@
 //! Mean temperatures of a heat meter's water, weighted by volume. Those of adjacent periods add up.
 
-use protocol::api::admin as api;
+use api_messages::admin as api;
 use rust_decimal::Decimal;
 
 use crate::price_list::TemperatureRule;

@@ -3,10 +3,10 @@
 //! The term's quantity chooses the band, and its mean gives the degrees. Each day's heat keeps the price of its own tariff. `term_ledger`
 //! divides the result among the lines of statements.
 
+use api_messages::admin as api;
 use jiff::civil::Date;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use rust_decimal::Decimal;
 
 use crate::days::Days;

@@ -3,10 +3,10 @@
 //! Each line keeps what its days add to the term. Its amount is what all days of the term come to, less what other lines have charged. So
 //! the runs of a term add up to what one run would charge. A line that carries a late reading keeps what that reading adds.
 
+use api_messages::admin as api;
 use jiff::civil::Date;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use rust_decimal::{Decimal, RoundingStrategy};
 
 use crate::days::Days;

@@ -1,7 +1,7 @@
 #![allow(clippy::indexing_slicing, reason = "a test fails by panicking")]
 
+use api_messages::admin as api;
 use jiff::civil::date;
-use protocol::api::admin as api;
 
 use super::*;
 use crate::days::tests::days;

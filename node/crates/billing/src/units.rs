@@ -1,7 +1,7 @@
 //! The registers that can be billed, and their units. Stored values are joules and millilitres.
 
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use rust_decimal::prelude::ToPrimitive as _;
 use rust_decimal::{Decimal, RoundingStrategy};
 

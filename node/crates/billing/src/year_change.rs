@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use protocol::api::admin as api;
+use api_messages::admin as api;
 use rust_decimal::Decimal;
 
 use crate::cycle::Per;

@@ -1,5 +1,6 @@
 //! `hearth account`: where accounts are reached, what they have paid in advance, and their links.
 
+use api_messages::admin as api;
 use clap::Subcommand;
 use client::confirm::confirm;
 use client::failure::Failure;
@@ -7,7 +8,6 @@ use client::format::utc_time;
 use client::json;
 use client::output::{List, Out, table};
 use client::session::{PAGE_ROWS, Session, all_offsets};
-use protocol::api::admin as api;
 
 use super::billing::text::with_unit;
 use super::billing::{args, edits};

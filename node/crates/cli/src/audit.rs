@@ -1,13 +1,13 @@
 //! `hearth audit`: who changed what, and who was refused.
 
+use api_messages::admin as api;
+use api_messages::admin::audit_client::AuditClient;
 use client::failure::Failure;
 use client::format::utc_time;
 use client::output;
 use client::output::{List, Out};
 use client::session::Session;
 use client::time::parse_utc_ms;
-use protocol::api::admin as api;
-use protocol::api::admin::audit_client::AuditClient;
 
 /// Show the audit log of changes and refused requests, oldest first
 #[derive(Debug, clap::Args)]

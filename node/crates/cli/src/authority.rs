@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use api_messages::admin as api;
 use clap::Subcommand;
 use client::confirm::confirm;
 use client::failure::Failure;
@@ -9,7 +10,6 @@ use client::format::utc_time;
 use client::output::{List, Out};
 use client::session::Session;
 use client::{json, output};
-use protocol::api::admin as api;
 
 #[derive(Debug, Subcommand)]
 pub enum Command {

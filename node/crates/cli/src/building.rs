@@ -2,12 +2,12 @@
 
 use std::path::PathBuf;
 
+use api_messages::admin as api;
 use client::failure::Failure;
 use client::json;
 use client::output::{List, Out, table};
 use client::session::Session;
-use protocol::api::admin as api;
-use protocol::codes::counted;
+use message_codes::counted;
 use serde_json::json;
 
 use crate::billing::args;

@@ -1,11 +1,11 @@
 //! `hearth calendar`: the plant's time zone and heating seasons.
 
+use api_messages::admin as api;
 use clap::Subcommand;
 use client::failure::Failure;
 use client::json;
 use client::output::Out;
 use client::session::Session;
-use protocol::api::admin as api;
 use tonic::Response;
 use tonic::metadata::AsciiMetadataValue;
 
@@ -66,7 +66,7 @@ async fn set_calendar(
     let mut request = tonic::Request::new(request);
     // The calendar is read, changed here and written whole. A node of release 0.5.0 gives no tag.
     if let Some(etag) = etag.filter(|etag: &AsciiMetadataValue| !etag.is_empty()) {
-        request.metadata_mut().insert(protocol::etag::IF_MATCH, etag);
+        request.metadata_mut().insert(api_messages::etag::IF_MATCH, etag);
     }
     session.plant().set_calendar(request).await.map(Response::into_inner)
 }

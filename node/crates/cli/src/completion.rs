@@ -10,12 +10,12 @@ use std::path::PathBuf;
 use std::process::Command;
 use std::time::Duration;
 
+use api_messages::admin as api;
 use clap_complete::CompleteEnv;
 use clap_complete::engine::{ArgValueCompleter, CompletionCandidate};
 use client::contexts::Login;
 use client::failure::Failure;
 use client::session::Session;
-use protocol::api::admin as api;
 
 /// Whoever presses the key does not wait longer.
 const TIMEOUT: Duration = Duration::from_millis(1_500);
@@ -103,7 +103,7 @@ pub fn runs() -> ArgValueCompleter {
 
 pub fn tariffs() -> ArgValueCompleter {
     completer(async |session, _| {
-        let reply = session.billing().list_tariffs(protocol::api::admin::ListTariffsRequest {}).await;
+        let reply = session.billing().list_tariffs(api_messages::admin::ListTariffsRequest {}).await;
         let names: BTreeSet<_> =
             reply.map_err(Failure::of_read)?.into_inner().tariffs.into_iter().map(|tariff| tariff.name).collect();
         Ok(names.into_iter().collect())

@@ -2,14 +2,14 @@
 
 use std::path::PathBuf;
 
+use api_messages::admin as api;
 use client::contexts::{Context, Contexts, Login};
 use client::failure::Failure;
 use client::output::Out;
 use client::secret;
 use client::session::Session;
 use client::verified_node::check_fingerprint;
-use protocol::api::admin as api;
-use raft_store::state::access::Secret;
+use plant_state::access::Secret;
 use security::tls::connector::{Answering, probe};
 use security::tls::{certificate, read_certificates};
 use security::token::Token;

@@ -1,5 +1,6 @@
 //! `hearth cost`: what a building costs beside its heat.
 
+use api_messages::admin as api;
 use clap::Subcommand;
 use client::confirm::confirm;
 use client::failure::Failure;
@@ -7,7 +8,6 @@ use client::json;
 use client::output::{List, Out};
 use client::session::{PAGE_ROWS, Session, all_offsets};
 use jiff::civil::Date;
-use protocol::api::admin as api;
 
 use super::billing::text::{print_replaced, sparse_table, with_unit};
 use super::billing::{args, edits};

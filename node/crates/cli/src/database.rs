@@ -1,14 +1,14 @@
 //! The subcommands of `hearth database` that ask the running cluster (docs/operate/recovery.md).
 
+use api_messages::admin as api;
+use api_messages::admin::database_client::DatabaseClient;
+use api_messages::admin::database_status::State;
 use client::confirm::confirm;
 use client::failure::Failure;
 use client::format::utc_time;
 use client::json;
 use client::output::Out;
 use client::session::Session;
-use protocol::api::admin as api;
-use protocol::api::admin::database_client::DatabaseClient;
-use protocol::api::admin::database_status::State;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Decision {

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
+use api_messages::admin as api;
 use client::failure::Failure;
 use client::output::Out;
 use client::session::Session;
-use protocol::api::admin as api;
 use serde_json::json;
 use tokio::time::{Instant, sleep};
 

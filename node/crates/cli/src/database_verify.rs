@@ -1,11 +1,11 @@
 //! `hearth database verify` and `hearth database rebuild`.
 
+use api_messages::admin as api;
 use client::failure::Failure;
 use client::format::count;
 use client::output::{Out, table};
 use client::progress;
 use client::session::Session;
-use protocol::api::admin as api;
 use serde_json::json;
 
 #[derive(Debug, clap::Subcommand)]

@@ -2,9 +2,9 @@
 
 use std::time::{Duration, Instant};
 
+use api_messages::admin as api;
 use client::failure::Failure;
 use client::verified_node::VerifiedNode;
-use protocol::api::admin as api;
 
 /// The pause grows by so much when the provider is asked too often (RFC 8628, 3.5).
 const SLOWER_BY: Duration = Duration::from_secs(5);

@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
+use api_messages::admin as api;
 use client::failure::Failure;
 use client::output::{List, Out};
 use client::random_id;
 use client::session::Session;
-use protocol::api::admin as api;
-use protocol::codes::counted;
+use message_codes::counted;
 use tokio::time::{Instant, sleep};
 
 use crate::command::has_ended;

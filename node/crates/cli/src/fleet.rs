@@ -1,13 +1,13 @@
 //! `hearth fleet` and `hearth cloud`: how many nodes there are on machines of the cloud, and why.
 
+use api_messages::admin as api;
 use clap::Subcommand;
 use client::failure::Failure;
 use client::format::{duration, utc_time};
 use client::output::{List, Out};
 use client::session::Session;
 use client::{json, output};
-use protocol::api::admin as api;
-use protocol::codes::counted;
+use message_codes::counted;
 
 #[derive(Debug, Subcommand)]
 pub enum Command {

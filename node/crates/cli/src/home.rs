@@ -1,5 +1,6 @@
 //! `hearth home`: for whoever answers a resident's call.
 
+use api_messages::admin as api;
 use clap::Subcommand;
 use client::failure::Failure;
 use client::format::rounded;
@@ -7,7 +8,6 @@ use client::json;
 use client::output::{List, Out, fields};
 use client::session::Session;
 use client::time::Zone;
-use protocol::api::admin as api;
 
 use crate::billing::text::{minute, sparse_table, with_unit};
 

@@ -1,11 +1,11 @@
 //! `hearth household`: the accounts and floor areas of homes, with their dates.
 
+use api_messages::admin as api;
 use clap::Subcommand;
 use client::failure::Failure;
 use client::json;
 use client::output::{List, Out, table};
 use client::session::{PAGE_ROWS, Session, all_offsets};
-use protocol::api::admin as api;
 use serde_json::{Value, json};
 
 use super::billing::{args, edits};

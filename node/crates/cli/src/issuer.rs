@@ -3,13 +3,13 @@
 use std::collections::HashMap;
 use std::path::PathBuf;
 
+use api_messages::admin as api;
 use clap::Subcommand;
 use client::confirm::confirm;
 use client::failure::Failure;
 use client::json;
 use client::output::{List, Out, table};
 use client::session::Session;
-use protocol::api::admin as api;
 
 use super::billing::args::{LANGUAGES, named_value};
 

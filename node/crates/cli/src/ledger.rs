@@ -2,13 +2,13 @@
 
 mod recent_slots;
 
+use api_messages::admin as api;
 use client::failure::Failure;
 use client::format::count;
 use client::json;
 use client::output::{List, Out, table};
 use client::session::{PAGE_ROWS, Session, all_pages};
 use client::time::{Moment, Zone, parse_moment};
-use protocol::api::admin as api;
 
 pub const AFTER_HELP: &str = "\
 Every reading that was due is counted in one column:

@@ -1,5 +1,8 @@
 //! `hearth line`: add, import, export, set, list, show, remove, watch and trace lines.
 
+use api_messages::admin as api;
+use api_messages::admin::line_condition::State;
+use api_messages::admin::list_lines_request::Order;
 use clap::{Subcommand, ValueEnum};
 use client::confirm::confirm;
 use client::failure::Failure;
@@ -7,9 +10,6 @@ use client::format::{enum_word, labels_text, utc_time};
 use client::json;
 use client::output::{List, Out, table};
 use client::session::{PAGE_ROWS, Session, all_pages};
-use protocol::api::admin as api;
-use protocol::api::admin::line_condition::State;
-use protocol::api::admin::list_lines_request::Order;
 use serde_json::json;
 use tonic::Response;
 

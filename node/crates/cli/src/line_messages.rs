@@ -1,8 +1,8 @@
 //! What `hearth line show` says of the messages of a line that listens.
 
+use api_messages::admin as api;
 use client::format::utc_time;
-use protocol::api::admin as api;
-use protocol::meter::clock_error;
+use metering_model::meter::clock_error;
 
 /// The rows that follow those of the line.
 pub fn text(messages: &api::LineMessages) -> String {

@@ -8,6 +8,7 @@
 
 use std::path::{Path, PathBuf};
 
+use api_messages::admin as api;
 use base::config::Config;
 use base::identity::Identity;
 use client::contexts::{Context, Contexts, Login};
@@ -17,8 +18,7 @@ use client::output::Out;
 use client::session::Session;
 use client::verified_node::{VerifiedNode, check_fingerprint};
 use client::{Global, secret};
-use protocol::api::admin as api;
-use raft_store::state::access::Secret;
+use plant_state::access::Secret;
 use security::tls::certificate;
 use security::tls::connector::{Trust, probe};
 use security::tls::credentials::Credentials;

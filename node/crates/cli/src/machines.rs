@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
+use api_messages::admin as api;
 use client::failure::Failure;
 use client::output::Out;
 use client::session::Session;
-use protocol::api::admin as api;
 use serde_json::json;
 
 const LOOK_EVERY: Duration = Duration::from_secs(1);

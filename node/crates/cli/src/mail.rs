@@ -3,6 +3,7 @@
 use std::collections::HashMap;
 use std::path::PathBuf;
 
+use api_messages::admin as api;
 use clap::Subcommand;
 use client::confirm::confirm;
 use client::failure::Failure;
@@ -11,8 +12,7 @@ use client::output::{List, Out, fields, table};
 use client::session::{PAGE_ROWS, Session, all_offsets};
 use client::target::{Target, format_of};
 use client::{json, progress};
-use protocol::api::admin as api;
-use protocol::codes::counted;
+use message_codes::counted;
 
 pub const AFTER_HELP: &str = "\
 A mailing is the statements of an issued run, such as 7, or the information of a month, such as 2026-11.

@@ -1,5 +1,6 @@
 //! `hearth meter`: add, import, export, set, list, show, remove, enable, disable, exchange and assign meters.
 
+use api_messages::admin as api;
 use clap::Subcommand;
 use client::confirm::confirm;
 use client::failure::Failure;
@@ -7,7 +8,6 @@ use client::format::labels_text;
 use client::json;
 use client::output::{List, Out, table};
 use client::session::{PAGE_ROWS, Session, all_pages};
-use protocol::api::admin as api;
 use tonic::Response;
 
 use super::billing::edits;

@@ -1,5 +1,7 @@
 //! `hearth node`: list, drain, resume and remove nodes, and hand leadership over.
 
+use api_messages::admin as api;
+use api_messages::filled::Filled as _;
 use clap::Subcommand;
 use client::confirm::confirm;
 use client::failure::Failure;
@@ -7,9 +9,7 @@ use client::format::{enum_word, labels_text, utc_time};
 use client::output;
 use client::output::{Format, List, Out};
 use client::session::Session;
-use protocol::api::admin as api;
-use protocol::api::filled::Filled as _;
-use protocol::codes::counted;
+use message_codes::counted;
 
 use super::{completion, machines, status};
 

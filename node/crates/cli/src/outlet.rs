@@ -2,13 +2,13 @@
 
 use std::path::PathBuf;
 
+use api_messages::admin as api;
 use clap::Subcommand;
 use client::failure::Failure;
 use client::format::{count, utc_time};
 use client::output::{List, Out};
 use client::session::Session;
 use client::{json, output, secret};
-use protocol::api::admin as api;
 
 pub const AFTER_HELP: &str = "\
 Examples:

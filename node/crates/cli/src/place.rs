@@ -1,13 +1,13 @@
 //! `hearth place`: renames a place.
 
+use api_messages::admin as api;
 use clap::Subcommand;
 use client::confirm::confirm;
 use client::failure::Failure;
 use client::json;
 use client::output::{Out, table};
 use client::session::Session;
-use protocol::api::admin as api;
-use protocol::codes::counted;
+use message_codes::counted;
 
 use crate::billing::args;
 

@@ -6,8 +6,8 @@ use base::profiles;
 use clap::Subcommand;
 use client::failure::Failure;
 use client::output::{Format, Out, table};
-use protocol::check::{CheckedProfile, Difference};
-use protocol::profile::{Catalogue, Entry, Summary};
+use meter_protocols::check::{CheckedProfile, Difference};
+use meter_protocols::profile::{Catalogue, Entry, Summary};
 use serde_json::{Value, json};
 
 #[derive(Debug, Subcommand)]

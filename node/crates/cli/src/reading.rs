@@ -1,5 +1,6 @@
 //! `hearth reading`: list, watch, export, follow and edit readings, and the long series of a meter.
 
+use api_messages::admin as api;
 use clap::Subcommand;
 use client::contexts::Login;
 use client::failure::Failure;
@@ -8,8 +9,7 @@ use client::output::{List, Out};
 use client::session::Session;
 use client::time::parse_utc_ms;
 use jiff::{SignedDuration, Timestamp};
-use protocol::api::admin as api;
-use protocol::meter::Quality;
+use metering_model::meter::Quality;
 
 use super::billing::edits;
 use super::{export, feed, redecode, series};

@@ -1,9 +1,9 @@
 //! Readings as people see them.
 
+use api_messages::admin as api;
 use client::format::{utc_time, value_text};
 use client::output::table;
-use protocol::api::admin as api;
-use protocol::meter::PointValue;
+use metering_model::meter::PointValue;
 
 pub(super) fn readings_table(readings: &[api::Reading]) -> String {
     table(["SLOT (UTC)", "METER", "KIND", "NODE", "VALUES"], &["NODE"], readings.iter().map(row))

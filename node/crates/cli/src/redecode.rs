@@ -1,5 +1,6 @@
 //! `hearth reading redecode`: decode stored telegrams again, after a preview.
 
+use api_messages::admin as api;
 use client::confirm::confirm;
 use client::failure::Failure;
 use client::format::{count, utc_time};
@@ -7,8 +8,7 @@ use client::output::{Out, table};
 use client::session::Session;
 use client::time::parse_utc_ms;
 use client::{json, progress};
-use protocol::api::admin as api;
-use protocol::codes::counted;
+use message_codes::counted;
 use serde_json::json;
 
 use super::reading_text::content;

@@ -6,6 +6,7 @@
 //!   check SCHEDULE           what a schedule means, without a cluster
 //! ```
 
+use api_messages::admin as api;
 use base::clock::wall_now;
 use base::timetable::{self, Zone};
 use clap::Subcommand;
@@ -15,8 +16,7 @@ use client::format::{count, utc_time};
 use client::json;
 use client::output::{List, Out, table};
 use client::session::Session;
-use protocol::api::admin as api;
-use raft_store::state::plant::schedule::Schedule;
+use plant_state::plant::schedule::Schedule;
 use tonic::Response;
 
 use super::completion;

@@ -1,5 +1,6 @@
 //! `hearth reading series`: the hours, days or months of a meter, also those of years.
 
+use api_messages::admin as api;
 use base::timetable::Zone;
 use client::failure::Failure;
 use client::format::value_text;
@@ -7,7 +8,6 @@ use client::json;
 use client::output::{Out, table};
 use client::session::Session;
 use client::time::parse_utc_ms;
-use protocol::api::admin as api;
 
 use super::billing::text::remarks;
 

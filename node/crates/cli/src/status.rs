@@ -4,14 +4,14 @@
 
 use std::time::Duration;
 
+use api_messages::admin as api;
 use client::contexts::Login;
 use client::failure::Failure;
 use client::format::{count, duration, enum_word, utc_time};
 use client::json;
 use client::output::{Out, table};
 use client::session::Session;
-use protocol::api::admin as api;
-use raft_store::state::level::FeatureLevel;
+use plant_state::level::FeatureLevel;
 
 /// Before another node is asked, where the connection was lost while watching.
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);

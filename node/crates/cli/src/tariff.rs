@@ -2,13 +2,13 @@
 
 use std::path::PathBuf;
 
+use api_messages::admin as api;
 use clap::Subcommand;
 use client::confirm::confirm;
 use client::failure::Failure;
 use client::json;
 use client::output::{List, Out};
 use client::session::Session;
-use protocol::api::admin as api;
 
 use super::billing::args::{self, UNITS};
 use super::billing::edits;

@@ -1,13 +1,13 @@
 //! `hearth token`: tokens for programs, and for new nodes.
 
+use api_messages::admin as api;
 use clap::Subcommand;
 use client::failure::Failure;
 use client::format::utc_time;
 use client::output::{List, Out};
 use client::session::Session;
 use client::{json, output};
-use protocol::api::admin as api;
-use protocol::codes::counted;
+use message_codes::counted;
 use security::token::{JoinToken, Token};
 
 /// `--for` with this word makes a token for new nodes.
@@ -122,7 +122,7 @@ fn tokens_text(tokens: &[api::Token]) -> String {
         let (whom, what) = match (user.is_empty(), is_login) {
             (true, _) if name.is_empty() => ("new nodes".to_owned(), format!("{uses_left} may join")),
             (true, _) => ("new nodes".to_owned(), format!("{uses_left} may join, by {name}")),
-            (false, true) if name == raft_store::state::access::Token::LINK => (user, "login link".to_owned()),
+            (false, true) if name == plant_state::access::Token::LINK => (user, "login link".to_owned()),
             (false, true) => (user, "login".to_owned()),
             (false, false) => (user, name),
         };

@@ -3,6 +3,7 @@
 use std::io::IsTerminal as _;
 use std::path::{Path, PathBuf};
 
+use api_messages::admin as api;
 use clap::Subcommand;
 use client::confirm::confirm;
 use client::failure::Failure;
@@ -10,7 +11,6 @@ use client::format::utc_time;
 use client::output::{List, Out};
 use client::session::Session;
 use client::{json, output};
-use protocol::api::admin as api;
 
 use super::login::read_password;
 

@@ -11,8 +11,8 @@ use std::fs::File;
 use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
 
-use protocol::api::admin as api;
-use raft_store::state::access::Secret;
+use api_messages::admin as api;
+use plant_state::access::Secret;
 use rustix::fs::{FlockOperation, flock};
 use security::tls::connector::probe;
 use security::tls::credentials::write_secret;
@@ -45,7 +45,7 @@ pub struct Context {
 }
 
 mod secret {
-    use raft_store::state::access::Secret;
+    use plant_state::access::Secret;
     use serde::{Deserialize as _, Deserializer, Serializer};
 
     pub fn serialize<S: Serializer>(secret: &Secret, to: S) -> Result<S::Ok, S::Error> {

@@ -12,7 +12,7 @@
 use std::collections::BTreeMap;
 
 use lists::csv_writer::CsvWriter;
-use protocol::meter::{Declaration, PointValue};
+use metering_model::meter::{Declaration, PointValue};
 use serde_json::{Map, Value};
 
 use super::bom;
@@ -202,8 +202,8 @@ impl CsvTable {
 
 #[cfg(test)]
 mod tests {
-    use protocol::api::admin as api;
-    use protocol::api::filled::Filled;
+    use api_messages::admin as api;
+    use api_messages::filled::Filled;
     use serde_json::json;
 
     use super::*;

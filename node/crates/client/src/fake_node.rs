@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
+use api_messages::admin as api;
+use api_messages::admin::cluster_server::{Cluster, ClusterServer};
+use api_messages::admin::commands_server::{Commands, CommandsServer};
+use api_messages::admin::readings_server::{Readings, ReadingsServer};
 use futures::stream::{self, BoxStream};
-use protocol::api::admin as api;
-use protocol::api::admin::cluster_server::{Cluster, ClusterServer};
-use protocol::api::admin::commands_server::{Commands, CommandsServer};
-use protocol::api::admin::readings_server::{Readings, ReadingsServer};
-use raft_store::state::access::Secret;
+use plant_state::access::Secret;
 use security::tls::testing;
 use tokio_util::sync::CancellationToken;
 use tonic::service::Routes;

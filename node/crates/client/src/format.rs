@@ -1,7 +1,7 @@
 //! Numbers, times and values as people read them: readings are cut to the digits shown, never rounded up. JSON has exact values.
 
-use protocol::api::admin::Value;
-use protocol::meter::Declaration;
+use api_messages::admin::Value;
+use metering_model::meter::Declaration;
 
 /// `1234567` as `1,234,567`.
 pub fn count(number: u64) -> String {

@@ -2,8 +2,8 @@
 //!
 //! Only the ledger differs from its message.
 
-use protocol::api::admin::LedgerSummaryReply;
-pub use protocol::api::json_calls::to_json as message;
+use api_messages::admin::LedgerSummaryReply;
+pub use api_messages::json_calls::to_json as message;
 use serde_json::{Value, json};
 
 /// With what it is grouped `by`, which only the request says.
@@ -17,8 +17,8 @@ pub fn ledger(by: &[String], reply: &LedgerSummaryReply) -> Value {
 
 #[cfg(test)]
 mod tests {
-    use protocol::api::admin as api;
-    use protocol::api::filled::Filled;
+    use api_messages::admin as api;
+    use api_messages::filled::Filled;
     use serde::Serialize;
 
     use super::*;

@@ -3,9 +3,9 @@
 use std::io::{ErrorKind, IsTerminal as _, Write as _};
 use std::sync::OnceLock;
 
+use api_messages::filled::Filled;
 use comfy_table::{CellAlignment, ContentArrangement, Table, presets};
-use protocol::api::filled::Filled;
-use protocol::codes::one_line;
+use message_codes::one_line;
 use serde::Serialize;
 use serde_json::{Value, json};
 

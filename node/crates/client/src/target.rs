@@ -11,7 +11,7 @@ use std::os::fd::AsFd as _;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
-use protocol::api::admin as api;
+use api_messages::admin as api;
 use tempfile::NamedTempFile;
 use tonic::{Response, Status, Streaming};
 

@@ -1,6 +1,6 @@
 //! Answers for tests: the status of a cluster with problems, and one of every answer with all its fields.
 
-use protocol::api::admin as api;
+use api_messages::admin as api;
 
 const NOW: u64 = 1_767_225_600_000;
 

@@ -5,10 +5,10 @@
 //!   2026-01-31                        midnight in the zone of --zone, else of the plant
 //! ```
 
+use api_messages::admin as api;
 use jiff::civil::{Date, DateTime};
 use jiff::tz::{TimeZone, TimeZoneDatabase};
 use jiff::{SignedDuration, Span, SpanRelativeTo, Timestamp};
-use protocol::api::admin as api;
 use tonic::Response;
 
 use super::failure::Failure;

@@ -20,9 +20,9 @@ pub mod user_data;
 
 use std::collections::BTreeSet;
 
+use message_codes::fault;
 pub use openstack::{Finding, OpenStack};
-use protocol::codes::fault;
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 
 /// What a cloud can do. Every call may fail although it was carried out: the caller looks before it repeats one.
 pub trait Cloud {

@@ -1,6 +1,6 @@
 //! What OpenStack's services answer: only the fields that hearth needs.
 
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use serde::Deserialize;
 use serde_json::Value;
 

@@ -1,8 +1,8 @@
 //! Names for new machines.
 
-use protocol::api::admin::UnknownServer;
-use raft_store::state::State;
-use raft_store::state::fleet::FleetChange;
+use api_messages::admin::UnknownServer;
+use plant_state::State;
+use plant_state::fleet::FleetChange;
 
 /// The names of `count` new machines, and the changes that launch them. `by`: who wants them; empty: the rules.
 ///

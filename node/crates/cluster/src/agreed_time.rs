@@ -16,8 +16,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use base::clock::{Moment, SteeredClock, cluster_clock, set_cluster_clock};
-use protocol::meter::NodeId;
-use raft_store::state::UnixMillis;
+use metering_model::meter::NodeId;
+use plant_state::UnixMillis;
 
 /// The leader's table of the nodes' clocks; clones share it.
 #[derive(Debug, Clone, Default)]

@@ -4,8 +4,8 @@
 use std::time::Duration;
 
 use base::clock::wall_now;
-use raft_store::state::UnixMillis;
-use raft_store::state::access::Authority;
+use plant_state::UnixMillis;
+use plant_state::access::Authority;
 use security::tls::authority::{self, Subject};
 use security::tls::certificate::NodeName;
 use security::tls::credentials::{Credentials, Present};

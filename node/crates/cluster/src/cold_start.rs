@@ -4,10 +4,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use protocol::coded;
+use message_codes::coded;
+use plant_state::recovery::Held;
+use plant_state::{Entry, Refused, State};
 use raft_store::runtime::timeout;
-use raft_store::state::recovery::Held;
-use raft_store::state::{Entry, Refused, State};
 use tokio::sync::OnceCell;
 use tokio_util::sync::CancellationToken;
 

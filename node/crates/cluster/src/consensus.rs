@@ -10,14 +10,14 @@ use std::time::Duration;
 
 use base::clock::{cluster_now, millis};
 use base::config;
+use metering_model::meter::NodeId;
 use openraft::async_runtime::WatchReceiver as _;
 use openraft::errors::{ClientWriteError, RaftError};
 use openraft::raft::ClientWriteResponse;
 use openraft::{ChangeMembers, ReadPolicy, SnapshotPolicy};
-use protocol::meter::NodeId;
+use plant_state::recovery::RecoveryChange;
+use plant_state::{Entry, Reply};
 use raft_store::runtime::timeout;
-use raft_store::state::recovery::RecoveryChange;
-use raft_store::state::{Entry, Reply};
 use raft_store::types::{Node, TypeConfig};
 use raft_store::{Limits, LogStore, Raft, SnapshotError, StateMachine, StateReader, StoreError};
 use tokio::sync::watch;

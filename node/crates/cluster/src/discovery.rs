@@ -9,12 +9,12 @@
 
 use std::time::Duration;
 
+use api_messages::peer::cluster_client::ClusterClient;
+use api_messages::peer::{HelloReply, HelloRequest};
 use base::clock::Moment;
 use futures::future::join_all;
-use protocol::api::peer::cluster_client::ClusterClient;
-use protocol::api::peer::{HelloReply, HelloRequest};
-use protocol::meter::NodeId;
-use raft_store::state::Entry;
+use metering_model::meter::NodeId;
+use plant_state::Entry;
 use security::tls::connector::probe;
 use tokio::time::{sleep, timeout};
 use tonic::{Code, Status};

@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
+use api_messages::peer::FlushRequest;
+use api_messages::peer::flusher_client::FlusherClient;
 use base::clock::millis;
-use protocol::api::peer::FlushRequest;
-use protocol::api::peer::flusher_client::FlusherClient;
-use protocol::coded;
-use protocol::codes::{Message, error};
-use protocol::meter::NodeId;
+use message_codes::coded;
+use message_codes::{Message, error};
+use metering_model::meter::NodeId;
 use tokio::time::{Instant, sleep, timeout};
 use tonic::{Code, Status};
 

@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use base::clock::{cluster_now, wall_now};
 use base::identity::Identity;
-use raft_store::state::access::{AccessChange, Authority, Secret, Token};
-use raft_store::state::membership::NewNode;
-use raft_store::state::{Entry, UnixMillis};
+use plant_state::access::{AccessChange, Authority, Secret, Token};
+use plant_state::membership::NewNode;
+use plant_state::{Entry, UnixMillis};
 use security::tls::credentials::write_secret;
 use security::tls::{TlsError, certificate};
 use security::token;

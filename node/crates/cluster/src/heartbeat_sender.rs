@@ -6,15 +6,15 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use api_messages::admin::NodeReport;
+use api_messages::peer::cluster_client::ClusterClient;
+use api_messages::peer::{HeartbeatReply, HeartbeatRequest};
 use base::clock::{Moment, SteeredClock, cluster_clock, set_cluster_clock, wall_now};
 use base::config::Config;
 use base::metrics::Metrics;
-use protocol::api::admin::NodeReport;
-use protocol::api::peer::cluster_client::ClusterClient;
-use protocol::api::peer::{HeartbeatReply, HeartbeatRequest};
-use protocol::meter::NodeId;
+use metering_model::meter::NodeId;
+use plant_state::UnixMillis;
 use raft_store::runtime::{Ticker, sleep, timeout};
-use raft_store::state::UnixMillis;
 use security::tls::certificate;
 use security::tls::credentials::Credentials;
 use tokio::sync::watch;

@@ -12,9 +12,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use api_messages::admin::NodeReport;
 use base::clock::Moment;
-use protocol::api::admin::NodeReport;
-use protocol::meter::NodeId;
+use metering_model::meter::NodeId;
 use raft_store::runtime::{Ticker, timeout};
 use tokio_util::sync::CancellationToken;
 

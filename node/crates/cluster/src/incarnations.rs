@@ -4,9 +4,9 @@
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
+use api_messages::peer::HeartbeatRequest;
 use base::clock::Moment;
 use base::config::Lease;
-use protocol::api::peer::HeartbeatRequest;
 
 /// The process that was last heard for each node. Clones share the table.
 #[derive(Debug, Clone, Default)]
@@ -40,7 +40,7 @@ impl Incarnations {
 
 #[cfg(test)]
 mod tests {
-    use protocol::api::admin::NodeReport;
+    use api_messages::admin::NodeReport;
 
     use super::*;
 

@@ -7,14 +7,14 @@
 //!     certificate, authorities            <------------  signs the key for this number
 //! ```
 
+use api_messages::peer as messages;
 use base::clock::{cluster_now, wall_now};
 use base::config::{CommonSettings, Config};
-use protocol::api::peer as messages;
-use protocol::coded;
-use raft_store::state::access::{self, AccessChange};
-use raft_store::state::level::FeatureLevel;
-use raft_store::state::membership::NewNode;
-use raft_store::state::{Entry, Reply, State};
+use message_codes::coded;
+use plant_state::access::{self, AccessChange};
+use plant_state::level::FeatureLevel;
+use plant_state::membership::NewNode;
+use plant_state::{Entry, Reply, State};
 use security::tls::TlsError;
 use security::tls::authority::{self, Subject};
 use security::tls::certificate::{self, NodeName};

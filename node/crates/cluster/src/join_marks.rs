@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use base::clock::cluster_now;
 use base::config;
 use cloud::OpenStack;
-use raft_store::state::State;
+use plant_state::State;
 use tonic::Status;
 
 /// The join tokens whose servers have lost the tag. A slow cloud may answer after the newcomer has stopped waiting, and asked again.

@@ -1,14 +1,14 @@
 //! What a node asks the leader: to commit an entry, up to where a read has to wait, what only the leader knows.
 
-use protocol::api::peer as messages;
-use protocol::api::peer::cluster_client::ClusterClient;
-use protocol::api::peer::history_client::HistoryClient;
-use protocol::codes::Message;
-use protocol::codes::{error, row};
-use protocol::meter::{MeterId, NodeId};
+use api_messages::peer as messages;
+use api_messages::peer::cluster_client::ClusterClient;
+use api_messages::peer::history_client::HistoryClient;
+use message_codes::Message;
+use message_codes::{error, row};
+use metering_model::meter::{MeterId, NodeId};
+use plant_state::plant::schedule::Freeze;
+use plant_state::{Entry, Refused, Reply, UnixMillis};
 use raft_store::codec::decode_reply;
-use raft_store::state::plant::schedule::Freeze;
-use raft_store::state::{Entry, Refused, Reply, UnixMillis};
 use roaring::RoaringTreemap;
 use tokio::time::timeout;
 
@@ -197,9 +197,9 @@ fn was_never_sent(status: &tonic::Status) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use protocol::coded;
+    use message_codes::coded;
+    use plant_state::registry::RowFault;
     use raft_store::codec::encode_reply;
-    use raft_store::state::registry::RowFault;
 
     use super::*;
 

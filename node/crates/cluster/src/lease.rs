@@ -28,11 +28,11 @@
 //!   only once A has applied the log up to there, and so has seen the new owners ([`super::heartbeat_sender`]).
 //! - **A goes on with work that it began as the owner.** Each ownership of a line has a number, its epoch. Before each
 //!   write A checks that its epoch is still the line's (`polling::dialogue`); with an older epoch it can neither start a command
-//!   nor release the line (`raft_store::state`).
+//!   nor release the line (`plant_state`).
 //! - **A's program hangs while bytes wait in a send queue.** A thread of its own, the watchdog, throws them away and
 //!   closes the channels once the lease has ended (`polling::watchdog`).
 //! - **A line moves by plan, while A is alive.** A stops, and says in the log that it has released the line. Only then
-//!   the line gets its next owner (`raft_store::state::assignment`).
+//!   the line gets its next owner (`plant_state::assignment`).
 //!
 //! One gap remains: the machine may pause the whole process between the last check and the write, for longer than the
 //! rest of the lease. No program on the sending side can close it.
@@ -42,7 +42,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use base::clock::Moment;
-use raft_store::planted::Bug;
+use plant_state::planted::Bug;
 
 /// How much faster or slower than the true time a node's [`Moment`] may run, parts per million: 2 %.
 pub const DRIFT_PPM: u64 = 20_000;

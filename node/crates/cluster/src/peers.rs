@@ -6,8 +6,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use hyper_util::client::legacy::connect::HttpConnector;
-use protocol::coded;
-use protocol::meter::NodeId;
+use message_codes::coded;
+use metering_model::meter::NodeId;
 use security::tls::certificate::NodeName;
 use security::tls::connector::{Connector, Trust};
 use security::tls::credentials::Credentials;

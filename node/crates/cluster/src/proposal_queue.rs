@@ -12,9 +12,9 @@ use std::time::Duration;
 use futures::StreamExt as _;
 use openraft::errors::ClientWriteError;
 use openraft::raft::WriteOption;
+use plant_state::{Entry, Reply};
 use raft_store::Raft;
 use raft_store::runtime::{spawn, timeout};
-use raft_store::state::{Entry, Reply};
 use tokio::sync::{Semaphore, mpsc, oneshot};
 
 use super::ProposeError;

@@ -1,11 +1,11 @@
 //! The consensus library's types as messages of peer.proto, and back.
 
+use api_messages::peer as messages;
 use openraft::raft::{
     AppendEntriesRequest, AppendError, AppendResult, TransferLeaderRequest, VoteRequest, VoteResponse,
 };
-use protocol::api::peer as messages;
+use plant_state::LogPosition;
 use raft_store::codec::{CodecError, decode_payload, encode_payload};
-use raft_store::state::LogPosition;
 use raft_store::types::{LogId, RaftEntry, TypeConfig, Vote, log_id, position};
 
 /// A message that cannot be understood.

@@ -9,7 +9,11 @@ use std::io;
 use std::pin::Pin;
 use std::time::Duration;
 
+use api_messages::peer as messages;
+use api_messages::peer::raft_client::RaftClient;
+use api_messages::peer::raft_server;
 use futures::{Stream, StreamExt};
+use metering_model::meter::NodeId;
 use openraft::OptionalSend;
 use openraft::async_runtime::WatchReceiver as _;
 use openraft::base::{BoxFuture, BoxStream};
@@ -19,10 +23,6 @@ use openraft::raft::{
     AppendEntriesRequest, AppendResult, SnapshotResponse, TransferLeaderError, TransferLeaderRequest,
     TransferLeaderResponse, VoteRequest, VoteResponse,
 };
-use protocol::api::peer as messages;
-use protocol::api::peer::raft_client::RaftClient;
-use protocol::api::peer::raft_server;
-use protocol::meter::NodeId;
 use raft_store::codec::decode_snapshot;
 use raft_store::types::{Node, TypeConfig, Vote};
 use raft_store::{Raft, Snapshot, SnapshotBytes};

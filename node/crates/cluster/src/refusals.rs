@@ -6,9 +6,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use base::clock::cluster_now;
-use protocol::codes::Message;
-use raft_store::state::Entry;
-use raft_store::state::record::{Act, RecordedAct, shortened};
+use message_codes::Message;
+use plant_state::Entry;
+use plant_state::record::{Act, RecordedAct, shortened};
 use security::caller::Caller;
 use tokio_util::sync::CancellationToken;
 

@@ -5,16 +5,16 @@
 use std::fmt::Debug;
 use std::sync::Arc;
 
+use api_messages::admin::{NodeHealth, NodeReport, NodeRole};
+use api_messages::peer as messages;
+use api_messages::peer::cluster_server;
 use base::clock::{Moment, cluster_clock};
 use base::metrics::Metrics;
-use protocol::api::admin::{NodeHealth, NodeReport, NodeRole};
-use protocol::api::peer as messages;
-use protocol::api::peer::cluster_server;
-use protocol::coded;
-use protocol::meter::NodeId;
+use message_codes::coded;
+use metering_model::meter::NodeId;
+use plant_state::planted::Bug;
+use plant_state::{Entry, UnixMillis};
 use raft_store::codec::{decode_entry, encode_reply};
-use raft_store::planted::Bug;
-use raft_store::state::{Entry, UnixMillis};
 use roaring::RoaringTreemap;
 use security::caller::Caller;
 use tonic::{Code, Request, Response, Status};

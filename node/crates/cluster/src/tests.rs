@@ -3,14 +3,14 @@
 use std::path::Path;
 use std::time::Duration;
 
+use api_messages::peer::cluster_server::ClusterServer;
+use api_messages::peer::raft_server::RaftServer;
+use api_messages::peer::{LeaderViewReply, RecentSlotsReply};
 use base::metrics::Metrics;
-use protocol::api::peer::cluster_server::ClusterServer;
-use protocol::api::peer::raft_server::RaftServer;
-use protocol::api::peer::{LeaderViewReply, RecentSlotsReply};
-use protocol::meter::Address;
-use raft_store::state::membership::{Labels, NewNode};
-use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
-use raft_store::state::{Entry, Reply, UnixMillis};
+use metering_model::meter::Address;
+use plant_state::membership::{Labels, NewNode};
+use plant_state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
+use plant_state::{Entry, Reply, UnixMillis};
 use roaring::RoaringTreemap;
 use security::tls::testing;
 use tokio::runtime::Handle;

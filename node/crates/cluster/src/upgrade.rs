@@ -7,11 +7,11 @@
 
 use std::time::Duration;
 
-use protocol::api::admin::NodeHealth;
-use protocol::api::peer::HeardNode;
-use protocol::meter::NodeId;
+use api_messages::admin::NodeHealth;
+use api_messages::peer::HeardNode;
+use metering_model::meter::NodeId;
+use plant_state::level::FeatureLevel;
 use raft_store::runtime::sleep;
-use raft_store::state::level::FeatureLevel;
 
 use crate::Cluster;
 
@@ -70,7 +70,7 @@ impl Cluster {
 
 #[cfg(test)]
 mod tests {
-    use protocol::api::admin::NodeReport;
+    use api_messages::admin::NodeReport;
 
     use super::*;
 

@@ -1,6 +1,6 @@
 //! Why a run or a month was not calculated.
 
-use protocol::codes::Message;
+use message_codes::Message;
 use reading_store::DatabaseError;
 
 #[derive(Debug, thiserror::Error)]

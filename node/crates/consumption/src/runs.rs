@@ -9,10 +9,10 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use billing::{Row, Run, RunState};
 use billing_store::BillingStore;
 use futures::future::try_join;
-use protocol::coded;
-use protocol::codes::Message;
-use raft_store::planted::Bug;
-use raft_store::state::{State, UnixMillis};
+use message_codes::Message;
+use message_codes::coded;
+use plant_state::planted::Bug;
+use plant_state::{State, UnixMillis};
 use reading_store::PlantZone;
 use vee::Part;
 

@@ -3,8 +3,8 @@
 
 use billing::Run;
 use billing_store::{BillingStore, BuildingEntry};
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use reading_store::DatabaseError;
 
 use crate::bills::{Calculator, DeviceIndex, PAGE_METERS, buildings_with};

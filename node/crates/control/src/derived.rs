@@ -8,7 +8,7 @@ use std::time::Duration;
 use analysis::Analysis;
 use base::config::Sanity;
 use heat_store::HeatStore;
-use raft_store::state::State;
+use plant_state::State;
 use reading_store::derived::{Comparison, Entry, Scope};
 use reading_store::rollup::verify as rollups;
 use reading_store::{DatabaseError, flag_index};

@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use cluster::{Applied, Cluster};
-use protocol::meter::NodeId;
-use raft_store::state::Entry;
-use raft_store::state::inventory::InventoryChange;
-use raft_store::state::spools::SpoolTally;
+use metering_model::meter::NodeId;
+use plant_state::Entry;
+use plant_state::inventory::InventoryChange;
+use plant_state::spools::SpoolTally;
 use tokio::sync::watch;
 
 const RETRY_AFTER: Duration = Duration::from_millis(250);

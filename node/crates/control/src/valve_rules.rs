@@ -6,11 +6,11 @@ use std::time::Duration;
 use base::clock::cluster_now;
 use base::config::{Commands, Config};
 use cluster::{Applied, Cluster};
-use protocol::coded;
-use protocol::codes::Message;
-use raft_store::state::Entry;
-use raft_store::state::record::Act;
-use raft_store::state::valve_rules::Demands;
+use message_codes::Message;
+use message_codes::coded;
+use plant_state::Entry;
+use plant_state::record::Act;
+use plant_state::valve_rules::Demands;
 
 const RETRY_AFTER: Duration = Duration::from_secs(1);
 

@@ -1,7 +1,7 @@
 //! Which nodes may become voters.
 
-use protocol::meter::NodeId;
-use raft_store::state::State;
+use metering_model::meter::NodeId;
+use plant_state::State;
 
 /// The label that keeps a node from voting, with the value `no`.
 pub(crate) const VOTES: &str = "votes";

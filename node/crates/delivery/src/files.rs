@@ -6,8 +6,8 @@ use std::sync::mpsc;
 use documents::pdf::{self, Pdf};
 use documents::{Language, html};
 use jiff::civil::DateTime;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use zip::ZipWriter;
 use zip::write::{SimpleFileOptions, StreamWriter};
 

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeSet, HashMap};
 
+use api_messages::admin as api;
 use billing::{
     Contact, Counter, Days, Decimal, Holders, Issuers, Item, Mailing, MonthlyUse, Place, Reach, Run, RunRow, RunState,
     Statement, Unit, Versions,
@@ -14,8 +15,7 @@ use documents::statement;
 use documents::{Document, Envelope, Language};
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
-use protocol::api::admin as api;
-use raft_store::state::plant::Selector;
+use plant_state::plant::Selector;
 use reading_store::DatabaseError;
 
 use crate::plant::Plant;

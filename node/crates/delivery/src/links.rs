@@ -1,12 +1,12 @@
 //! Links to the resident's page. A token is 128 random bits, and the database has only its hash.
 
+use api_messages::admin::ResidentLink;
 use base::clock::cluster_now;
 use base::config::Config;
 use billing::Account;
 use billing_store::BillingStore;
 use jiff::civil::Date;
-use protocol::api::admin::ResidentLink;
-use raft_store::state::restores::Links;
+use plant_state::restores::Links;
 use sha2::{Digest as _, Sha256};
 
 use crate::plant::Plant;

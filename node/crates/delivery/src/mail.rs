@@ -2,6 +2,7 @@
 
 use std::io;
 
+use api_messages::admin::MessagePreview;
 use base::config::Config;
 use billing::Mailing;
 use billing_store::Queued;
@@ -9,7 +10,6 @@ use documents::{pdf, text};
 use mail_builder::MessageBuilder;
 use mail_builder::headers::address::Address;
 use mail_builder::headers::raw::Raw;
-use protocol::api::admin::MessagePreview;
 
 use crate::letters::Letter;
 

@@ -4,7 +4,7 @@ use std::collections::HashSet;
 
 use billing::{Mailing, MessageState};
 use billing_store::{BillingStore, MailingRow, Messages};
-use raft_store::state::mail::Mail;
+use plant_state::mail::Mail;
 use reading_store::DatabaseError;
 
 /// Begins a transaction in which nobody else changes `mailing`, whose letters have to be there. If the database has forgotten

@@ -17,7 +17,7 @@ use billing_store::{BillingStore, RoomTemperature};
 use documents::overview::{self, Home, Offered, Room};
 use documents::{html, pdf};
 use jiff::Timestamp;
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use tokio::sync::Semaphore;
 
 use crate::letters::{Addressees, Letters, as_sent, envelope};

@@ -12,8 +12,8 @@ use consumption::bills::Calculator;
 use jiff::Timestamp;
 use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
-use raft_store::state::State;
-use raft_store::state::plant::Selector;
+use plant_state::State;
+use plant_state::plant::Selector;
 use reading_store::{DatabaseError, PlantZone, SessionPurpose};
 
 #[derive(Debug, Clone)]

@@ -9,8 +9,8 @@ use billing::{Days, Mailing, MessageState};
 use billing_store::{MailingRow, Messages};
 use cluster::ticks::Ticks;
 use jiff::civil::Date;
-use raft_store::state::UnixMillis;
-use raft_store::state::plant::Selector;
+use plant_state::UnixMillis;
+use plant_state::plant::Selector;
 use status::leader_status::LeaderStatus;
 use tokio_util::sync::CancellationToken;
 

@@ -1,15 +1,15 @@
 //! What to try where a line cannot be opened, a scan finds nothing, or a meter is not read. The texts are in
-//! `protocol/codes/advice.toml`.
+//! `protocol/codes/catalogue/advice.toml`.
 
 use std::io::ErrorKind;
 
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::exchange::LineFault;
-use protocol::meter::{Address, Dialect};
-use protocol::profile::MBUS_OPTICAL;
-use protocol::scan::{Progress, Sighting};
-use raft_store::state::registry::{Endpoint, LineSpec};
+use message_codes::Message;
+use message_codes::coded;
+use meter_protocols::exchange::LineFault;
+use meter_protocols::profile::MBUS_OPTICAL;
+use meter_protocols::scan::{Progress, Sighting};
+use metering_model::meter::{Address, Dialect};
+use plant_state::registry::{Endpoint, LineSpec};
 
 /// Probes without a byte after which a scan says so. They cover the questions that every M-Bus and CJ/T 188 meter answers.
 const SILENT_PROBES: u32 = 10;
@@ -180,8 +180,8 @@ impl ScanAdvice {
 
 #[cfg(test)]
 mod tests {
-    use protocol::scan::Method;
-    use raft_store::state::registry::{Parity, StopBits};
+    use meter_protocols::scan::Method;
+    use plant_state::registry::{Parity, StopBits};
 
     use super::*;
 

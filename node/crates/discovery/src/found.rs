@@ -4,12 +4,12 @@
 
 use std::collections::BTreeSet;
 
-use protocol::api::admin as api;
-use protocol::api::admin::MeterSpec;
-use protocol::exchange::LineFault;
-use protocol::meter::{Address, Dialect, Reading};
-use protocol::scan::{Method, PRIMARY};
-use protocol::telegram::words;
+use api_messages::admin as api;
+use api_messages::admin::MeterSpec;
+use meter_protocols::exchange::LineFault;
+use meter_protocols::scan::{Method, PRIMARY};
+use meter_protocols::telegram::words;
+use metering_model::meter::{Address, Dialect, Reading};
 
 /// The M-Bus primary address at which every meter answers.
 const ANY_METER: u8 = 254;

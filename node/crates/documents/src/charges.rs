@@ -1,7 +1,7 @@
 //! One charge in words: its name, how it is calculated, and what it rests on.
 
+use api_messages::admin::{BillRemark, Charge, TermCharge, TermPart};
 use billing::Decimal;
-use protocol::api::admin::{BillRemark, Charge, TermCharge, TermPart};
 
 use crate::language::{Language, Words};
 use crate::words::{ITEMS, ONE_PERIOD, PERIODS, REMARKS};

@@ -1,7 +1,7 @@
 //! The chart of a statement: its heat beside that of earlier periods and of an average home.
 
+use api_messages::admin::{Run, StatementInformation};
 use billing::{Days, Decimal};
-use protocol::api::admin::{Run, StatementInformation};
 
 use crate::document::{Block, Chart};
 use crate::language::Language;

@@ -1,7 +1,7 @@
 //! What the law asks a statement to show beside its charges: the division of CO2 costs, and information about energy, taxes and contacts.
 
+use api_messages::admin::{Co2Division, CostSharing, Statement, StatementInformation};
 use billing::Decimal;
-use protocol::api::admin::{Co2Division, CostSharing, Statement, StatementInformation};
 
 use crate::document::Table;
 use crate::language::{Language, Words};

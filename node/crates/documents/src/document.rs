@@ -1,7 +1,7 @@
 //! A letter or a page, whatever it is written as. In a cell or a name, the lines after the first are small print.
 
+use api_messages::admin as api;
 use billing::Decimal;
-use protocol::api::admin as api;
 
 use crate::language::Language;
 use crate::logo::Logo;

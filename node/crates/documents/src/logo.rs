@@ -1,7 +1,7 @@
 //! An issuer's logo: a PNG or JPEG file, decoded for the writers.
 
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use zune_core::bytestream::ZCursor;
 use zune_core::colorspace::ColorSpace;
 use zune_core::options::DecoderOptions;

@@ -1,9 +1,9 @@
 //! The resident's page: for one home, its last months and its room temperatures; and the account's statements.
 
+use api_messages::admin::{Run, Statement};
 use billing::{Averages, Decimal, MonthlyUse, Place};
 use jiff::ToSpan as _;
 use jiff::civil::DateTime;
-use protocol::api::admin::{Run, Statement};
 
 use crate::document::{Block, Document, Envelope, Table};
 use crate::information::{self, Informed, period};

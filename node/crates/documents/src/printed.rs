@@ -1,7 +1,7 @@
 //! The figures from which a statement is written.
 
+use api_messages::admin::{BillRow, Statement, YearChange};
 use billing::Decimal;
-use protocol::api::admin::{BillRow, Statement, YearChange};
 
 /// What is printed of one statement.
 #[derive(Debug, Clone, Default)]

@@ -1,7 +1,7 @@
 //! The steps from a building's costs to its pools, so that a resident can follow them with a calculator.
 
+use api_messages::admin::{CostSharing, SharedPart, UserGroup};
 use billing::Decimal;
-use protocol::api::admin::{CostSharing, SharedPart, UserGroup};
 
 use crate::language::Language;
 use crate::words::{GROUPS, ITEMS, PARTS};

@@ -3,11 +3,11 @@
 use std::cmp::Ordering;
 use std::fmt::Write as _;
 
+use api_messages::admin::{BillRow, Charge, Issuer, Run, Statement, Tax};
 use billing::{Decimal, Money};
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan as _};
-use protocol::api::admin::{BillRow, Charge, Issuer, Run, Statement, Tax};
 
 use crate::document::{Block, Document, Envelope, Table};
 use crate::language::Language;

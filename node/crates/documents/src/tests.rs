@@ -1,7 +1,7 @@
 //! A correction of one statement, as HTML, text and PDF. The node's tests read PDF files back.
 
+use api_messages::admin::{BillRemark, BillRow, Charge, Issuer, Run, Share, Statement, Tax};
 use jiff::tz::TimeZone;
-use protocol::api::admin::{BillRemark, BillRow, Charge, Issuer, Run, Share, Statement, Tax};
 
 use super::printed::{Earlier, Printed};
 use super::words::REMARKS;
@@ -148,7 +148,7 @@ fn no_text_of_a_user_becomes_markup() {
 #[test]
 fn the_remarks_that_are_printed_are_in_the_catalogue() {
     for (code, _) in REMARKS {
-        assert!(protocol::codes::remark::ALL.iter().any(|known| known.code == *code), "{code}");
+        assert!(message_codes::remark::ALL.iter().any(|known| known.code == *code), "{code}");
     }
 }
 

@@ -45,7 +45,7 @@ pub fn body(document: &Document, is_attached: bool, link: Option<&str>) -> Strin
         "Ihr Verbrauch und Ihre Abrechnungen, unter einem Link nur für Sie:\n#",
     ];
     paragraphs.extend(link.map(|link| language.fill(page, &link)));
-    let signature = |it: &protocol::api::admin::Issuer| format!("-- \n{}\n{}\n{}", it.name, it.address, it.contact);
+    let signature = |it: &api_messages::admin::Issuer| format!("-- \n{}\n{}\n{}", it.name, it.address, it.contact);
     paragraphs.extend(document.issuer.as_ref().map(signature));
     paragraphs.join("\n\n").trim_end().to_owned() + "\n"
 }

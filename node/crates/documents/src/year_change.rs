@@ -1,6 +1,6 @@
 //! The table that says why a statement's total differs from that of a year earlier.
 
-use protocol::api::admin::{Statement, YearChange};
+use api_messages::admin::{Statement, YearChange};
 
 use crate::document::Table;
 use crate::language::Language;

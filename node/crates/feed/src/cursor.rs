@@ -7,7 +7,7 @@ mod text;
 
 use std::collections::BTreeSet;
 
-use raft_store::state::plant::Selector;
+use plant_state::plant::Selector;
 use reading_store::feed::FeedPosition;
 
 /// More are merged. With so many, a cursor has at most 255 characters.

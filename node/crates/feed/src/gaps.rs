@@ -1,9 +1,9 @@
 //! Whether a cursor can be followed in a database, and else what its reader is told (docs/guide/connect.md#gaps).
 
 use base::clock::cluster_now;
-use protocol::coded;
-use protocol::codes::Message;
-use raft_store::state::State;
+use message_codes::Message;
+use message_codes::coded;
+use plant_state::State;
 use reading_store::feed::{self, FeedBatches, FeedGap, FeedPosition};
 use reading_store::{CLOCK_TOLERANCE_MS, DatabaseError, Session};
 

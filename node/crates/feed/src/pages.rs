@@ -2,15 +2,15 @@
 
 use std::collections::BTreeSet;
 
+use api_messages::admin as api;
 use base::clock::cluster_now;
 use base::config::Config;
 use cluster::{Cluster, ProposeError};
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::{Message, escaped};
-use protocol::meter::MeterId;
-use raft_store::state::State;
-use raft_store::state::plant::Selector;
+use message_codes::coded;
+use message_codes::{Message, escaped};
+use metering_model::meter::MeterId;
+use plant_state::State;
+use plant_state::plant::Selector;
 use reading_store::feed::{self, FeedBatch, FeedBatches, FeedPosition};
 use reading_store::{DatabaseError, ExpectedCheckpoint, ExportedRow, MeterCondition, Reader, Session, SlotKey};
 use std::sync::Arc;

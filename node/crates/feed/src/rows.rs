@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
-use protocol::api::admin as api;
-use protocol::api::peer::spool_record::Kind;
-use protocol::meter::{LineId, MeterId, Quality, ValveState};
-use raft_store::state::State;
-use raft_store::state::registry::PLACES;
+use api_messages::admin as api;
+use api_messages::peer::spool_record::Kind;
+use metering_model::meter::{LineId, MeterId, Quality, ValveState};
+use plant_state::State;
+use plant_state::registry::PLACES;
 use reading_store::{DatabaseError, ExportedRow, MeterPlace, Reader};
 use status::names::line_name;
 
@@ -148,7 +148,7 @@ pub const fn valve(number: u32) -> &'static str {
 
 #[cfg(test)]
 mod tests {
-    use protocol::meter::Quantity;
+    use metering_model::meter::Quantity;
     use status::testing;
 
     use super::*;

@@ -5,10 +5,10 @@
 
 use std::collections::BTreeMap;
 
+use api_messages::admin::UnknownServer;
 use cloud::{Port, Seen, Server, ServerStatus};
-use protocol::api::admin::UnknownServer;
-use raft_store::state::fleet::{Fleet, Machine};
-use raft_store::state::servers::Servers;
+use plant_state::fleet::{Fleet, Machine};
+use plant_state::servers::Servers;
 
 #[derive(Debug)]
 pub struct Inventory<'a> {

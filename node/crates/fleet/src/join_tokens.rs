@@ -2,8 +2,8 @@
 
 use base::clock::cluster_now;
 use cluster::{Cluster, ProposeError};
-use raft_store::state::access::{AccessChange, JoinToken};
-use raft_store::state::{Entry, State, UnixMillis};
+use plant_state::access::{AccessChange, JoinToken};
+use plant_state::{Entry, State, UnixMillis};
 
 /// Those with which a server of `machine` could still join, the oldest first.
 pub fn unused(state: &State, machine: &str) -> Vec<u64> {

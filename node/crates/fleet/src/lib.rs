@@ -18,6 +18,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use api_messages::admin as api;
 use base::backoff::Backoff;
 use base::clock::{Moment, cluster_now, wall_now};
 use base::config::Config;
@@ -28,14 +29,13 @@ use cluster::join::new_join_token;
 use cluster::ticks::Ticks;
 use cluster::{Applied, Cluster, ProposeError};
 use inventory::{Inventory, Orphan, Resources, ServerLookup};
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::fault;
-use protocol::meter::NodeId;
-use raft_store::state::access::JoinToken;
-use raft_store::state::fleet::{FleetChange, Machine};
-use raft_store::state::servers::ServerChange;
-use raft_store::state::{Entry, State};
+use message_codes::coded;
+use message_codes::fault;
+use metering_model::meter::NodeId;
+use plant_state::access::JoinToken;
+use plant_state::fleet::{FleetChange, Machine};
+use plant_state::servers::ServerChange;
+use plant_state::{Entry, State};
 use size::{Advice, Why, advise, load_percent};
 use status::leader_status::LeaderStatus;
 use steps::{NodeFacts, Phase, Step, next_step, next_zone};
@@ -380,7 +380,7 @@ impl<C: Cloud> FleetKeeper<C> {
         }
     }
 
-    fn event(&self, coded: protocol::codes::Coded, text: String) {
+    fn event(&self, coded: message_codes::Coded, text: String) {
         self.leader_status.event(coded, text);
     }
 

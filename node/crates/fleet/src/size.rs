@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use raft_store::state::fleet::{Fleet, FleetRules};
+use plant_state::fleet::{Fleet, FleetRules};
 
 use super::steps::NodeFacts;
 
@@ -110,9 +110,9 @@ fn least_useful(fleet: &Fleet, staying: &BTreeMap<&String, &NodeFacts>) -> Optio
 #[cfg(test)]
 mod tests {
     use imbl::OrdMap;
-    use protocol::meter::NodeId;
-    use raft_store::state::UnixMillis;
-    use raft_store::state::fleet::{Machine, MachineFault};
+    use metering_model::meter::NodeId;
+    use plant_state::UnixMillis;
+    use plant_state::fleet::{Machine, MachineFault};
 
     use super::*;
 

@@ -13,11 +13,11 @@
 use base::clock::millis;
 use base::config;
 use cloud::{Seen, Server, ServerStatus};
-use protocol::codes::fault;
-use protocol::meter::NodeId;
-use raft_store::state::UnixMillis;
-use raft_store::state::fleet::Machine;
-use raft_store::state::servers::ServerChange;
+use message_codes::fault;
+use metering_model::meter::NodeId;
+use plant_state::UnixMillis;
+use plant_state::fleet::Machine;
+use plant_state::servers::ServerChange;
 
 use super::inventory::{Resources, ServerLookup};
 

@@ -6,7 +6,7 @@ use billing::Place;
 use heat::{Finding, Indication, Kind, Point};
 use jiff::civil::Date;
 use mysql_async::{Row, Value};
-use raft_store::state::registry::PLACES;
+use plant_state::registry::PLACES;
 use sql::connection::{DatabaseError, NamedRow, OnDuplicate, Table, as_ms, cell, day_cell, day_value, only};
 use sql::row;
 

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use heat::now::{Reading, STEP};
 use heat::present::PresentValues;
+use metering_model::meter::ExtraQuantity;
+use metering_model::meter::{Quality, ValveState};
 use mysql_async::{Row, Value};
-use protocol::meter::ExtraQuantity;
-use protocol::meter::{Quality, ValveState};
 use reading_store::extra;
 use reading_store::meter_sets::{among, around};
 use sql::connection::{DatabaseError, as_ms, cell, millis};

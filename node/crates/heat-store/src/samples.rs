@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use archive::Reading;
 use heat::Sample;
+use metering_model::meter::{Quality, sound_temperature};
 use mysql_async::Row;
-use protocol::meter::{Quality, sound_temperature};
 use sql::connection::{DatabaseError, as_ms, cell};
 
 use crate::store::HeatStore;

@@ -21,7 +21,7 @@ const FEW_UNITS: usize = 1_000;
 
 static COLUMNS: LazyLock<Vec<&str>> = LazyLock::new(|| [&["unit", "place_id", "day"], SUMS.as_slice()].concat());
 
-fn name(protocol::place::PlacePath([_, _, _, _, unit, _]): &Place) -> &str {
+fn name(metering_model::place::PlacePath([_, _, _, _, unit, _]): &Place) -> &str {
     unit
 }
 

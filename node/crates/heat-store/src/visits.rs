@@ -2,8 +2,8 @@
 
 use std::collections::HashMap;
 
+use api_messages::admin as api;
 use mysql_async::Row;
-use protocol::api::admin as api;
 use sql::connection::{DatabaseError, as_ms, cell};
 
 use super::findings::{FindingFilter, WITH_METERS};

@@ -3,8 +3,8 @@
 use std::fmt::Display;
 
 use jiff::civil::Date;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Kind {
@@ -257,7 +257,7 @@ mod tests {
 
     #[test]
     fn each_code_of_the_catalogue_is_a_kind_with_its_own_sentence() {
-        let codes: Vec<_> = protocol::codes::finding::ALL.iter().map(|known| known.code).collect();
+        let codes: Vec<_> = message_codes::finding::ALL.iter().map(|known| known.code).collect();
         assert_eq!(codes, Kind::ALL.map(Kind::name), "list both in the same order");
         assert_eq!(codes, Kind::ALL.map(|kind| kind.sentence("m", [0; 4], "kWh", Date::default).code));
     }

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use jiff::civil::Date;
-use protocol::place::PlaceRef;
+use metering_model::place::PlaceRef;
 
 use crate::finding::{Finding, Kind};
 use crate::summary::DaySummary;

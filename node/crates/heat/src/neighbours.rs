@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::rc::Rc;
 
-use protocol::place::{BUILDING, PlaceRef};
+use metering_model::place::{BUILDING, PlaceRef};
 
 use crate::input::Meter;
 use crate::physics;

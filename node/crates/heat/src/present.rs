@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use protocol::meter::{self, Declaration, ExtraQuantity, Quality, ValueUse};
+use metering_model::meter::{self, Declaration, ExtraQuantity, Quality, ValueUse};
 
 use crate::rooms::RoomDay;
 

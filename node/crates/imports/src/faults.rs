@@ -2,10 +2,10 @@
 
 use std::collections::HashMap;
 
-use protocol::api::admin::{RowError, RowWarning};
-use protocol::codes::Message;
-use raft_store::state::membership::Labels;
-use raft_store::state::registry::PLACES;
+use api_messages::admin::{RowError, RowWarning};
+use message_codes::Message;
+use plant_state::membership::Labels;
+use plant_state::registry::PLACES;
 
 use super::fields;
 
@@ -66,10 +66,10 @@ pub fn row_warning(row: u32, Message { code, parameters, text }: Message) -> Row
 pub(super) mod tests {
     use std::collections::{BTreeMap, BTreeSet};
 
-    use protocol::api::admin::{ImportOptions, LineSpec, MeterSpec};
-    use protocol::profile::Catalogue;
-    use raft_store::state::registry::{Endpoint, LineSpec as KnownLine, MeterSpec as KnownMeter};
-    use raft_store::state::{Entry, State, UnixMillis};
+    use api_messages::admin::{ImportOptions, LineSpec, MeterSpec};
+    use meter_protocols::profile::Catalogue;
+    use plant_state::registry::{Endpoint, LineSpec as KnownLine, MeterSpec as KnownMeter};
+    use plant_state::{Entry, State, UnixMillis};
     use status::testing;
 
     use super::super::plan::{Listed, Plan};
@@ -97,10 +97,12 @@ pub(super) mod tests {
         let plc = KnownLine { endpoint, ..testing::line("plc", [].into()) };
         let lines = vec![plc, listening("air", "push://"), listening("stick", "cul://gw-stick:1?source=air")];
         let labels = [(text("household"), text("0401"))].into();
-        let device =
-            KnownMeter { address: protocol::meter::Address::ModbusUnit(255), ..testing::meter("device", "plc", 1) };
+        let device = KnownMeter {
+            address: metering_model::meter::Address::ModbusUnit(255),
+            ..testing::meter("device", "plc", 1)
+        };
         let meters = vec![KnownMeter { labels, ..testing::meter("0012", "l2", 9) }, device];
-        state.level = raft_store::state::level::FeatureLevel::NEWEST;
+        state.level = plant_state::level::FeatureLevel::NEWEST;
         testing::applied(&mut state, vec![Entry::ImportLines { at, lines }, Entry::ImportMeters { at, meters }]);
         state
     }
@@ -272,7 +274,7 @@ pub(super) mod tests {
             "read-daily",
         ];
         caused.extend(others);
-        assert_eq!(protocol::codes::row::ALL.iter().map(|entry| entry.code).collect::<BTreeSet<_>>(), caused);
+        assert_eq!(message_codes::row::ALL.iter().map(|entry| entry.code).collect::<BTreeSet<_>>(), caused);
     }
 
     #[test]

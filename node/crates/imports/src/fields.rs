@@ -6,14 +6,14 @@
 use std::collections::HashMap;
 
 use base::timetable::Zone;
-use protocol::coded;
-use protocol::codes::{Message, escaped};
-use raft_store::state::channel_text::{host_and_port, host_text, serial_device};
-use raft_store::state::listener::Listener;
-use raft_store::state::membership::Labels;
-use raft_store::state::plant::Selector;
-use raft_store::state::plant::schedule::Schedule;
-use raft_store::state::registry::{Endpoint, Parity, StopBits};
+use message_codes::coded;
+use message_codes::{Message, escaped};
+use plant_state::channel_text::{host_and_port, host_text, serial_device};
+use plant_state::listener::Listener;
+use plant_state::membership::Labels;
+use plant_state::plant::Selector;
+use plant_state::plant::schedule::Schedule;
+use plant_state::registry::{Endpoint, Parity, StopBits};
 
 const NAME_CHARACTERS_MAX: usize = 128;
 const LABELS_MAX: usize = 32;

@@ -2,19 +2,19 @@
 
 use std::collections::HashMap;
 
+use api_messages::admin as api;
 use lists::import_columns::{LINE_COLUMNS, line_cells};
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::{Message, ownership};
-use protocol::meter::NodeId;
-use protocol::profile::Catalogue;
-use protocol::receiver::Model;
-use raft_store::state::assignment::{Ownership, Phase};
-use raft_store::state::listener::Listener;
-use raft_store::state::membership::Labels;
-use raft_store::state::plant::schedule::Schedule;
-use raft_store::state::registry::{Endpoint, Line, LineSpec, LineUpdate, Parity, StopBits};
-use raft_store::state::{Entry, State, UnixMillis};
+use message_codes::coded;
+use message_codes::{Message, ownership};
+use meter_protocols::profile::Catalogue;
+use meter_protocols::receiver::Model;
+use metering_model::meter::NodeId;
+use plant_state::assignment::{Ownership, Phase};
+use plant_state::listener::Listener;
+use plant_state::membership::Labels;
+use plant_state::plant::schedule::Schedule;
+use plant_state::registry::{Endpoint, Line, LineSpec, LineUpdate, Parity, StopBits};
+use plant_state::{Entry, State, UnixMillis};
 use status::unowned::why_unowned;
 
 use super::faults::{FieldFault, RowFaults};
@@ -141,7 +141,7 @@ pub fn line_message(state: &State, line: &Line) -> api::Line {
     let Message { code: why_code, parameters: why_parameters, text: why } = why_there(state, line, ownership);
     api::Line {
         id: line.id.0,
-        etag: protocol::etag::of(&line.spec),
+        etag: api_messages::etag::of(&line.spec),
         spec: Some(spec_message(&line.spec)),
         epoch: ownership.map_or(0, |o| o.epoch.0),
         phase: phase_message(phase).into(),
@@ -210,9 +210,9 @@ fn spec_message(spec: &LineSpec) -> api::LineSpec {
 
 #[cfg(test)]
 mod tests {
-    use protocol::meter::Epoch;
-    use raft_store::state::assignment::Move;
-    use raft_store::state::{Entry, UnixMillis};
+    use metering_model::meter::Epoch;
+    use plant_state::assignment::Move;
+    use plant_state::{Entry, UnixMillis};
     use status::testing;
 
     use super::*;

@@ -2,8 +2,8 @@
 
 use std::collections::HashMap;
 
-use protocol::api::admin::{LineSpec, MeterSpec};
-use raft_store::state::registry::PLACES;
+use api_messages::admin::{LineSpec, MeterSpec};
+use plant_state::registry::PLACES;
 
 /// The columns that the rows of an import have.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -1,14 +1,14 @@
 //! A meter as a row of an import, and as the console shows it. What is shown can be imported again unchanged.
 
+use api_messages::admin as api;
 use lists::import_columns::{METER_COLUMNS, meter_cells};
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::meter::{Address, Dialect};
-use protocol::profile::Catalogue;
-use raft_store::state::plant::schedule::Schedule;
-use raft_store::state::registry::{Meter, MeterSchedule, MeterSpec, MeterUpdate};
-use raft_store::state::{Entry, State, UnixMillis};
+use message_codes::Message;
+use message_codes::coded;
+use meter_protocols::profile::Catalogue;
+use metering_model::meter::{Address, Dialect};
+use plant_state::plant::schedule::Schedule;
+use plant_state::registry::{Meter, MeterSchedule, MeterSpec, MeterUpdate};
+use plant_state::{Entry, State, UnixMillis};
 
 use super::faults::{FieldFault, RowFaults};
 use super::fields;
@@ -187,7 +187,7 @@ pub fn meter_message(state: &State, meter: &Meter) -> api::Meter {
     let spec = state.registry.meter_spec(&meter.name);
     api::Meter {
         id: meter.id.0,
-        etag: spec.as_ref().map(protocol::etag::of).unwrap_or_default(),
+        etag: spec.as_ref().map(api_messages::etag::of).unwrap_or_default(),
         spec: spec.map(spec_message),
         line_id: meter.line.0,
         node: state.assignment.owner(meter.line).map_or(0, |node| node.0),

@@ -7,14 +7,14 @@
 
 use std::collections::HashMap;
 
+use api_messages::admin::{FieldChange, ImportOptions, ImportReply, RowChange, RowError, RowWarning};
+use message_codes::Message;
+use message_codes::coded;
+use meter_protocols::profile::Catalogue;
+use metering_model::place::Rename;
+use plant_state::registry::RowFault;
+use plant_state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
 use prost::Message as _;
-use protocol::api::admin::{FieldChange, ImportOptions, ImportReply, RowChange, RowError, RowWarning};
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::place::Rename;
-use protocol::profile::Catalogue;
-use raft_store::state::registry::RowFault;
-use raft_store::state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
 
 use super::faults::{FieldFault, row_error, row_warning};
 use super::fields;

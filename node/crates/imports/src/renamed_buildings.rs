@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use protocol::place::{BUILDING, PlaceRef, Rename};
-use raft_store::state::registry::{MeterPlaces, Registry};
+use metering_model::place::{BUILDING, PlaceRef, Rename};
+use plant_state::registry::{MeterPlaces, Registry};
 
 /// Returns the buildings whose meters are all in one other building `after`, which had none `before`.
 pub(crate) fn renamed_buildings(before: &Registry, after: &Registry) -> Vec<Rename> {

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::meter::Address;
-use raft_store::state::registry::{MeterSpec, Registry};
+use message_codes::Message;
+use message_codes::coded;
+use metering_model::meter::Address;
+use plant_state::registry::{MeterSpec, Registry};
 
 use super::plan::Change;
 

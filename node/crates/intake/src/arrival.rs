@@ -3,8 +3,8 @@
 use std::borrow::Cow;
 use std::collections::HashMap;
 
-use protocol::heard::{self, Content, Heard, Paths, Refusal, Sender, Time};
-use protocol::meter::Address;
+use meter_protocols::heard::{self, Content, Heard, Paths, Refusal, Sender, Time};
+use metering_model::meter::Address;
 
 use crate::Messages;
 use crate::discards::Discard;

@@ -11,9 +11,9 @@
 
 use std::num::NonZeroU32;
 
-use protocol::decoded::Values;
-use protocol::meter::ExtraQuantity;
-use protocol::meter::Quantity;
+use meter_protocols::decoded::Values;
+use metering_model::meter::ExtraQuantity;
+use metering_model::meter::Quantity;
 
 /// Clocks that differ by no more than this agree, ms. A repeater delays a telegram by less.
 pub(crate) const TOLERANCE_MS: u64 = 2 * 60_000;

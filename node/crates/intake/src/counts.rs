@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use protocol::api::admin::{DiscardedMessages, LineMessages};
+use api_messages::admin::{DiscardedMessages, LineMessages};
 
 /// So many characters of a message are kept as its example.
 const EXAMPLE_CHARACTERS: usize = 400;

@@ -1,13 +1,13 @@
 //! Decrypts a message with the keys of its sender, and reads it for the meter that it is from.
 
-use protocol::decoded::Values;
-use protocol::heard::Content;
-use protocol::mbus::compact::Formats;
-use protocol::meter::{Address, LineId};
-use protocol::pushed::{self, Plain, Unread};
-use protocol::wmbus::{Access, MessageCounter, Protection, Sender};
-use raft_store::state::UnixMillis;
-use raft_store::state::radio::Radio;
+use meter_protocols::decoded::Values;
+use meter_protocols::heard::Content;
+use meter_protocols::mbus::compact::Formats;
+use meter_protocols::pushed::{self, Plain, Unread};
+use meter_protocols::wmbus::{Access, MessageCounter, Protection, Sender};
+use metering_model::meter::{Address, LineId};
+use plant_state::UnixMillis;
+use plant_state::radio::Radio;
 
 use crate::reading::Reader;
 

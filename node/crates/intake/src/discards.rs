@@ -2,9 +2,9 @@
 
 use std::borrow::Cow;
 
-use protocol::heard::Refusal;
-use protocol::meter::Address;
-use protocol::pushed::Unread;
+use meter_protocols::heard::Refusal;
+use meter_protocols::pushed::Unread;
+use metering_model::meter::Address;
 
 use crate::counts::{self, Discarded, MessageCounts, Outcome};
 use crate::receipt::Receipt;

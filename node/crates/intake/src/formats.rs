@@ -5,14 +5,14 @@ use std::sync::Mutex;
 use std::time::Duration;
 
 use cluster::Cluster;
-use protocol::MissReason;
-use protocol::mbus::compact::{Format, Formats};
-use protocol::mbus::header::manufacturer;
-use protocol::meter::Address;
-use protocol::pushed::Plain;
-use protocol::wmbus::Message;
-use raft_store::state::Entry;
-use raft_store::state::radio::{FORMATS_MAX, Radio, RadioChange};
+use meter_protocols::MissReason;
+use meter_protocols::mbus::compact::{Format, Formats};
+use meter_protocols::mbus::header::manufacturer;
+use meter_protocols::pushed::Plain;
+use meter_protocols::wmbus::Message;
+use metering_model::meter::Address;
+use plant_state::Entry;
+use plant_state::radio::{FORMATS_MAX, Radio, RadioChange};
 use tokio::sync::Notify;
 
 use crate::decryption::Decrypted;

@@ -3,8 +3,8 @@
 
 use std::collections::HashMap;
 
-use protocol::api::peer::{GatewayReport, UnreadableStreak};
-use protocol::meter::LineId;
+use api_messages::peer::{GatewayReport, UnreadableStreak};
+use metering_model::meter::LineId;
 use roaring::RoaringTreemap;
 
 use crate::clocks::TOLERANCE_MS;

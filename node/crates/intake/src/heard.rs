@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, HashMap};
 use std::ops::Bound;
 
+use api_messages::peer::UnreadableMeters;
 use base::timetable::Slot;
-use protocol::api::peer::UnreadableMeters;
-use protocol::heard::Reception;
-use protocol::meter::{Address, Device, KnownDevice, LineId, MeterId};
+use meter_protocols::heard::Reception;
+use metering_model::meter::{Address, Device, KnownDevice, LineId, MeterId};
 use roaring::RoaringTreemap;
 
 use crate::counts::MessageCounts;

@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
+use api_messages::peer::SpoolRecord;
+use api_messages::peer::spool_record::{Content as Record, Kind};
 use base::clock::cluster_now;
-use protocol::api::peer::SpoolRecord;
-use protocol::api::peer::spool_record::{Content as Record, Kind};
-use protocol::meter::{Epoch, LineId, MeterId};
-use protocol::pushed;
-use raft_store::state::State;
+use meter_protocols::pushed;
+use metering_model::meter::{Epoch, LineId, MeterId};
+use plant_state::State;
 use tokio::task::spawn_blocking;
 
 use crate::decryption::Decryptor;

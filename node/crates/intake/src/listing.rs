@@ -4,19 +4,19 @@ use std::collections::BTreeMap;
 use std::ops::Bound;
 use std::time::Duration;
 
+use api_messages::admin::{GatewaySignal, HeardSender, LineMessages, ListHeardReply, MeterSpec};
+use api_messages::peer::reception_client::ReceptionClient;
+use api_messages::peer::{
+    GatewaysReply, GatewaysRequest, ListedSender, MessagesRequest, SendersReply, SendersRequest, reception_server,
+};
 use base::clock::cluster_now;
 use cluster::Cluster;
 use futures::future::join_all;
-use protocol::api::admin::{GatewaySignal, HeardSender, LineMessages, ListHeardReply, MeterSpec};
-use protocol::api::peer::reception_client::ReceptionClient;
-use protocol::api::peer::{
-    GatewaysReply, GatewaysRequest, ListedSender, MessagesRequest, SendersReply, SendersRequest, reception_server,
-};
-use protocol::meter::{Address, LineId, MeterId, NodeId};
-use protocol::telegram::words;
-use raft_store::state::State;
-use raft_store::state::radio::ANY_MANUFACTURER;
-use raft_store::state::registry::Meter;
+use meter_protocols::telegram::words;
+use metering_model::meter::{Address, LineId, MeterId, NodeId};
+use plant_state::State;
+use plant_state::radio::ANY_MANUFACTURER;
+use plant_state::registry::Meter;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 use tonic::{Request, Response, Status};
@@ -216,7 +216,7 @@ fn message(
         Address::MbusSecondary { id, manufacturer, medium, .. } => (
             format!("{id:08X}"),
             if manufacturer == ANY_MANUFACTURER { String::new() } else { words::manufacturer(manufacturer) },
-            if medium == 0xFF { String::new() } else { protocol::telegram::radio_medium(medium) },
+            if medium == 0xFF { String::new() } else { meter_protocols::telegram::radio_medium(medium) },
         ),
         _ => (address.to_string(), String::new(), String::new()),
     };

@@ -4,8 +4,8 @@
 
 use std::cmp::Ordering;
 
-use protocol::meter::KnownDevice;
-use protocol::wmbus::MessageCounter;
+use meter_protocols::wmbus::MessageCounter;
+use metering_model::meter::KnownDevice;
 
 use crate::clocks::{Level, Sightings};
 

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use api_messages::peer::{GatewayReport, GatewaysReply, UnreadableStreak};
 use base::clock::millis;
-use protocol::api::peer::{GatewayReport, GatewaysReply, UnreadableStreak};
-use protocol::meter::LineId;
-use raft_store::state::State;
+use metering_model::meter::LineId;
+use plant_state::State;
 use roaring::RoaringTreemap;
 
 use crate::lag::CLOCK_KNOWN_MS;

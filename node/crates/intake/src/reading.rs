@@ -1,18 +1,18 @@
 //! From a meter's message to its checked reading, and from a reading or a missed slot to a spool record.
 
-use protocol::MissReason;
-use protocol::api::peer::spool_record::{Content as Record, Kind};
-use protocol::api::peer::{SpoolRecord, SpooledMiss, SpooledReading};
-use protocol::coded;
-use protocol::decoded::Values;
-use protocol::dialogue::LineFault;
-use protocol::heard::Content;
-use protocol::meter::{Address, Dialect, Epoch, LineId, NodeId};
-use protocol::profile::Catalogue;
-use protocol::pushed::{self, Plain, Unread};
-use protocol::wmbus::{Message, MessageCounter, Protection};
-use raft_store::state::UnixMillis;
-use raft_store::state::registry::Meter;
+use api_messages::peer::spool_record::{Content as Record, Kind};
+use api_messages::peer::{SpoolRecord, SpooledMiss, SpooledReading};
+use message_codes::coded;
+use meter_protocols::MissReason;
+use meter_protocols::decoded::Values;
+use meter_protocols::dialogue::LineFault;
+use meter_protocols::heard::Content;
+use meter_protocols::profile::Catalogue;
+use meter_protocols::pushed::{self, Plain, Unread};
+use meter_protocols::wmbus::{Message, MessageCounter, Protection};
+use metering_model::meter::{Address, Dialect, Epoch, LineId, NodeId};
+use plant_state::UnixMillis;
+use plant_state::registry::Meter;
 
 use crate::validate::{ValidationRules, check};
 
@@ -91,7 +91,7 @@ impl Reader<'_> {
 
     /// Anyone in range can send clear text in a meter's name, so a meter with a key is believed only when it uses one.
     pub(crate) fn refuse_clear_text(&self, message: &Message) -> Result<(), Unread> {
-        let sends_both = |profiles: protocol::choice::Choice<protocol::mbus::profile::Profile>| {
+        let sends_both = |profiles: meter_protocols::choice::Choice<meter_protocols::mbus::profile::Profile>| {
             let of_model = profiles.pick(|profile| profile.knows_address(&message.sender.address()));
             of_model.sends_clear_text || profiles.pick(|_| false).sends_clear_text
         };
@@ -110,7 +110,7 @@ impl Reader<'_> {
     pub fn raw(&self, content: &Content) -> Vec<u8> {
         let name = self.meter.profile.as_deref().filter(|_| self.meter.address.dialect() == Dialect::Lorawan);
         let profile = name.and_then(|name| self.catalogue.lorawan(name));
-        let raw = pushed::raw(content, profile.is_some_and(protocol::lorawan::Profile::maps_fields));
+        let raw = pushed::raw(content, profile.is_some_and(meter_protocols::lorawan::Profile::maps_fields));
         if raw.len() <= RAW_MAX { raw } else { Vec::new() }
     }
 }

@@ -1,7 +1,7 @@
 //! What became of the messages of a delivery.
 
 use base::metrics::Metrics;
-use protocol::meter::MeterId;
+use metering_model::meter::MeterId;
 use serde::Serialize;
 
 use crate::counts::Outcome;

@@ -5,11 +5,11 @@ use std::time::Duration;
 use base::clock::millis;
 use base::config::Config;
 use base::timetable::Zone;
-use protocol::MissReason;
-use protocol::decoded::Values;
-use protocol::dialogue::LineFault;
-use protocol::heard::{Heard, Time};
-use protocol::pushed::Unread;
+use meter_protocols::MissReason;
+use meter_protocols::decoded::Values;
+use meter_protocols::dialogue::LineFault;
+use meter_protocols::heard::{Heard, Time};
+use meter_protocols::pushed::Unread;
 
 use crate::discards::Discard;
 use crate::validate::meant;

@@ -14,8 +14,8 @@ use std::time::Duration;
 
 use base::timetable::Zone;
 use jiff::civil::date;
-use protocol::meter::{Address, CivilTime, Quality, Reading};
-use raft_store::state::{State, UnixMillis};
+use metering_model::meter::{Address, CivilTime, Quality, Reading};
+use plant_state::{State, UnixMillis};
 
 /// Digits of an identification: it is printed on the meter, and begins its secondary address.
 const IDENTIFICATION: usize = 8;
@@ -166,7 +166,7 @@ pub fn check(
 
 #[cfg(test)]
 mod tests {
-    use protocol::meter::{Measurement, Quantity, Shape};
+    use metering_model::meter::{Measurement, Quantity, Shape};
 
     use super::*;
 

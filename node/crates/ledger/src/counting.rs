@@ -1,6 +1,6 @@
 //! One step of the leader's work on the counts of days and quarters.
 
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use reading_store::PlantZone;
 use sql::connection::{DatabaseError, Session};
 

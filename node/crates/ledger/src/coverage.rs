@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
-use protocol::MissReason;
+use meter_protocols::MissReason;
 use roaring::RoaringTreemap;
 
 /// The coverage of each source, by the source's id.

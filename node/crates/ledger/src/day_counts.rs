@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 
 use jiff::civil::Date;
 use mysql_async::{Row, Value};
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use sql::connection::{DatabaseError, NamedRow, OnDuplicate, Session, Table, cell, day_value, millis, only};
 use sql::row;
 use sql::schema::{progress, set_progress};

@@ -4,7 +4,7 @@ use std::iter::once;
 use std::ops::{Range, RangeInclusive};
 
 use mysql_async::Row;
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use sql::connection::{DatabaseError, Session, as_ms, cell};
 
 use super::clock::LedgerClock;

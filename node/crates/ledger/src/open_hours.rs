@@ -5,7 +5,7 @@ use std::ops::{Range, RangeInclusive};
 
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use sql::connection::{DatabaseError, Session};
 use sql::schema::{progress, set_progress};
 

@@ -16,7 +16,7 @@ use std::iter::once;
 use std::ops::Range;
 
 use jiff::ToSpan as _;
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use selection_rows::SelectionRows;
 use sql::connection::{DatabaseError, Session, millis, only};
 use worker::{Part, Worker};

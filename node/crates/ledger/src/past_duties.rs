@@ -6,7 +6,7 @@ use std::ops::Range;
 use base::clock::cluster_now;
 use jiff::ToSpan as _;
 use mysql_async::Row;
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use sql::connection::{DatabaseError, Session, as_ms, cell};
 
 use super::duty_row::DutyRow;

@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Range, RangeInclusive};
 
 use mysql_async::{Row, Value};
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use sql::connection::{DatabaseError, NamedRow, OnDuplicate, Session, Table, as_ms, cell, millis, only};
 use sql::row;
 

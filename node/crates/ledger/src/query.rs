@@ -2,9 +2,9 @@
 //! statement ends within `statement_timeout`.
 
 use base::config;
+use metering_model::meter::Quality;
 use mysql_async::{Row, Value};
-use protocol::meter::Quality;
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use sql::connection::{DatabaseError, ExpectedCheckpoint, Session, SharedConnection, as_ms, cell};
 
 use crate::begun_slots::BegunSlots;

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeSet, HashMap};
 
+use api_messages::admin as api;
 use jiff::tz::TimeZone;
-use protocol::api::admin as api;
-use protocol::codes::words::{STATUSES, UNIT_NAMES};
-use raft_store::state::registry::PLACES;
+use message_codes::words::{STATUSES, UNIT_NAMES};
+use plant_state::registry::PLACES;
 
 use crate::language::Language;
 use crate::local_time::local_time;

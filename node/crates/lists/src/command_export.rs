@@ -1,8 +1,8 @@
 //! Commands as a table. Programs may rely on the order of its columns: add at the end.
 
+use api_messages::admin::Command;
 use jiff::tz::TimeZone;
-use protocol::api::admin::Command;
-use protocol::codes::words::COMMAND_STATES;
+use message_codes::words::COMMAND_STATES;
 
 use crate::language::Language;
 use crate::local_time::local_time;
@@ -36,7 +36,7 @@ pub fn table(commands: &[Command], language: Language) -> FileTable {
 
 #[cfg(test)]
 mod tests {
-    use protocol::api::admin::Transition;
+    use api_messages::admin::Transition;
 
     use super::*;
 

@@ -4,8 +4,8 @@
 
 use std::collections::HashMap;
 
-use protocol::api::admin::{LineSpec, MeterSpec};
-use raft_store::state::registry::PLACES;
+use api_messages::admin::{LineSpec, MeterSpec};
+use plant_state::registry::PLACES;
 
 #[rustfmt::skip]
 pub const LINE_COLUMNS: [&str; 16] = [

@@ -31,9 +31,9 @@ use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 use std::sync::Arc;
 
-use protocol::api::admin::{LineSpec, MeterSpec, RowError};
-use protocol::coded;
-use protocol::codes::Message;
+use api_messages::admin::{LineSpec, MeterSpec, RowError};
+use message_codes::Message;
+use message_codes::coded;
 use rows::Row;
 
 use crate::import_columns::{line_cells, meter_cells};

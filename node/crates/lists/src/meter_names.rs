@@ -1,8 +1,8 @@
 //! A file that names meters. It may have other columns.
 
-use protocol::api::admin::RowError;
-use protocol::coded;
-use protocol::codes::Message;
+use api_messages::admin::RowError;
+use message_codes::Message;
+use message_codes::coded;
 
 use crate::columns::METER_NAME;
 use crate::table::{self, Choices, Column, Limits};

@@ -1,6 +1,6 @@
 //! The read rate of a group of slots, from its counts.
 
-use protocol::api::admin::LedgerGroup;
+use api_messages::admin::LedgerGroup;
 
 pub const fn read(group: &LedgerGroup) -> u64 {
     group.on_time + group.late + group.backfilled

@@ -2,10 +2,10 @@
 
 use std::collections::HashMap;
 
-use protocol::api::admin::{LineSpec, MeterSpec};
-use protocol::coded;
-use protocol::codes::Message;
-use raft_store::state::registry::PLACES;
+use api_messages::admin::{LineSpec, MeterSpec};
+use message_codes::Message;
+use message_codes::coded;
+use plant_state::registry::PLACES;
 
 use crate::table::{Cell, Table, fold, heading_unit, key, shortened, unit_key, unknown_unit};
 

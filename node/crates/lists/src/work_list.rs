@@ -2,8 +2,8 @@
 
 use std::io::{self, Cursor};
 
-use protocol::api::admin::Finding;
-use protocol::codes::{Definition, finding, indication};
+use api_messages::admin::Finding;
+use message_codes::{Definition, finding, indication};
 
 use crate::csv_writer::{BYTE_ORDER_MARK, CsvWriter};
 use crate::language::Language;

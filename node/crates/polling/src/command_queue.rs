@@ -23,10 +23,10 @@ use base::metrics::Metrics;
 use cluster::ProposeError;
 use futures::future::{BoxFuture, FutureExt};
 use futures::stream::{FuturesUnordered, StreamExt};
-use protocol::exchange::Answer;
-use protocol::meter::{Action, CommandId};
-use raft_store::state::State;
-use raft_store::state::command::{Command, Outcome};
+use meter_protocols::exchange::Answer;
+use metering_model::meter::{Action, CommandId};
+use plant_state::State;
+use plant_state::command::{Command, Outcome};
 use tokio::time::Instant;
 
 use super::open_commands::OpenCommands;

@@ -14,12 +14,12 @@
 use std::io;
 use std::time::Duration;
 
-use protocol::dialin::{HeartbeatFilter, Pattern};
-use protocol::exchange::{Answer, Exchange, LineFault, MeterDialogue, PortMode, Step, Target, Timing};
-use protocol::scan::{Scan, Step as ScanStep};
-use protocol::wake_up::WakeUp;
-use raft_store::planted::Bug;
-use raft_store::state::UnixMillis;
+use meter_protocols::dialin::{HeartbeatFilter, Pattern};
+use meter_protocols::exchange::{Answer, Exchange, LineFault, MeterDialogue, PortMode, Step, Target, Timing};
+use meter_protocols::scan::{Scan, Step as ScanStep};
+use meter_protocols::wake_up::WakeUp;
+use plant_state::UnixMillis;
+use plant_state::planted::Bug;
 use tokio::time::Instant;
 
 use super::miss_evidence::LastAnswer;

@@ -3,11 +3,11 @@
 //! A reply without the main register is no reading. An M-Bus meter may stand in the middle of its sequence of telegrams, so it
 //! is read once more after an application reset.
 
-use protocol::exchange::{Answer, Exchange, LineFault, PendingRequests, Target};
-use protocol::meter::{Quality, Reading};
-use protocol::modbus::Framing;
-use raft_store::planted::Bug;
-use raft_store::state::registry::Endpoint;
+use meter_protocols::exchange::{Answer, Exchange, LineFault, PendingRequests, Target};
+use meter_protocols::modbus::Framing;
+use metering_model::meter::{Quality, Reading};
+use plant_state::planted::Bug;
+use plant_state::registry::Endpoint;
 use tokio::time::Instant;
 
 use crate::millis;

@@ -15,9 +15,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use base::config::Backfill;
 use base::timetable::Zone;
 use intake::validate;
-use protocol::meter::{CivilTime, MeterId, Quality, Reading};
-use raft_store::state::UnixMillis;
-use raft_store::state::plant::schedule::Freeze;
+use metering_model::meter::{CivilTime, MeterId, Quality, Reading};
+use plant_state::UnixMillis;
+use plant_state::plant::schedule::Freeze;
 
 use super::line_update::ScheduledMeter;
 use super::millis;
@@ -118,9 +118,9 @@ mod tests {
     use std::sync::Arc;
 
     use base::timetable::Timetable;
-    use protocol::meter::{Address, Frozen, LineId, Measurement, Quantity, Shape};
-    use raft_store::state::plant::calendar::Calendar;
-    use raft_store::state::registry::{Meter, MeterSchedule};
+    use metering_model::meter::{Address, Frozen, LineId, Measurement, Quantity, Shape};
+    use plant_state::plant::calendar::Calendar;
+    use plant_state::registry::{Meter, MeterSchedule};
 
     use super::*;
 

@@ -16,10 +16,10 @@ use std::time::Duration;
 
 use base::timetable::Timetables;
 use futures::FutureExt as _;
-use protocol::meter::{Epoch, LineId};
-use raft_store::state::State;
-use raft_store::state::assignment::Phase;
-use raft_store::state::registry::LineSpec;
+use metering_model::meter::{Epoch, LineId};
+use plant_state::State;
+use plant_state::assignment::Phase;
+use plant_state::registry::LineSpec;
 use tokio::sync::watch;
 use tokio::task::{Id, JoinError, JoinSet};
 use tokio::time::Instant;

@@ -6,9 +6,9 @@ use std::sync::Arc;
 use base::timetable::{Timetable, Timetables, replanned_lines};
 use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
-use protocol::meter::LineId;
-use raft_store::state::registry::Meter;
-use raft_store::state::{State, UnixMillis};
+use metering_model::meter::LineId;
+use plant_state::registry::Meter;
+use plant_state::{State, UnixMillis};
 
 /// What a line's task is told. Only the newest update counts; earlier ones may never be seen.
 #[derive(Debug, Clone, Default)]

@@ -8,8 +8,8 @@ use std::sync::Arc;
 use base::clock::cluster_now;
 use base::metrics::Metrics;
 use cluster::capacity::{MeasuredReadTimes, MeterGroup, ReadMethod, Shares, SpanCache, load};
-use protocol::meter::LineId;
-use raft_store::state::registry::LineSpec;
+use metering_model::meter::LineId;
+use plant_state::registry::LineSpec;
 use tokio::sync::watch;
 
 use super::line_update::ScheduledMeter;

@@ -12,8 +12,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 use base::metrics::Metrics;
 use base::timetable::Zone;
 use intake::validate::meant;
-use protocol::meter::{CivilTime, MeterId};
-use raft_store::state::UnixMillis;
+use metering_model::meter::{CivilTime, MeterId};
+use plant_state::UnixMillis;
 
 /// All zones are ahead of or behind UTC by a multiple of this: a quarter of an hour.
 const STEP_MS: i64 = 15 * 60 * 1_000;

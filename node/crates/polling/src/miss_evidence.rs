@@ -7,10 +7,10 @@
 use std::collections::BTreeMap;
 use std::iter;
 
-use protocol::exchange::LineFault;
-use protocol::meter::{Address, Dialect, MeterId, Reading};
-use protocol::{MissReason, cjt188, mbus};
-use raft_store::state::UnixMillis;
+use meter_protocols::exchange::LineFault;
+use meter_protocols::{MissReason, cjt188, mbus};
+use metering_model::meter::{Address, Dialect, MeterId, Reading};
+use plant_state::UnixMillis;
 
 use super::schedule::{DueRead, MissedSlot};
 
@@ -184,9 +184,12 @@ mod tests {
     fn evidence_goes_to_its_slot_and_reason_once() {
         let mut evidence = MissEvidence::default();
         evidence.put(due(900), LineFault::BadChecksum, heard());
-        assert_eq!(evidence.take(&miss(900, MissReason::Line(protocol::dialogue::LineFault::BadChecksum))), heard());
         assert_eq!(
-            evidence.take(&miss(900, MissReason::Line(protocol::dialogue::LineFault::BadChecksum))),
+            evidence.take(&miss(900, MissReason::Line(meter_protocols::dialogue::LineFault::BadChecksum))),
+            heard()
+        );
+        assert_eq!(
+            evidence.take(&miss(900, MissReason::Line(meter_protocols::dialogue::LineFault::BadChecksum))),
             HeardInstead::default()
         );
     }
@@ -194,7 +197,7 @@ mod tests {
     #[test]
     fn what_was_heard_in_another_slot_or_for_another_reason_is_no_evidence() {
         for wrong in [
-            miss(1_800, MissReason::Line(protocol::dialogue::LineFault::BadChecksum)),
+            miss(1_800, MissReason::Line(meter_protocols::dialogue::LineFault::BadChecksum)),
             miss(900, MissReason::LINE_DOWN),
         ] {
             let mut evidence = MissEvidence::default();
@@ -205,7 +208,7 @@ mod tests {
         evidence.put(due(900), LineFault::BadChecksum, heard());
         evidence.clear(MeterId(7));
         assert_eq!(
-            evidence.take(&miss(900, MissReason::Line(protocol::dialogue::LineFault::BadChecksum))),
+            evidence.take(&miss(900, MissReason::Line(meter_protocols::dialogue::LineFault::BadChecksum))),
             HeardInstead::default()
         );
     }

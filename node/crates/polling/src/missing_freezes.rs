@@ -17,12 +17,12 @@ use std::time::Duration;
 use base::clock::cluster_now;
 use base::config::Backfill;
 use cluster::{Cluster, MissingFreeze, MissingFreezeError};
-use protocol::meter::{Kept, LineId, MeterId, NodeId};
-use protocol::profile::Catalogue;
-use raft_store::state::assignment::Phase;
-use raft_store::state::plant::schedule::Freeze;
-use raft_store::state::registry::Meter;
-use raft_store::state::{State, UnixMillis};
+use meter_protocols::profile::Catalogue;
+use metering_model::meter::{Kept, LineId, MeterId, NodeId};
+use plant_state::assignment::Phase;
+use plant_state::plant::schedule::Freeze;
+use plant_state::registry::Meter;
+use plant_state::{State, UnixMillis};
 use tokio::time::Instant;
 
 use super::millis;

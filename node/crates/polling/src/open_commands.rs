@@ -7,8 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use imbl::OrdSet;
 use imbl::ordset::DiffItem;
-use protocol::meter::{CommandId, LineId, MeterId};
-use raft_store::state::command::Commands;
+use metering_model::meter::{CommandId, LineId, MeterId};
+use plant_state::command::Commands;
 
 #[derive(Debug, Default)]
 pub(super) struct OpenCommands {

@@ -5,7 +5,7 @@ use std::time::Duration;
 use base::clock::cluster_now;
 use cluster::Applied;
 use cluster::lease::NodeLease;
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use tokio::sync::watch;
 
 use super::{HeldLine, millis};

@@ -1,7 +1,7 @@
-//! What [`raft_store::planted::Bug::ChecksumIgnored`] needs. `protocol` has no switch for its checks, so the bug corrects each
+//! What [`plant_state::planted::Bug::ChecksumIgnored`] needs. `protocol` has no switch for its checks, so the bug corrects each
 //! checksum before the parser sees it.
 
-use protocol::bytes::checksum;
+use meter_protocols::bytes::checksum;
 
 /// Returns `bytes` with a correct checksum, if they hold that of the M-Bus or CJ/T 188 frame that began in `before`, or in them.
 pub(super) fn with_right_checksum(before: &[u8], bytes: &[u8]) -> Vec<u8> {

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use cluster::{Cluster, ProposeError};
-use raft_store::state::{Entry, Reply};
+use plant_state::{Entry, Reply};
 use tokio::sync::{Semaphore, mpsc, oneshot};
 use tokio::task::JoinSet;
 

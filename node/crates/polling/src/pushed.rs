@@ -10,10 +10,10 @@ use base::timetable::Timetables;
 use futures::future::join_all;
 use intake::reading::Reader;
 use intake::validate::ValidationRules;
-use protocol::heard::Content;
-use protocol::meter::{Address, Epoch, LineId, MeterId, Reading};
-use protocol::pushed::Plain;
-use raft_store::state::{State, UnixMillis};
+use meter_protocols::heard::Content;
+use meter_protocols::pushed::Plain;
+use metering_model::meter::{Address, Epoch, LineId, MeterId, Reading};
+use plant_state::{State, UnixMillis};
 
 use super::line_update::ScheduledMeter;
 use super::schedule::DueRead;

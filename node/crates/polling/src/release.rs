@@ -11,8 +11,8 @@ use std::time::Duration;
 
 use base::clock::cluster_now;
 use futures::future::{BoxFuture, FutureExt};
-use protocol::meter::{Epoch, LineId, NodeId};
-use raft_store::state::{Entry, State};
+use metering_model::meter::{Epoch, LineId, NodeId};
+use plant_state::{Entry, State};
 use tokio::time::Instant;
 
 use super::proposer::{ProposalResult, Proposer};

@@ -6,11 +6,11 @@
 use std::time::Duration;
 
 use base::config;
-use protocol::exchange::{Answer, LineFault};
-use protocol::meter::{Action, Address, CommandId, MeterId, Quantity, Reading};
-use raft_store::planted::Bug;
-use raft_store::state::command::{Command, Outcome};
-use raft_store::state::{Entry, UnixMillis};
+use meter_protocols::exchange::{Answer, LineFault};
+use metering_model::meter::{Action, Address, CommandId, MeterId, Quantity, Reading};
+use plant_state::command::{Command, Outcome};
+use plant_state::planted::Bug;
+use plant_state::{Entry, UnixMillis};
 use tokio::time::Instant;
 
 use super::HeldLine;

@@ -10,14 +10,14 @@
 
 use std::time::Duration;
 
+use api_messages::peer::SpoolRecord;
+use api_messages::peer::spool_record::{Content, Kind};
 use base::config::WhenFull;
 use intake::reading::missed;
-use protocol::MissReason;
-use protocol::api::peer::SpoolRecord;
-use protocol::api::peer::spool_record::{Content, Kind};
-use protocol::meter::{CommandId, MeterId, Reading};
-use raft_store::planted::Bug;
-use raft_store::state::UnixMillis;
+use meter_protocols::MissReason;
+use metering_model::meter::{CommandId, MeterId, Reading};
+use plant_state::UnixMillis;
+use plant_state::planted::Bug;
 use spool::{Spool, SpoolError, spooled};
 use tokio::sync::watch;
 

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use base::clock::cluster_now;
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 
 const TICK: Duration = Duration::from_millis(100);
 /// A longer time without a tick is a stall, ms.

@@ -4,18 +4,18 @@
 use std::io;
 use std::time::Duration;
 
+use api_messages::admin::{ScanLineRequest, ScanReport};
 use base::clock::wall_now;
 use base::config;
 use discovery::advice::{self, ScanAdvice};
 use intake::validate::{ValidationRules, check};
-use protocol::api::admin::{ScanLineRequest, ScanReport};
-use protocol::codes::Message;
-use protocol::exchange::{Answer, Exchange, LineFault, Target};
-use protocol::meter::{Address, LineId, NodeId, Reading};
-use protocol::profile::Catalogue;
-use protocol::scan::{Plan, Scan};
-use raft_store::state::UnixMillis;
-use raft_store::state::registry::LineSpec;
+use message_codes::Message;
+use meter_protocols::exchange::{Answer, Exchange, LineFault, Target};
+use meter_protocols::profile::Catalogue;
+use meter_protocols::scan::{Plan, Scan};
+use metering_model::meter::{Address, LineId, NodeId, Reading};
+use plant_state::UnixMillis;
+use plant_state::registry::LineSpec;
 
 use crate::dialogue::{DialogueRules, EXCHANGE_LIMIT, Interrupted, LineDialogue};
 use crate::exchanges::{Answered, Exchanges, after_second_read, second_read};

@@ -9,17 +9,17 @@
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use api_messages::admin::{TracePiece, trace_piece};
+use api_messages::peer::ListenRequest;
+use api_messages::peer::trace_server::Trace;
 use base::clock::cluster_now;
 use base::config;
 use futures::StreamExt as _;
 use futures::stream::{self, BoxStream};
-use protocol::api::admin::{TracePiece, trace_piece};
-use protocol::api::peer::ListenRequest;
-use protocol::api::peer::trace_server::Trace;
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::meter::{CommandId, LineId, MeterId, NodeId};
-use raft_store::state::UnixMillis;
+use message_codes::Message;
+use message_codes::coded;
+use metering_model::meter::{CommandId, LineId, MeterId, NodeId};
+use plant_state::UnixMillis;
 use tokio::sync::mpsc;
 use tonic::{Request, Response, Status};
 

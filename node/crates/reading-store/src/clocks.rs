@@ -3,7 +3,7 @@
 
 use base::clock::cluster_now;
 use mysql_async::Value;
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use sql::connection::{DatabaseError, Session, millis, only};
 
 use super::flagged::{self, IndexedTable};

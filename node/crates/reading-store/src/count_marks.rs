@@ -5,8 +5,8 @@ use std::ops::Range;
 
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use raft_store::planted::Bug;
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
+use plant_state::planted::Bug;
 use sql::connection::{DatabaseError, Session, cell, if_table_exists, millis};
 use sql::schema::progress;
 

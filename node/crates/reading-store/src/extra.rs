@@ -1,8 +1,8 @@
 //! The JSON of the column `extra`: what a reading has beyond the other columns (docs/reference/sql.md).
 
-use protocol::api::peer::{SpooledReading, SpooledValue};
-use protocol::meter::{Declaration, PointValue};
-use protocol::wmbus::MessageCounter;
+use api_messages::peer::{SpooledReading, SpooledValue};
+use meter_protocols::wmbus::MessageCounter;
+use metering_model::meter::{Declaration, PointValue};
 use serde::Deserialize as _;
 use serde_json::{Map, Value};
 

@@ -10,13 +10,13 @@ mod maintenance;
 mod search;
 pub mod verify;
 
+use api_messages::peer::SpoolRecord;
+use api_messages::peer::spool_record::Content;
 use bitmaps::Bitmaps;
 pub use clearing::{clear_frames, clear_lost};
 pub use days::FlaggedDays;
 pub use maintenance::{ARCHIVE_KEY, archive_summarised_from, forget_old_flags, index_older_flags, rebuild};
-use protocol::api::peer::SpoolRecord;
-use protocol::api::peer::spool_record::Content;
-use protocol::meter::Quality;
+use metering_model::meter::Quality;
 pub use search::Candidates;
 use sql::connection::{DatabaseError, Session};
 use sql::schema::progress;

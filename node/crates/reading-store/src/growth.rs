@@ -4,7 +4,7 @@ use std::path::Path;
 
 use base::config;
 use jiff::civil::Date;
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use sql::connection::{DatabaseError, Session, cell, only};
 use sql::schema::partitions::{partition_name, partitioned_days};
 

@@ -58,7 +58,7 @@ impl Request {
 
     /// Of the community that `place` is in.
     pub fn findings(place: &Place) -> Self {
-        Self { step: Step::Findings.number(), subject: place.top(protocol::place::COMMUNITY).id(), from: None }
+        Self { step: Step::Findings.number(), subject: place.top(metering_model::place::COMMUNITY).id(), from: None }
     }
 }
 

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use message_codes::coded;
 use mysql_async::Row;
-use protocol::coded;
-use raft_store::state::inventory::{Count, IssuedRun};
+use plant_state::inventory::{Count, IssuedRun};
 use sql::connection::{DatabaseError, Session, cell, day_cell, only};
 
 /// Data whose rows are only added, so that fewer of them are a loss.

@@ -1,6 +1,6 @@
 //! The telegrams that wait in the table `missed` for a key or a format.
 
-use protocol::MissReason;
+use meter_protocols::MissReason;
 use sql::connection::{DatabaseError, Session, as_ms, cell};
 
 use crate::meter_sets::list;

@@ -1,6 +1,6 @@
 //! The column by which a list is sorted, and its pages.
 
-use protocol::codes::Message;
+use message_codes::Message;
 
 /// Ties keep the list's usual order, and what has no value comes last.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

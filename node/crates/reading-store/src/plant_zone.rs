@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use base::timetable::Zone;
 use jiff::civil::{Date, DateTime};
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 
 /// Every time zone is a number of these from UTC.
 pub const QUARTER_MS: u64 = 15 * 60_000;

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use heat::limits::JudgedValues;
 use heat::present::PresentValues;
+use metering_model::meter::{ExtraQuantity, Quality};
 use mysql_async::Row;
-use protocol::meter::{ExtraQuantity, Quality};
 use sql::connection::{DatabaseError, Session, as_ms, cell};
 
 use crate::extra::{self, Extra};

@@ -13,6 +13,7 @@ pub mod places;
 
 use std::cmp::Reverse;
 
+use api_messages::peer::SpooledValue;
 use archive::Reading;
 pub use audit::ActQuery;
 use base::config;
@@ -22,14 +23,13 @@ pub use export::Export;
 pub use export_page::ExportedRow;
 pub use export_spans::ExportQuery;
 pub use marked::{MarkedMeter, MarkedMeters};
+use metering_model::meter::{PointValue, Quantity};
 pub use missing_freezes::{MissedFreeze, MissingFreezes};
 use mysql_async::Row;
 use mysql_async::prelude::FromValue;
 pub use newest::ReadingQuery;
 use newest::select;
 pub use places::MeterPlace;
-use protocol::api::peer::SpooledValue;
-use protocol::meter::{PointValue, Quantity};
 use sql::connection::{DatabaseError, ExpectedCheckpoint, Session, SharedConnection, cell};
 
 use super::archive::{ArchiveQuery, archived, archived_days, merged, meter_time, quantities};

@@ -3,13 +3,13 @@
 //! A corrected row keeps what it first had in `extra`, as `decoded_before`. Its day is requested for a rollup in the same
 //! transaction.
 
+use api_messages::peer::spool_record::Content;
+use api_messages::peer::{SpoolRecord, SpooledMiss, SpooledReading, SpooledValue};
 use base::clock::cluster_now;
 use base::config;
+use meter_protocols::exchange::LineFault;
+use metering_model::meter::Quality;
 use mysql_async::{Row, Value};
-use protocol::api::peer::spool_record::Content;
-use protocol::api::peer::{SpoolRecord, SpooledMiss, SpooledReading, SpooledValue};
-use protocol::exchange::LineFault;
-use protocol::meter::Quality;
 use serde_json::{Map, Value as Json};
 use sql::connection::checkpoint::require_checkpoint;
 use sql::connection::{DatabaseError, as_ms, cell, millis};

@@ -4,9 +4,9 @@
 use std::ops::Range;
 use std::time::Duration;
 
+use api_messages::admin::Deletion;
 use base::config;
-use protocol::api::admin::Deletion;
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use sql::connection::{DatabaseError, Session, if_table_exists, millis, only};
 use sql::schema::partitions::has_day_before;
 use sql::schema::progress;

@@ -23,7 +23,7 @@ use day::{DAYS, ReadingSample};
 use jiff::ToSpan;
 use jiff::civil::Date;
 use month::{DayValues, MONTHS};
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use requests::{Requests, before, lock_unchanged, next_requests, remove_requests, request_next_meters};
 pub use requests::{RollupSpan, days_over, request};
 use sql::connection::{DatabaseError, NamedRow, Session, Table, millis, only};

@@ -2,8 +2,8 @@
 //! removed.
 
 use mysql_async::Value;
-use raft_store::state::plant::Selector;
-use raft_store::state::registry::PLACES;
+use plant_state::plant::Selector;
+use plant_state::registry::PLACES;
 use sql::connection::{DatabaseError, Session, only};
 
 /// A field of a meter or its line, or a label of them.

@@ -1,8 +1,8 @@
 //! The primary key of `reading` and `missed`.
 
+use api_messages::peer::SpoolRecord;
+use api_messages::peer::spool_record::Kind;
 use mysql_async::Value;
-use protocol::api::peer::SpoolRecord;
-use protocol::api::peer::spool_record::Kind;
 use sql::connection::moment;
 
 /// In the order of the columns.

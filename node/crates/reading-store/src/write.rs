@@ -24,6 +24,8 @@ mod transaction;
 
 use std::collections::BTreeSet;
 
+use api_messages::peer::SpoolRecord;
+use api_messages::peer::spool_record::Content;
 pub use audit::{ActRow, drop_old_acts};
 use base::clock::cluster_now;
 use base::config;
@@ -34,8 +36,6 @@ use jiff::civil::Date;
 pub use last_readings::{LastReading, last_readings, update_last_readings};
 use mysql_async::Value;
 use prost::Message;
-use protocol::api::peer::SpoolRecord;
-use protocol::api::peer::spool_record::Content;
 pub(crate) use registry_tables::parity_cell;
 pub use registry_tables::{CommandRow, LineRow, MeterRow, RegistryChanges, registered_ids, update_registry};
 pub use rows::QUANTITIES;

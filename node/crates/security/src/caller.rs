@@ -4,11 +4,11 @@ use std::fmt;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-use protocol::api::Caller as Needed;
-use protocol::coded;
-use protocol::meter::NodeId;
-use raft_store::state::access::Role;
-use raft_store::state::plant::Selector;
+use api_messages::Caller as Needed;
+use message_codes::coded;
+use metering_model::meter::NodeId;
+use plant_state::access::Role;
+use plant_state::plant::Selector;
 use tonic::{Request, Status};
 
 /// Who makes a request, and from where.
@@ -194,13 +194,13 @@ This page is [generated](../develop/contributing.md#generated-files) from the pr
         };
         let mut document = HEAD.to_owned();
         let mut last = "";
-        for (path, needed) in protocol::api::callers() {
+        for (path, needed) in api_messages::callers() {
             let (service, call) = path.trim_start_matches('/').split_once('/').expect("/service/call");
             if service != last {
                 document += &format!("\n## `{service}`\n\n| Call | Role |\n|---|---|\n");
                 last = service;
             }
-            let further: String = protocol::api::further_roles(path).iter().flat_map(|role| [", ", role]).collect();
+            let further: String = api_messages::further_roles(path).iter().flat_map(|role| [", ", role]).collect();
             document += &format!("| `{call}` | {}{further} |\n", word(needed));
         }
         if std::env::var_os("UPDATE_DOCS").is_some() {

@@ -14,9 +14,9 @@ use std::time::Duration;
 use base::clock::{self, Moment, SimulatedClocks, SteeredClock};
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
-use protocol::meter::NodeId;
+use metering_model::meter::NodeId;
+use plant_state::UnixMillis;
 use raft_store::runtime::{self, Instant, Simulator};
-use raft_store::state::UnixMillis;
 use rand::rngs::SmallRng;
 use rand::{Rng as _, SeedableRng as _};
 

@@ -6,9 +6,9 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use futures::future::join_all;
-use protocol::meter::NodeId;
+use metering_model::meter::NodeId;
+use plant_state::Entry;
 use raft_store::runtime::{sleep, timeout};
-use raft_store::state::Entry;
 
 use crate::executor::{self, chance, pick, random, random_ms, spawn_on};
 use crate::node::{self, Node};

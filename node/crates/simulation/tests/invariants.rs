@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::ops::Bound;
 
-use protocol::meter::{CommandId, Epoch, LineId, NodeId};
+use metering_model::meter::{CommandId, Epoch, LineId, NodeId};
+use plant_state::{Entry, Reply, State};
 use raft_store::Applied;
-use raft_store::state::{Entry, Reply, State};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Invariant {

@@ -6,13 +6,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use base::clock::cluster_now;
+use metering_model::meter::CommandId;
+use plant_state::assignment::Phase;
+use plant_state::command::Outcome;
+use plant_state::{Entry, Reply};
 use polling::HeldLine;
 use polling::permit::{Denied, Permit};
-use protocol::meter::CommandId;
 use raft_store::runtime::{sleep, spawn};
-use raft_store::state::assignment::Phase;
-use raft_store::state::command::Outcome;
-use raft_store::state::{Entry, Reply};
 
 use crate::executor::random_ms;
 use crate::node::Node;

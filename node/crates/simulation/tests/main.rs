@@ -88,7 +88,7 @@ fn clocks_that_drift_far_beyond_the_bound_let_two_nodes_transmit() {
 
 #[cfg(debug_assertions)]
 mod planted {
-    use raft_store::planted::Bug;
+    use plant_state::planted::Bug;
 
     use super::*;
 

@@ -3,16 +3,16 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use api_messages::peer::cluster_server::Cluster as _;
+use api_messages::peer::{HeartbeatReply, HeartbeatRequest};
 use cluster::heartbeat_sender::HeartbeatTransport;
+use metering_model::meter::NodeId;
 use openraft::errors::{RPCError, ReplicationClosed, StreamingError, Unreachable};
 use openraft::network::{RPCOption, RaftNetworkFactory, RaftNetworkV2};
 use openraft::raft::{
     AppendEntriesRequest, AppendResult, SnapshotResponse, TransferLeaderRequest, TransferLeaderResponse, VoteRequest,
     VoteResponse,
 };
-use protocol::api::peer::cluster_server::Cluster as _;
-use protocol::api::peer::{HeartbeatReply, HeartbeatRequest};
-use protocol::meter::NodeId;
 use raft_store::runtime::{sleep, timeout};
 use raft_store::types::{self, TypeConfig, Vote};
 use raft_store::{Snapshot, SnapshotBytes};

@@ -6,12 +6,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::select;
-use protocol::meter::{Action, Address, MeterId, NodeId};
+use metering_model::meter::{Action, Address, MeterId, NodeId};
+use plant_state::command::Request;
+use plant_state::membership::{Labels, NewNode};
+use plant_state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
+use plant_state::{Entry, Reply, UnixMillis};
 use raft_store::runtime::sleep;
-use raft_store::state::command::Request;
-use raft_store::state::membership::{Labels, NewNode};
-use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
-use raft_store::state::{Entry, Reply, UnixMillis};
 use raft_store::types;
 use security::tls::testing::CLUSTER;
 use tokio::sync::oneshot;

@@ -5,9 +5,9 @@ use std::path::Path;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use protocol::meter::{LineId, NodeId};
+use metering_model::meter::{LineId, NodeId};
+use plant_state::{Entry, Reply};
 use raft_store::Applied;
-use raft_store::state::{Entry, Reply};
 
 use crate::disk::Disk;
 use crate::executor::{self, on, random, true_time};

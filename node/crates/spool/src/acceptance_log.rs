@@ -7,7 +7,7 @@ use std::fs::File;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
-use protocol::telegram::hex;
+use meter_protocols::telegram::hex;
 
 const VARIABLE: &str = "HEARTH_ACCEPTANCE_LOG";
 

@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use base::clock::Moment;
 use base::metrics::Metrics;
-use raft_store::state::spools::SpoolTally;
+use plant_state::spools::SpoolTally;
 use tokio::sync::{mpsc, oneshot, watch};
 
 use super::acceptance_log::AcceptanceLog;

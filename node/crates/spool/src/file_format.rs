@@ -21,10 +21,10 @@
 //! Both checksums of a record begin with its sequence. The second one is for a record that is damaged behind its head: its
 //! slot is still known, and can be marked as missed.
 
+use api_messages::peer::spool_record::Content;
+use api_messages::peer::{SpoolRecord, SpooledMiss};
 use bytes::Bytes;
 use prost::Message;
-use protocol::api::peer::spool_record::Content;
-use protocol::api::peer::{SpoolRecord, SpooledMiss};
 use redb::{Error, ReadableTable, Table, TableDefinition};
 
 pub(super) const META: TableDefinition<&str, u64> = TableDefinition::new("meta");
@@ -39,7 +39,7 @@ const CHECK: &str = "check";
 /// Bytes before a record: two checksums and the length of its head.
 const HEADER_BYTES: usize = 9;
 /// Why a slot was missed whose record was damaged.
-const SPOOL_DAMAGED: &str = protocol::MissReason::SpoolDamaged.name();
+const SPOOL_DAMAGED: &str = meter_protocols::MissReason::SpoolDamaged.name();
 
 /// The numbers in table `meta`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -221,8 +221,8 @@ pub(super) fn replacement(head: Option<RecordHead>, now: u64) -> Bytes {
 mod tests {
     #![allow(clippy::unwrap_used, clippy::indexing_slicing)]
 
+    use api_messages::peer::SpooledReading;
     use proptest::prelude::*;
-    use protocol::api::peer::SpooledReading;
 
     use super::*;
 

@@ -17,7 +17,7 @@ use std::os::unix::fs::FileExt as _;
 use std::path::Path;
 
 use bytes::Buf as _;
-use raft_store::state::spools::SpoolTally;
+use plant_state::spools::SpoolTally;
 
 /// Not `spool.*`: the mark stays with its node when people move or copy the spool.
 pub(super) const FILE: &str = "high-water-mark";

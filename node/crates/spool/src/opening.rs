@@ -15,7 +15,7 @@ use std::io;
 use std::path::Path;
 
 use base::config;
-use raft_store::state::spools::SpoolTally;
+use plant_state::spools::SpoolTally;
 
 use super::SpoolError;
 use super::mark::{self, Mark, MarkFile};

@@ -1,8 +1,8 @@
 //! A reading as a spool record has it.
 
-use protocol::api::peer::{SpooledReading, SpooledValue};
-use protocol::decoded::Values;
-use protocol::meter::{ExtraQuantity, Reading, ValveState};
+use api_messages::peer::{SpooledReading, SpooledValue};
+use meter_protocols::decoded::Values;
+use metering_model::meter::{ExtraQuantity, Reading, ValveState};
 
 pub fn spooled(reading: &Reading) -> SpooledReading {
     let measured =

@@ -5,12 +5,12 @@
 
 use std::time::Duration;
 
-use base::config;
-use bytes::Bytes;
-use protocol::api::peer::spool_server::Spool as SpoolApi;
-use protocol::api::peer::{
+use api_messages::peer::spool_server::Spool as SpoolApi;
+use api_messages::peer::{
     AcknowledgeReply, AcknowledgeRequest, NumberedRecord, PullReply, PullRequest, RewindReply, RewindRequest, SortedKey,
 };
+use base::config;
+use bytes::Bytes;
 use tonic::{Request, Response, Status};
 
 use super::{ChunkCursor, Keep, Pulled, SortKey, Spool, SpoolError, checksum};

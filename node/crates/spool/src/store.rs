@@ -9,7 +9,7 @@ use std::sync::{Arc, Weak};
 use base::clock::cluster_now;
 use base::config;
 use bytes::{Bytes, BytesMut};
-use raft_store::planted::Bug;
+use plant_state::planted::Bug;
 use redb::{Database, DatabaseError, Error, ReadableDatabase, ReadableTable, ReadableTableMetadata};
 
 use super::SpoolError;

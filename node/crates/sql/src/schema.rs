@@ -18,9 +18,9 @@ use base::clock::cluster_now;
 pub use lock::SchemaLock;
 use lock::{count, create_migration_table, has_migration_table};
 pub use partitions::{drop_old_days, empty_old_frames, make_partitions};
+use plant_state::UnixMillis;
+use plant_state::level::FeatureLevel;
 pub use progress::{Progress, progress, set_progress};
-use raft_store::state::UnixMillis;
-use raft_store::state::level::FeatureLevel;
 pub use take_over::{TakeOverResult, take_over};
 pub use views::{created_view, has_views, make_views};
 

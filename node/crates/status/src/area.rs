@@ -1,10 +1,10 @@
 //! What the status of the cluster is made of for a user with an area: the lines and meters of the area, and their problems. Nodes,
 //! the database and the time concern everybody.
 
-use protocol::api::admin::NodeReport;
-use protocol::api::peer::{HeldLine, LeaderViewReply};
-use protocol::meter::{LineId, MeterId};
-use raft_store::state::State;
+use api_messages::admin::NodeReport;
+use api_messages::peer::{HeldLine, LeaderViewReply};
+use metering_model::meter::{LineId, MeterId};
+use plant_state::State;
 
 use super::silent_meters::NodeReply;
 
@@ -50,7 +50,7 @@ fn visible_part(visible: &State, mut held: HeldLine) -> Option<HeldLine> {
 
 #[cfg(test)]
 mod tests {
-    use protocol::api::admin::{MeterCounts, UnknownUnit};
+    use api_messages::admin::{MeterCounts, UnknownUnit};
 
     use super::*;
 

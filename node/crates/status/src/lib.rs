@@ -18,20 +18,20 @@ pub mod unowned;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use api_messages::admin as api;
+use api_messages::admin::database_status::State;
+use api_messages::peer::{HeardNode, LeaderViewReply};
 use base::config::Config;
 use base::timetable::Zone;
 use cluster::capacity::LineLoads;
 use cluster::{Applied, Leadership};
+use metering_model::meter::{LineId, NodeId};
+use plant_state::assignment::{Ownership, Phase};
+use plant_state::command::Phase as CommandPhase;
+use plant_state::membership::Member;
+use plant_state::{State as Replicated, UnixMillis};
 pub use problems::continuity::{log_stalled, no_leader};
 pub use problems::disks::{DATABASE_REMEDY, UNKNOWN_REMEDY};
-use protocol::api::admin as api;
-use protocol::api::admin::database_status::State;
-use protocol::api::peer::{HeardNode, LeaderViewReply};
-use protocol::meter::{LineId, NodeId};
-use raft_store::state::assignment::{Ownership, Phase};
-use raft_store::state::command::Phase as CommandPhase;
-use raft_store::state::membership::Member;
-use raft_store::state::{State as Replicated, UnixMillis};
 use silent_meters::{LinesByHost, NodeReply, UnservedLine};
 
 /// Everything that a status is made of, at one moment.

@@ -10,8 +10,8 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use protocol::meter::{LineId, MeterId, Quality};
-use raft_store::state::registry::Meters;
+use metering_model::meter::{LineId, MeterId, Quality};
+use plant_state::registry::Meters;
 use reading_store::MarkedMeter;
 
 /// With more lines than this, a mark is one trouble of the whole plant.

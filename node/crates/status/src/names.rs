@@ -1,8 +1,8 @@
 //! Lines and meters as people call them.
 
 use base::timetable::Zone;
-use protocol::meter::{LineId, MeterId};
-use raft_store::state::{State, UnixMillis};
+use metering_model::meter::{LineId, MeterId};
+use plant_state::{State, UnixMillis};
 
 /// A meter that was removed is shown as #ID.
 pub fn meter_name(state: &State, meter: MeterId) -> String {

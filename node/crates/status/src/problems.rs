@@ -24,16 +24,16 @@ mod tokens;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use api_messages::admin::database_status::State as Database;
+use api_messages::admin::problem::Severity;
+use api_messages::admin::{Node, NodeHealth, NodeReport, NodeRole, Problem, Silence, StatusReply};
 use base::clock::SteeredClock;
 use cluster::capacity::Load;
-use protocol::api::admin::database_status::State as Database;
-use protocol::api::admin::problem::Severity;
-use protocol::api::admin::{Node, NodeHealth, NodeReport, NodeRole, Problem, Silence, StatusReply};
-use protocol::coded;
-use protocol::codes::{Coded, counted};
-use protocol::meter::NodeId;
-use raft_store::state::assignment::Phase;
-use raft_store::state::membership::Labels;
+use message_codes::coded;
+use message_codes::{Coded, counted};
+use metering_model::meter::NodeId;
+use plant_state::assignment::Phase;
+use plant_state::membership::Labels;
 use reading_store::OTHER_CLUSTER;
 
 use super::ClusterView;

@@ -3,6 +3,9 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use api_messages::admin as api;
+use api_messages::peer::conditions_client::ConditionsClient;
+use api_messages::peer::{ConditionsReply, ConditionsRequest, HeardNode, LeaderViewReply};
 use base::clock::cluster_now;
 use base::config::Config;
 use base::metrics::Metrics;
@@ -10,10 +13,7 @@ use cluster::capacity::{LineLoads, MeasuredReadTimes};
 use cluster::peers::owner_error;
 use cluster::{Applied, Cluster, Leadership};
 use futures::future::join_all;
-use protocol::api::admin as api;
-use protocol::api::peer::conditions_client::ConditionsClient;
-use protocol::api::peer::{ConditionsReply, ConditionsRequest, HeardNode, LeaderViewReply};
-use protocol::meter::NodeId;
+use metering_model::meter::NodeId;
 use tokio::runtime::{Handle, RuntimeFlavor};
 use tokio::time::timeout;
 

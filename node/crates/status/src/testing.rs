@@ -1,17 +1,17 @@
 //! A small cluster's state for tests, made by the entries that would make it.
 
+use api_messages::admin as api;
+use api_messages::peer::{ClusterTime, HeardNode, LeaderViewReply};
 use base::config::Config;
 use cluster::capacity::{LineLoads, MeasuredReadTimes};
 use cluster::{Applied, Leadership};
-use protocol::api::admin as api;
-use protocol::api::peer::{ClusterTime, HeardNode, LeaderViewReply};
-use protocol::meter::{Action, Address, CommandId, Epoch, LineId, MeterId, NodeId};
-use raft_store::state::alarms::{Severity, Trouble};
-use raft_store::state::assignment::{Move, Revocation};
-use raft_store::state::command::{Outcome, Request};
-use raft_store::state::membership::{Labels, NewNode};
-use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
-use raft_store::state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
+use metering_model::meter::{Action, Address, CommandId, Epoch, LineId, MeterId, NodeId};
+use plant_state::alarms::{Severity, Trouble};
+use plant_state::assignment::{Move, Revocation};
+use plant_state::command::{Outcome, Request};
+use plant_state::membership::{Labels, NewNode};
+use plant_state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
+use plant_state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
 
 use crate::{ClusterView, build};
 
@@ -125,7 +125,7 @@ pub fn trouble() -> Trouble {
         what: "20 meters are silent: line L7: there is no answer".to_owned(),
         remedy: "check the bus's power and wiring".to_owned(),
         since: UnixMillis(1_767_225_600_000),
-        lines: vec![protocol::meter::LineId(7)],
+        lines: vec![metering_model::meter::LineId(7)],
         place: [pair("station", "S1")].into(),
     }
 }

@@ -1,9 +1,9 @@
 //! Why no node can hold a line.
 
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::meter::NodeId;
-use raft_store::state::membership::{Labels, Member, Membership};
+use message_codes::Message;
+use message_codes::coded;
+use metering_model::meter::NodeId;
+use plant_state::membership::{Labels, Member, Membership};
 
 /// Why no node can hold a line that requires these labels; `None` if some node could. `node_fault` says what is wrong with a
 /// node that the membership does not know of.

@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use cluster::Cluster;
-use raft_store::state::{Entry, State};
+use plant_state::{Entry, State};
 use reading_store::ActRow;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;

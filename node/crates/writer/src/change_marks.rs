@@ -15,10 +15,10 @@
 //! history. An earlier one than the last is compared the other way round, and never counts as changed. Nothing is
 //! dropped or corrected.
 
+use api_messages::peer::spool_record::Content;
+use api_messages::peer::{SpoolRecord, SpooledReading};
 use base::change_limits::ChangeLimits;
-use protocol::api::peer::spool_record::Content;
-use protocol::api::peer::{SpoolRecord, SpooledReading};
-use protocol::meter::{Device, Quality, Quantity, Shape, true_at};
+use metering_model::meter::{Device, Quality, Quantity, Shape, true_at};
 use reading_store::LastReading;
 
 /// Sets the change marks of `record` by comparing it with the `last` reading of its meter. Its earlier change marks are replaced.

@@ -13,10 +13,10 @@ use std::time::Duration;
 use base::clock::{cluster_now, millis};
 use cluster::Cluster;
 use cluster::ticks::Ticks;
-use protocol::meter::CommandId;
-use raft_store::planted::Bug;
-use raft_store::state::command::{Command, Phase};
-use raft_store::state::{Entry, State, UnixMillis};
+use metering_model::meter::CommandId;
+use plant_state::command::{Command, Phase};
+use plant_state::planted::Bug;
+use plant_state::{Entry, State, UnixMillis};
 use reading_store::CommandRow;
 use tokio_util::sync::CancellationToken;
 

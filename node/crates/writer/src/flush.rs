@@ -10,16 +10,16 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use api_messages::admin::NodeHealth;
+use api_messages::admin::database_status::State as DatabaseState;
+use api_messages::peer::flusher_client::FlusherClient;
+use api_messages::peer::flusher_server::Flusher as FlusherApi;
+use api_messages::peer::spool_client::SpoolClient;
+use api_messages::peer::{FlushReply, FlushRequest, PullRequest, RecordRefusalsReply, RecordRefusalsRequest};
 use cluster::Cluster;
 use futures::future::try_join_all;
-use protocol::api::admin::NodeHealth;
-use protocol::api::admin::database_status::State as DatabaseState;
-use protocol::api::peer::flusher_client::FlusherClient;
-use protocol::api::peer::flusher_server::Flusher as FlusherApi;
-use protocol::api::peer::spool_client::SpoolClient;
-use protocol::api::peer::{FlushReply, FlushRequest, PullRequest, RecordRefusalsReply, RecordRefusalsRequest};
-use protocol::coded;
-use protocol::meter::NodeId;
+use message_codes::coded;
+use metering_model::meter::NodeId;
 use reading_store::SpoolPosition;
 use status::leader_status::LeaderStatus;
 use tokio::sync::watch;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use base::config;
 use cluster::ProposeError;
-use raft_store::planted::Bug;
+use plant_state::planted::Bug;
 use reading_store::{CommandRow, DatabaseError};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::timeout;

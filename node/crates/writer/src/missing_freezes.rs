@@ -1,11 +1,11 @@
 //! Tells the nodes over gRPC which freezes the database lacks, so that they can ask their meters for them. Only the leader
 //! answers, and only while the database is there.
 
+use api_messages::admin::database_status::State as DatabaseState;
+use api_messages::peer::history_server::History;
+use api_messages::peer::{MissingFreeze, MissingReply, MissingRequest};
 use base::config::Config;
 use cluster::Cluster;
-use protocol::api::admin::database_status::State as DatabaseState;
-use protocol::api::peer::history_server::History;
-use protocol::api::peer::{MissingFreeze, MissingReply, MissingRequest};
 use reading_store::{MissedFreeze, MissingFreezes};
 use status::leader_status::LeaderStatus;
 use tonic::{Request, Response, Status};

@@ -6,11 +6,11 @@
 
 use std::time::Duration;
 
+use api_messages::admin::database_status::State as DatabaseState;
 use base::clock::cluster_now;
 use base::config::Config;
 use cluster::Cluster;
 use ledger::{LedgerQuery, LedgerSlot};
-use protocol::api::admin::database_status::State as DatabaseState;
 use reading_store::DatabaseError;
 use status::leader_status::LeaderStatus;
 use status::leader_status::recent_slots::{EndedSlot, Outcome, QUARTER_MS, QUARTERS};

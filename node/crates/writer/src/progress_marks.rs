@@ -4,11 +4,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use api_messages::admin::database_status::State as DatabaseState;
 use base::config::Config;
 use cluster::Cluster;
 use cluster::cold_start::DATABASE_WAIT;
 use cluster::ticks::Ticks;
-use protocol::api::admin::database_status::State as DatabaseState;
 use reading_store::recovery::{MARKS_EVERY, raise_marks};
 use reading_store::{DatabaseError, Session, SessionPurpose};
 use status::leader_status::LeaderStatus;

@@ -4,14 +4,14 @@ use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 
+use api_messages::admin::database_status::State as DatabaseState;
 use base::clock::cluster_now;
 use base::config::Config;
 use cluster::Cluster;
 use cluster::ticks::Ticks;
-use protocol::api::admin::database_status::State as DatabaseState;
-use protocol::coded;
-use raft_store::state::inventory::InventoryChange;
-use raft_store::state::{Entry, State};
+use message_codes::coded;
+use plant_state::inventory::InventoryChange;
+use plant_state::{Entry, State};
 use reading_store::{ArchivedDay, Clocks, DatabaseError, FileFault, KnownFaults, Session, SessionPurpose};
 use status::leader_status::LeaderStatus;
 use tokio::sync::Notify;

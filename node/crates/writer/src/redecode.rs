@@ -9,16 +9,16 @@
 //! A row keeps its meter's clock, its identity and `clock-off`. The flags that compare it with the reading before are set again,
 //! also on the first reading behind the span.
 
+use api_messages::peer::spool_record::Content;
+use api_messages::peer::{SpoolRecord, SpooledReading, SpooledValue};
 use base::change_limits::ChangeLimits;
-use protocol::api::peer::spool_record::Content;
-use protocol::api::peer::{SpoolRecord, SpooledReading, SpooledValue};
-use protocol::mbus::compact::{Format, Formats};
-use protocol::meter::{Address, Quality, Quantity, Reading};
-use protocol::profile::Catalogue;
-use protocol::pushed;
-use protocol::wmbus::{Access, Key};
-use raft_store::state::radio::{FORMATS_MAX, Radio};
-use raft_store::state::registry::Meter;
+use meter_protocols::mbus::compact::{Format, Formats};
+use meter_protocols::profile::Catalogue;
+use meter_protocols::pushed;
+use meter_protocols::wmbus::{Access, Key};
+use metering_model::meter::{Address, Quality, Quantity, Reading};
+use plant_state::radio::{FORMATS_MAX, Radio};
+use plant_state::registry::Meter;
 use reading_store::{Correction, DatabaseError, LastReading, SlotSpan, StoredRecord, TelegramStore};
 use spool::spooled_values;
 

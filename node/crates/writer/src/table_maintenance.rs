@@ -7,13 +7,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use api_messages::admin::database_status::State as DatabaseState;
 use base::clock::Moment;
 use base::config::Config;
 use cluster::Cluster;
 use cluster::ticks::Ticks;
-use protocol::api::admin::database_status::State as DatabaseState;
-use protocol::coded;
-use raft_store::state::UnixMillis;
+use message_codes::coded;
+use plant_state::UnixMillis;
 use reading_store::{Clocks, DatabaseError, PlantZone, Retention, Session, SessionPurpose};
 use status::leader_status::LeaderStatus;
 use tokio_util::sync::CancellationToken;

@@ -1,5 +1,7 @@
 //! Readings for a plain GET, as CSV or JSON Lines: an export, or a page of the feed.
 
+use api_messages::admin as api;
+use api_messages::json_calls::JsonCall;
 use axum::body::Body;
 use axum::response::{IntoResponse as _, Response};
 use client::time::Zone;
@@ -7,8 +9,6 @@ use futures::{StreamExt as _, stream};
 use lists::csv_writer::BYTE_ORDER_MARK;
 use lists::reading_export::{csv, json_lines};
 use prost::Message as _;
-use protocol::api::admin as api;
-use protocol::api::json_calls::JsonCall;
 use serde_json::{Map, Value};
 use tonic::Status;
 

@@ -4,8 +4,8 @@ use axum::Json;
 use axum::http::header::{RETRY_AFTER, WWW_AUTHENTICATE};
 use axum::http::{Method, StatusCode};
 use axum::response::{IntoResponse as _, Response};
-use protocol::codes::Message;
-use protocol::codes::error::{FeedExpired, FeedRestored, FeedSelectorChanged, NotLoggedIn, TokenInvalid};
+use message_codes::Message;
+use message_codes::error::{FeedExpired, FeedRestored, FeedSelectorChanged, NotLoggedIn, TokenInvalid};
 use serde_json::{Value, json};
 use tonic::{Code, Status};
 

@@ -1,9 +1,9 @@
 //! The type and the name of a file that is downloaded.
 
+use api_messages::json_calls::JsonCall;
 use axum::http::HeaderName;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use prost_reflect::{DynamicMessage, Value as Field};
-use protocol::api::json_calls::JsonCall;
 use serde_json::{Map, Value};
 use tonic::Status;
 
@@ -88,7 +88,7 @@ pub(super) fn take_bom(fields: &mut Map<String, Value>) -> Result<bool, Status> 
 
 #[cfg(test)]
 mod tests {
-    use protocol::api::json_calls::{JSON_CALLS, Reply};
+    use api_messages::json_calls::{JSON_CALLS, Reply};
 
     use super::*;
 

@@ -2,6 +2,7 @@
 
 use std::convert::Infallible;
 
+use api_messages::json_calls::JsonCall;
 use axum::Router;
 use axum::body::{Body, Bytes};
 use axum::extract::Request;
@@ -13,7 +14,6 @@ use base64::engine::general_purpose::{STANDARD, STANDARD_NO_PAD};
 use futures::{Stream, stream};
 use http_body_util::BodyExt as _;
 use prost::bytes::{Buf as _, BufMut as _, BytesMut};
-use protocol::api::json_calls::JsonCall;
 use security::tls::port::Connection;
 use tokio::sync::oneshot;
 use tonic::{Code, Status};
@@ -146,8 +146,8 @@ fn metadata(method: &Method, headers: &HeaderMap) -> HeaderMap {
     if let Some(reason) = reason {
         metadata.insert("hearth-reason-bin", reason);
     }
-    if let Some(tag) = headers.get(protocol::etag::IF_MATCH) {
-        metadata.insert(protocol::etag::IF_MATCH, tag.clone());
+    if let Some(tag) = headers.get(api_messages::etag::IF_MATCH) {
+        metadata.insert(api_messages::etag::IF_MATCH, tag.clone());
     }
     metadata
 }

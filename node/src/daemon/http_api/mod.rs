@@ -21,6 +21,7 @@ mod wrong_values;
 
 use std::sync::{Arc, OnceLock};
 
+use api_messages::json_calls::{JsonCall, OPENAPI, Reply};
 use axum::Router;
 use axum::body::{Body, Bytes};
 use axum::extract::{Request, State};
@@ -36,10 +37,9 @@ use files::FileName;
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 use grpc::{Grpc, Replies};
 use lists::csv_writer::BYTE_ORDER_MARK;
+use message_codes::coded;
+use message_codes::escaped;
 use prost::DecodeError;
-use protocol::api::json_calls::{JsonCall, OPENAPI, Reply};
-use protocol::coded;
-use protocol::codes::escaped;
 use serde_json::Value;
 use tonic::Status;
 

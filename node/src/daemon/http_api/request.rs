@@ -7,15 +7,15 @@ use std::borrow::Cow;
 use std::fmt::Display;
 use std::time::Duration;
 
+use api_messages::json_calls::JsonCall;
 use axum::body::Body;
 use client::time::Zone;
 use http_body_util::BodyExt as _;
+use message_codes::coded;
+use message_codes::escaped;
 use prost::Message as _;
 use prost::encoding::{bytes as length_delimited, string};
 use prost_reflect::{DynamicMessage, FieldDescriptor, Kind, MessageDescriptor, Value as Field};
-use protocol::api::json_calls::JsonCall;
-use protocol::coded;
-use protocol::codes::escaped;
 use serde_json::value::RawValue;
 use serde_json::{Map, Number, Value};
 use tokio::time::timeout;
@@ -217,10 +217,10 @@ fn expected(kind: &Kind) -> String {
 
 #[cfg(test)]
 mod tests {
+    use api_messages::admin;
+    use api_messages::json_calls::{JSON_CALLS, to_json};
     use proptest::prelude::*;
     use proptest::test_runner::RngSeed;
-    use protocol::api::admin;
-    use protocol::api::json_calls::{JSON_CALLS, to_json};
     use serde_json::json;
     use tonic::Code;
 

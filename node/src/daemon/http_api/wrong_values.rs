@@ -2,8 +2,8 @@
 
 use std::fmt::Display;
 
-use protocol::coded;
-use protocol::codes::{Message, escaped};
+use message_codes::coded;
+use message_codes::{Message, escaped};
 
 const CHARACTERS_SHOWN: usize = 40;
 

@@ -4,13 +4,13 @@ use std::io::{self, BufRead as _, Cursor, Read, Write};
 use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
+use api_messages::admin::backups_client::BackupsClient;
+use api_messages::admin::{BackupPart, CreateBackupRequest};
 use client::failure::Failure;
 use client::output::Out;
 use client::session::Session;
 use control::backup::draft::Draft;
 use control::backup::file::{self, Verified};
-use protocol::api::admin::backups_client::BackupsClient;
-use protocol::api::admin::{BackupPart, CreateBackupRequest};
 use tokio::runtime::Handle;
 use tonic::Streaming;
 

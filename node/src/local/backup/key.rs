@@ -7,6 +7,8 @@ use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
+use api_messages::admin::backups_client::BackupsClient;
+use api_messages::admin::{ConfirmRecoveryKeyRequest, RevealRecoveryKeyRequest};
 use base::config::Config;
 use client::failure::Failure;
 use client::output::Out;
@@ -15,8 +17,6 @@ use client::{Global, secret, with_session};
 use control::backup::encryption;
 use control::backup::file::BackupError;
 use control::backup::recovery_key;
-use protocol::api::admin::backups_client::BackupsClient;
-use protocol::api::admin::{ConfirmRecoveryKeyRequest, RevealRecoveryKeyRequest};
 use serde_json::json;
 
 #[derive(Debug, clap::Subcommand)]

@@ -11,7 +11,7 @@ use client::format::utc_time;
 use client::output::Out;
 use control::backup::file::{self, Backup, Verified};
 use control::backup::restore;
-use protocol::coded;
+use message_codes::coded;
 use reading_store::dump::{self, Occupancy};
 use security::tls::authority::{self, Subject};
 use security::tls::certificate::NodeName;

@@ -5,7 +5,7 @@ use base::config::{self, Config};
 use base::disk::{CRITICAL_DAYS, WARNING_DAYS, days_until_full};
 use base::identity::Identity;
 use bytesize::ByteSize;
-use protocol::codes::counted;
+use message_codes::counted;
 use reading_store::{ArchiveComparison, Growth, SessionPurpose};
 use status::{DATABASE_REMEDY, UNKNOWN_REMEDY};
 

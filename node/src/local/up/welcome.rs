@@ -6,13 +6,13 @@ use std::io::Write as _;
 use std::time::Duration;
 
 use anyhow::Context as _;
+use api_messages::admin as api;
+use api_messages::admin::database_status::State;
 use base::config::Config;
 use cli::login;
 use client::failure::Failure;
 use client::session::Session;
 use control::backup::automatic;
-use protocol::api::admin as api;
-use protocol::api::admin::database_status::State;
 use security::tls::credentials::write_secret;
 
 use super::zone;

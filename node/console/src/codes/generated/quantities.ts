@@ -1,4 +1,4 @@
-// Generated from protocol/src/meter/quantities.rs by `make codes`. Do not edit.
+// Generated from protocol/model/src/meter/quantities.rs by `make codes`. Do not edit.
 export const QUANTITIES = {
   energy: { role: "register", unit: "kWh", size: 3600000, labels: ["Energy", "热量", "Energie"] },
   cooling_energy: { role: "register", unit: "kWh", size: 3600000, labels: ["Cooling energy", "冷量", "Kälteenergie"] },

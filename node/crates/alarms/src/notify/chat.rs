@@ -15,7 +15,7 @@ use aws_lc_rs::hmac;
 use base::config::WebhookFormat as Format;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use serde_json::{Value, json};
 use url::Url;
 
@@ -142,7 +142,7 @@ fn json_bytes(text: &str) -> usize {
 
 #[cfg(test)]
 mod tests {
-    use raft_store::state::alarms::{Acknowledgement, EventKind};
+    use plant_state::alarms::{Acknowledgement, EventKind};
 
     use super::*;
     use crate::notify::testing::notice;

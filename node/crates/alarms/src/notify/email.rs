@@ -120,7 +120,7 @@ fn message(
 
 #[cfg(test)]
 mod tests {
-    use raft_store::state::alarms::EventKind;
+    use plant_state::alarms::EventKind;
 
     use super::*;
     use crate::notify::testing::notice;

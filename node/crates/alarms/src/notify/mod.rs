@@ -19,7 +19,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use base::config::{Config, LeastSeverity};
-use raft_store::state::alarms::{Event, Severity};
+use plant_state::alarms::{Event, Severity};
 use tokio::sync::Mutex;
 use tokio::time::timeout;
 
@@ -159,8 +159,8 @@ impl Kind {
 
 #[cfg(test)]
 pub mod testing {
-    use raft_store::state::UnixMillis;
-    use raft_store::state::alarms::{Alarm, EventKind};
+    use plant_state::UnixMillis;
+    use plant_state::alarms::{Alarm, EventKind};
     pub use status::testing::trouble;
 
     use super::*;

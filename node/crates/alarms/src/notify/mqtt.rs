@@ -87,8 +87,8 @@ fn messages(settings: &Mqtt, notice: &Notice) -> Vec<Message> {
 
 #[cfg(test)]
 mod tests {
-    use raft_store::state::UnixMillis;
-    use raft_store::state::alarms::{End, EventKind};
+    use plant_state::UnixMillis;
+    use plant_state::alarms::{End, EventKind};
 
     use super::*;
     use crate::notify::testing::notice;

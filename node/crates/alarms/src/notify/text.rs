@@ -1,7 +1,7 @@
 //! A notice in words for people, and as JSON for programs.
 
-use protocol::codes::one_line;
-use raft_store::state::alarms::{Alarm, EventKind};
+use message_codes::one_line;
+use plant_state::alarms::{Alarm, EventKind};
 use serde_json::{Value, json};
 use status::names::plant_time;
 
@@ -123,8 +123,8 @@ pub fn message(notice: &Notice) -> Value {
 
 #[cfg(test)]
 mod tests {
-    use raft_store::state::UnixMillis;
-    use raft_store::state::alarms::{Acknowledgement, End};
+    use plant_state::UnixMillis;
+    use plant_state::alarms::{Acknowledgement, End};
 
     use super::*;
     use crate::notify::testing::notice;

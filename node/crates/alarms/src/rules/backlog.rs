@@ -1,8 +1,8 @@
 //! Lists the alarms that were over by the time their readings arrived, such as after an outage. Nobody is notified of them.
 
 use heat::limits::{Episode, Scope};
-use raft_store::state::UnixMillis;
-use raft_store::state::alarms::{AlarmChange, Alarms, Trouble};
+use plant_state::UnixMillis;
+use plant_state::alarms::{AlarmChange, Alarms, Trouble};
 use reading_store::{CLOCK_TOLERANCE_MS, DatabaseError, Reader, Session};
 
 use super::past::Past;

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use api_messages::admin as api;
 use heat::limits::{Limit, LimitOutcome};
-use protocol::api::admin as api;
-use raft_store::state::State;
-use raft_store::state::alarms::Alarm;
-use raft_store::state::registry::Meter;
+use plant_state::State;
+use plant_state::alarms::Alarm;
+use plant_state::registry::Meter;
 use reading_store::{DatabaseError, PresentPages, Session};
 
 use super::plant::{LastVolume, Season, is_in_place_of};

@@ -3,9 +3,9 @@
 use std::collections::HashMap;
 
 use heat::limits::{Cause, Scope, WITHHELD_MAX};
-use protocol::place::STATION;
-use raft_store::state::alarms::{Alarm, AlarmChange, Alarms, Severity, Trouble};
-use raft_store::state::{State, UnixMillis};
+use metering_model::place::STATION;
+use plant_state::alarms::{Alarm, AlarmChange, Alarms, Severity, Trouble};
+use plant_state::{State, UnixMillis};
 
 use super::watch::{Watch, WatchedRule};
 use super::wording::{self, limit_of, limit_of_alarm};

@@ -5,8 +5,8 @@ use std::ops::Range;
 
 use base::clock::cluster_now;
 use heat::limits::Subject;
-use raft_store::planted::Bug;
-use raft_store::state::alarms::Alarms;
+use plant_state::alarms::Alarms;
+use plant_state::planted::Bug;
 use reading_store::{CLOCK_TOLERANCE_MS, DatabaseError, PresentPages, PresentRow, Session};
 use roaring::RoaringBitmap;
 use tokio::time::Instant;

@@ -21,14 +21,14 @@ pub mod wording;
 use std::sync::Arc;
 use std::time::Duration;
 
+use api_messages::admin::database_status::State as DatabaseState;
 use base::clock::cluster_now;
 use base::config::Config;
 use cluster::ticks::Ticks;
 use cluster::{Cluster, ProposeError};
 pub use plant::is_in_place_of;
-use protocol::api::admin::database_status::State as DatabaseState;
-use raft_store::state::alarms::AlarmChange;
-use raft_store::state::{Entry, State};
+use plant_state::alarms::AlarmChange;
+use plant_state::{Entry, State};
 use reading_store::feed::{self, FeedBatches, FeedPosition};
 use reading_store::{DatabaseError, ExpectedCheckpoint, Reader, Session};
 use status::leader_status::LeaderStatus;

@@ -2,13 +2,13 @@
 
 use base::timetable::is_heated;
 use heat::limits::{PlaceTree, Reading, Scope};
-use protocol::meter::MeterId;
-use protocol::place::PlaceRef;
-use raft_store::state::alarms::Trouble;
-use raft_store::state::plant::Selector;
-use raft_store::state::plant::calendar::Calendar;
-use raft_store::state::registry::{Meter, Registry};
-use raft_store::state::{State, UnixMillis};
+use metering_model::meter::MeterId;
+use metering_model::place::PlaceRef;
+use plant_state::alarms::Trouble;
+use plant_state::plant::Selector;
+use plant_state::plant::calendar::Calendar;
+use plant_state::registry::{Meter, Registry};
+use plant_state::{State, UnixMillis};
 use reading_store::{DatabaseError, PlantZone, PresentRow, Session};
 use roaring::RoaringBitmap;
 

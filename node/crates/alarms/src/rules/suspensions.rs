@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use billing::{Days, Place};
 use jiff::civil::Date;
-use raft_store::state::registry::Registry;
+use plant_state::registry::Registry;
 use reading_store::{DatabaseError, Session};
 
 #[derive(Debug, Default)]

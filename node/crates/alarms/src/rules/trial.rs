@@ -1,9 +1,9 @@
 //! The dry run of a rule: the alarms that it would have raised in the last seven days.
 
 use heat::limits::{Episode, Limit};
-use raft_store::state::alarm_rules::AlarmRule;
-use raft_store::state::alarms::{Alarm, End};
-use raft_store::state::{State, UnixMillis};
+use plant_state::alarm_rules::AlarmRule;
+use plant_state::alarms::{Alarm, End};
+use plant_state::{State, UnixMillis};
 use reading_store::{CLOCK_TOLERANCE_MS, DatabaseError, Session};
 use roaring::RoaringBitmap;
 

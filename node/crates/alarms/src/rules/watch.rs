@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, HashMap};
 
 use heat::limits::{Limit, LimitOutcome, Reading, Scope, Standing};
-use raft_store::state::State;
-use raft_store::state::alarm_rules::{AlarmRule, AlarmRules};
+use plant_state::State;
+use plant_state::alarm_rules::{AlarmRule, AlarmRules};
 use reading_store::{CLOCK_TOLERANCE_MS, PresentRow, SlotKey};
 use roaring::RoaringBitmap;
 

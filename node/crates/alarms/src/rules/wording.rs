@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use heat::limits::{Cause, Limit, Side, Subject};
-use protocol::coded;
-use protocol::codes::Coded;
-use protocol::meter::{Declaration, Quantity};
-use raft_store::state::UnixMillis;
-use raft_store::state::alarm_rules::AlarmRule;
-use raft_store::state::alarms::Trouble;
-use raft_store::state::plant::Selector;
+use message_codes::Coded;
+use message_codes::coded;
+use metering_model::meter::{Declaration, Quantity};
+use plant_state::UnixMillis;
+use plant_state::alarm_rules::AlarmRule;
+use plant_state::alarms::Trouble;
+use plant_state::plant::Selector;
 
 use super::plant::Plant;
 

@@ -1,8 +1,8 @@
 //! Alarms as a leader decides them, with the moments given.
 
+use plant_state::alarms::Silence;
+use plant_state::{Entry, LogPosition, State, apply};
 use proptest::prelude::*;
-use raft_store::state::alarms::Silence;
-use raft_store::state::{Entry, LogPosition, State, apply};
 
 use super::*;
 

@@ -8,9 +8,9 @@ use std::ops::Range;
 use billing::Days;
 use jiff::ToSpan as _;
 use jiff::civil::{Date, DateTime};
-use protocol::coded;
-use protocol::codes::{Message, escaped};
-use raft_store::state::UnixMillis;
+use message_codes::coded;
+use message_codes::{Message, escaped};
+use plant_state::UnixMillis;
 use reading_store::PlantZone;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

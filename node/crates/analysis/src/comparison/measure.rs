@@ -3,7 +3,7 @@
 use billing::Unit;
 use heat::Sums;
 use heat::present::{self, PresentValues};
-use protocol::meter::{ExtraQuantity, Quantity};
+use metering_model::meter::{ExtraQuantity, Quantity};
 use reading_store::ExportedRow;
 
 use crate::wording::{amount, degrees};

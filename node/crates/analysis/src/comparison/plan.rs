@@ -1,11 +1,11 @@
 //! Checks a request for a comparison, and chooses the period and the step that it leaves open.
 
+use api_messages::admin as api;
 use billing::Days;
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 use super::calendar::Step;
 use super::measure::Measure;

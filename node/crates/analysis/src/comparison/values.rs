@@ -1,8 +1,8 @@
 //! What is known of one meter or place on each day of a period, or in each hour.
 
+use api_messages::admin as api;
 use billing::Unit;
 use heat::Sums;
-use protocol::api::admin as api;
 use reading_store::{DatabaseError, ExportQuery, Reader};
 
 use super::Plan;

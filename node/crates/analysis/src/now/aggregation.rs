@@ -1,7 +1,7 @@
 //! Adds meters up to the places above them. The meters come in the order of their places, so only one path is open at a time.
 
 use heat::now::{Counted, Tally};
-use protocol::place::PlaceRef;
+use metering_model::place::PlaceRef;
 
 use super::curve::Source;
 

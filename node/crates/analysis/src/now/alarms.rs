@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::ops::AddAssign;
 
 use billing::Place;
-use raft_store::state::alarms::{Severity, Trouble};
-use raft_store::state::registry::PLACES;
+use plant_state::alarms::{Severity, Trouble};
+use plant_state::registry::PLACES;
 
 /// A number of open alarms.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]

@@ -6,12 +6,12 @@
 use std::collections::{BTreeMap, BinaryHeap};
 use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 
+use api_messages::admin as api;
 use base::timetable::Zone;
 use heat::now::{Curve, Pace, Point, Reading, STEP};
 use heat_store::HeatStore;
-use protocol::api::admin as api;
-use protocol::meter::MeterId;
-use protocol::place::PlaceRef;
+use metering_model::meter::MeterId;
+use metering_model::place::PlaceRef;
 use reading_store::DatabaseError;
 
 use super::units::{cubic_metres, kilowatts, thousandths};

@@ -6,11 +6,11 @@ use billing::Place;
 use heat::FROST_GUARD;
 use heat::now::{Pace, Reading, Tally};
 use heat_store::HeatStore;
-use protocol::labels::{MEASURES, RATING_FACTOR};
-use protocol::meter::MeterId;
-use protocol::place::PlaceRef;
-use raft_store::state::registry::{Meter, Registry};
-use raft_store::state::{State, UnixMillis};
+use metering_model::labels::{MEASURES, RATING_FACTOR};
+use metering_model::meter::MeterId;
+use metering_model::place::PlaceRef;
+use plant_state::registry::{Meter, Registry};
+use plant_state::{State, UnixMillis};
 use reading_store::{DatabaseError, PlantZone};
 
 use super::meters::Paces;

@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, HashMap};
 
 use base::timetable::{Timetable, Zone};
 use heat::now::Pace;
-use protocol::meter::MeterId;
-use protocol::place::{BUILDING, PlaceRef};
-use raft_store::state::State;
-use raft_store::state::plant::schedule::Schedule;
-use raft_store::state::registry::{Meter, MeterPlaces, Registry};
+use metering_model::meter::MeterId;
+use metering_model::place::{BUILDING, PlaceRef};
+use plant_state::State;
+use plant_state::plant::schedule::Schedule;
+use plant_state::registry::{Meter, MeterPlaces, Registry};
 
 /// The interval of a schedule that has no open slot, ms.
 const DAY: u64 = 86_400_000;

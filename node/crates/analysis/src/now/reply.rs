@@ -2,10 +2,10 @@
 
 use std::cmp::Reverse;
 
+use api_messages::admin as api;
 use billing::Place;
 use heat::now::{Tally, Value};
-use protocol::api::admin as api;
-use raft_store::state::alarms::{Alarm, Trouble};
+use plant_state::alarms::{Alarm, Trouble};
 
 use super::alarms::{AlarmCounts, OpenAlarms, whole_place};
 use super::survey::Survey;

@@ -1,15 +1,15 @@
 //! One look at the last readings of the selected meters.
 
+use api_messages::admin as api;
 use billing::Place;
 use heat::now::Tally;
 use heat_store::HeatStore;
-use protocol::api::admin as api;
-use protocol::meter::MeterId;
-use protocol::place::PlaceRef;
-use protocol::profile::Catalogue;
-use raft_store::state::State;
-use raft_store::state::plant::Selector;
-use raft_store::state::registry::MeterPlaces;
+use meter_protocols::profile::Catalogue;
+use metering_model::meter::MeterId;
+use metering_model::place::PlaceRef;
+use plant_state::State;
+use plant_state::plant::Selector;
+use plant_state::registry::MeterPlaces;
 use reading_store::DatabaseError;
 
 use super::aggregation::{Aggregator, PlantTotal, Subtotal};

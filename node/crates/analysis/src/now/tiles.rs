@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 
 use billing::Place;
 use heat::now::Tally;
-use protocol::place::PlaceRef;
-use raft_store::state::State;
+use metering_model::place::PlaceRef;
+use plant_state::State;
 
 use super::alarms::{OpenAlarms, place_of};
 

@@ -8,7 +8,7 @@ use heat::{DaySummary, Finding, Kind, Period, WINDOW_DAYS};
 use heat_store::{Member, Places, Requests, StoredFinding};
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use protocol::meter::MeterId;
+use metering_model::meter::MeterId;
 use reading_store::heat_requests::Request;
 use reading_store::{DatabaseError, MeterPlace};
 
@@ -150,7 +150,7 @@ mod tests {
     fn a_large_community_is_parted_between_its_buildings() {
         let sizes = |building: fn(u64) -> String| {
             let place =
-                |meter| protocol::place::PlacePath(["", "", "Elm", &building(meter), "", ""].map(str::to_owned));
+                |meter| metering_model::place::PlacePath(["", "", "Elm", &building(meter), "", ""].map(str::to_owned));
             let meters = (0..4_500).map(|meter| Member { meter, place: place(meter) }).collect();
             parts(meters).iter().map(Vec::len).collect::<Vec<_>>()
         };

@@ -12,7 +12,7 @@ use heat::{DaySummary, Sample, Used};
 use heat_store::{HeatDay, Member, Members, Requests};
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use raft_store::state::plant::Selector;
+use plant_state::plant::Selector;
 use reading_store::DatabaseError;
 use reading_store::heat_requests::Request;
 

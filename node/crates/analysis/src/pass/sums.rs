@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use billing::{Days, Place};
 use heat_store::{Members, PlaceDay, Places, Requests};
-use protocol::place::UNIT;
+use metering_model::place::UNIT;
 use reading_store::DatabaseError;
 use reading_store::heat_requests::Request;
 

@@ -9,7 +9,7 @@ use billing::{BUILDING, Days, Place};
 use consumption::bills::PeerSamples;
 use heat_store::{HeatStore, Places};
 use jiff::ToSpan as _;
-use raft_store::state::State;
+use plant_state::State;
 use reading_store::derived::{Comparison, Entry, Scope};
 use reading_store::heat_requests::{Request, Step};
 use reading_store::{DatabaseError, PlantZone};

@@ -6,8 +6,8 @@ use billing::Days;
 use heat::weather::day_mean;
 use heat_store::Requests;
 use jiff::civil::Date;
-use protocol::meter::{Quantity, booked_at};
-use raft_store::state::UnixMillis;
+use metering_model::meter::{Quantity, booked_at};
+use plant_state::UnixMillis;
 use reading_store::heat_requests::Request;
 use reading_store::{DatabaseError, PresentPages};
 

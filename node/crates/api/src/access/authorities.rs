@@ -1,10 +1,10 @@
 //! The cluster's certificate authorities: listed, replaced, and offered to browsers.
 
+use api_messages::admin as api;
 use base::clock::wall_now;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::meter::NodeId;
-use raft_store::state::access::AccessChange;
+use message_codes::coded;
+use metering_model::meter::NodeId;
+use plant_state::access::AccessChange;
 use security::tls::{authority, browser_certificate, certificate, company_authority};
 use tonic::Status;
 

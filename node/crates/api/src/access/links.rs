@@ -2,11 +2,11 @@
 //!
 //! The state keeps a link among the user's logins, so whatever ends those ends it too.
 
+use api_messages::admin as api;
 use base::clock::cluster_now;
-use protocol::api::admin as api;
-use protocol::coded;
-use raft_store::state::State;
-use raft_store::state::access::{AccessChange, Token};
+use message_codes::coded;
+use plant_state::State;
+use plant_state::access::{AccessChange, Token};
 use security::caller::{Caller, KnownUser, Who};
 use security::openid::is_from_provider;
 use security::token::LinkCode;

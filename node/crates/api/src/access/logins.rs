@@ -15,7 +15,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use base::clock::Moment;
-use protocol::coded;
+use message_codes::coded;
 use security::tls::port::source;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tonic::Status;

@@ -1,11 +1,11 @@
 //! Logins with accounts of the company, and what is different for these users: role and area come from the provider at each login, and
 //! they have no password.
 
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
-use raft_store::state::access::{AccessChange, Secret};
-use raft_store::state::{State, UnixMillis};
+use api_messages::admin as api;
+use message_codes::Message;
+use message_codes::coded;
+use plant_state::access::{AccessChange, Secret};
+use plant_state::{State, UnixMillis};
 use security::openid::{
     AuthorizationResponse, BrowserLogin, DeviceAnswer, DeviceLogin, OpenId, OpenIdError, Person, is_from_provider,
 };

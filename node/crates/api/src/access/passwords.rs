@@ -3,8 +3,8 @@
 use std::net::IpAddr;
 
 use argon2::{Argon2, PasswordHash, PasswordHasher as _, PasswordVerifier as _};
-use protocol::coded;
-use raft_store::state::access::{Secret, User};
+use message_codes::coded;
+use plant_state::access::{Secret, User};
 use tonic::Status;
 
 use crate::{Admin, run_blocking};
@@ -81,7 +81,7 @@ async fn is_password(user: Option<&User>, password: String) -> Result<bool, Stat
 #[cfg(test)]
 mod tests {
     use base::clock::cluster_now;
-    use raft_store::state::access::Role;
+    use plant_state::access::Role;
 
     use super::*;
 

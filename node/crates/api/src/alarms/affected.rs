@@ -3,9 +3,9 @@
 
 use std::sync::Arc;
 
-use protocol::codes::{cause, problem};
-use raft_store::state::alarms::{Alarm, Trouble};
-use raft_store::state::registry::{BUILDING_LABELS, Meter, Registry};
+use message_codes::{cause, problem};
+use plant_state::alarms::{Alarm, Trouble};
+use plant_state::registry::{BUILDING_LABELS, Meter, Registry};
 use security::caller::Caller;
 use status::silent_meters::ListedMeter;
 use tonic::Status;
@@ -83,10 +83,10 @@ impl Affected {
 
 #[cfg(test)]
 mod tests {
-    use protocol::meter::LineId;
-    use raft_store::state::alarms::{End, Severity};
-    use raft_store::state::registry::MeterSpec;
-    use raft_store::state::{Entry, UnixMillis};
+    use metering_model::meter::LineId;
+    use plant_state::alarms::{End, Severity};
+    use plant_state::registry::MeterSpec;
+    use plant_state::{Entry, UnixMillis};
     use status::silent_meters::SilenceCause;
     use status::testing;
 

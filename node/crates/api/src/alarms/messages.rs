@@ -1,13 +1,13 @@
 //! Alarms and silences as messages, as a user with an area sees them, and as the record tells what was done to them.
 
 use alarms::rules::is_in_place_of;
+use api_messages::admin as api;
 use base::clock::cluster_now;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::{Message, cause, counted, problem};
-use raft_store::state::State;
-use raft_store::state::alarms::{Alarm, AlarmChange, Silence, Trouble};
-use raft_store::state::plant::Selector;
+use message_codes::coded;
+use message_codes::{Message, cause, counted, problem};
+use plant_state::State;
+use plant_state::alarms::{Alarm, AlarmChange, Silence, Trouble};
+use plant_state::plant::Selector;
 use status::names::plant_time;
 
 use super::affected::Affected;

@@ -10,18 +10,18 @@ mod subjects;
 
 use affected::Affected;
 use alarms::notify::{Channel, Notice, Receipt};
+use api_messages::admin as api;
+use api_messages::admin::alarms_server::Alarms;
 use base::clock::cluster_now;
 use futures::future::join_all;
+use message_codes::coded;
+use message_codes::{Message, alarm, cause, finding, one_line, problem};
 pub use messages::{act, message as alarm_message};
 use messages::{message, silence_message, state_name, visible};
-use protocol::api::admin as api;
-use protocol::api::admin::alarms_server::Alarms;
-use protocol::coded;
-use protocol::codes::{Message, alarm, cause, finding, one_line, problem};
-use raft_store::state::alarms::{Alarm, AlarmChange, Event, EventKind, Severity, Silence, Trouble};
-use raft_store::state::plant::Selector;
-use raft_store::state::registry::PLACES;
-use raft_store::state::{Entry, State, UnixMillis};
+use plant_state::alarms::{Alarm, AlarmChange, Event, EventKind, Severity, Silence, Trouble};
+use plant_state::plant::Selector;
+use plant_state::registry::PLACES;
+use plant_state::{Entry, State, UnixMillis};
 pub use rules::act as rule_act;
 use tonic::Status;
 

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
+use api_messages::admin as api;
 use heat::limits::{Subject, factor};
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::{Message, escaped};
-use protocol::meter::PointDescription;
-use protocol::profile::Catalogue;
-use raft_store::state::plant::Selector;
-use raft_store::state::registry::Registry;
+use message_codes::coded;
+use message_codes::{Message, escaped};
+use meter_protocols::profile::Catalogue;
+use metering_model::meter::PointDescription;
+use plant_state::plant::Selector;
+use plant_state::registry::Registry;
 
 /// The named points of the meters that `selector` names, each description once, by name.
 pub(super) fn points(

@@ -2,13 +2,13 @@
 
 use std::cmp::Reverse;
 
+use api_messages::admin as api;
 use base::spelling::Spellings;
 use billing::{Account, Advance, Contact, Holders, Place, Reach, Run, RunState};
 use billing_store::BillingStore;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
-use raft_store::state::level::FeatureLevel;
+use message_codes::Message;
+use message_codes::coded;
+use plant_state::level::FeatureLevel;
 use reading_store::Page;
 use tonic::Status;
 

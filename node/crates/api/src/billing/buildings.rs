@@ -10,17 +10,17 @@
 
 use std::collections::HashMap;
 
+use api_messages::admin as api;
 use base::clock::cluster_now;
 use billing::{Account, Days, HouseholdEntry, Households, Place};
 use billing_store::{BillingStore, Change};
 use imports::building::{self, BuildingPlan, Known, MeterChanges};
 use jiff::civil::Date;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::labels::PLACES;
-use raft_store::state::access::Role;
-use raft_store::state::{Entry, Reply};
+use message_codes::Message;
+use message_codes::coded;
+use metering_model::labels::PLACES;
+use plant_state::access::Role;
+use plant_state::{Entry, Reply};
 use tonic::{Code, Status};
 
 use super::holders::SamePerson;

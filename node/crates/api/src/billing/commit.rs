@@ -4,11 +4,11 @@ use base::clock::cluster_now;
 use billing::Run;
 use billing_store::BillingStore;
 use control::journal::{self, JournalError, JournalFiles, copy_to_another_node};
-use protocol::coded;
-use protocol::codes::{Message, act};
-use raft_store::state::inventory::{InventoryChange, IssuedRun, JournalEntry};
-use raft_store::state::numbering::run_delay;
-use raft_store::state::{Entry, Reply};
+use message_codes::coded;
+use message_codes::{Message, act};
+use plant_state::inventory::{InventoryChange, IssuedRun, JournalEntry};
+use plant_state::numbering::run_delay;
+use plant_state::{Entry, Reply};
 use reading_store::dump::DumpError;
 use tonic::Status;
 
@@ -66,7 +66,7 @@ impl Admin {
         act: &Message,
         issued: Option<&Run>,
     ) -> Result<Option<InventoryChange>, Status> {
-        let is_kept = !raft_store::planted::Bug::JournalSkipped.is_planted();
+        let is_kept = !plant_state::planted::Bug::JournalSkipped.is_planted();
         let change = if is_kept { store.change().await.map_err(not_kept)? } else { None };
         let Some(change) = change else { return Ok(None) };
         self.journal_entry(store, change, act, issued).await.map(Some)

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use api_messages::admin as api;
 use billing::{Cost, CostKind, Place, PlaceKey};
 use billing_store::BillingStore;
 use jiff::civil::Date;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use tonic::Status;
 
 use super::replacements;

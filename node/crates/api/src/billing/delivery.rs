@@ -1,7 +1,7 @@
 //! The service Delivery. Its changes are made as those of Billing are.
 
-use protocol::api::admin as api;
-use protocol::api::admin::delivery_server::Delivery;
+use api_messages::admin as api;
+use api_messages::admin::delivery_server::Delivery;
 
 use crate::Admin;
 use crate::client_stream::ClientStream;

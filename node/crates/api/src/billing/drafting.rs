@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
+use api_messages::admin as api;
 use billing::{Counter, Days, Row, Run, RunState, Unit};
 use billing_store::{BillingStore, Change};
 use consumption::bills::Draft;
 use consumption::runs;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use tonic::Status;
 
 use super::edits::shown;

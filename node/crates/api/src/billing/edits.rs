@@ -1,14 +1,14 @@
 //! Manual readings, corrections, voids and exchanges, and taking any edit back.
 
+use api_messages::{Caller as Needed, admin as api};
 use base::clock::cluster_now;
 use billing::{Counter, Days, Unit};
 use billing_store::{BillingStore, Change};
 use consumption::bills::{MeterBill, Registers};
-use protocol::api::{Caller as Needed, admin as api};
-use protocol::coded;
-use protocol::codes::{Message, remark};
-use raft_store::state::UnixMillis;
-use raft_store::state::access::Role;
+use message_codes::coded;
+use message_codes::{Message, remark};
+use plant_state::UnixMillis;
+use plant_state::access::Role;
 use reading_store::MeterPlace;
 use reading_store::rollup::counter_days::Register;
 use tonic::Status;

@@ -1,7 +1,7 @@
 //! The serial number that a person gives for an exchange, against the one that the meter reports.
 
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use reading_store::rollup::counter_days::Register;
 
 /// The time of an exchange may be wrong by a day, so the old device may be read that much later.

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use api_messages::admin as api;
 use billing::{MessageState, Row, Run, RunRow, Statement, Unit};
 use billing_store::Messages;
 use delivery::files;
@@ -11,9 +12,8 @@ use lists::billing_export::tables::{self, RunTable};
 use lists::csv_writer::{BYTE_ORDER_MARK, CsvWriter};
 use lists::language::Language;
 use lists::sheet::{Cell, XlsxWriter};
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use tonic::Status;
 
 use super::printing::PrintJob;

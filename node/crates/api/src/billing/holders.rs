@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use billing::{HolderChange, HolderConflict, Holders, HouseholdEntry, Names, Place};
 use billing_store::BillingStore;
 use jiff::civil::Date;
-use protocol::codes::Message;
+use message_codes::Message;
 use tonic::Status;
 
 use super::shared::failed;

@@ -2,19 +2,19 @@
 
 use std::collections::BTreeSet;
 
+use api_messages::admin as api;
 use base::clock::cluster_now;
 use billing::{Advance, Days, Decimal, EnteredAreas, Household, HouseholdEntry, Households, Labels, Place, PlaceKey};
 use billing_store::{BillingStore, Change, HouseholdFilter};
 use consumption::bills::Meter;
 use jiff::civil::{Date, date};
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::meter::MeterId;
-use raft_store::state::Entry;
-use raft_store::state::level::FeatureLevel;
-use raft_store::state::plant::Selector;
-use raft_store::state::registry::{MeterSpec, MeterUpdate};
+use message_codes::Message;
+use message_codes::coded;
+use metering_model::meter::MeterId;
+use plant_state::Entry;
+use plant_state::level::FeatureLevel;
+use plant_state::plant::Selector;
+use plant_state::registry::{MeterSpec, MeterUpdate};
 use reading_store::MeterCondition;
 use tonic::Status;
 
@@ -133,7 +133,7 @@ impl Admin {
             return Err(coded!(error::AssignmentNotLasting { labels: LASTING_LABELS.join(", ") }).invalid_argument());
         }
         let before = self.read().await?.state.registry.meter_spec(name).ok_or_else(|| not_found("meter", name))?;
-        self.check_etag("meter", name, Some(protocol::etag::of(&before)))?;
+        self.check_etag("meter", name, Some(api_messages::etag::of(&before)))?;
         let labels = changed(before.labels.clone(), request).map_err(Message::invalid_argument)?;
         billing::Device::check(&labels).map_err(Message::invalid_argument)?;
         let after = MeterSpec { labels, ..before.clone() };

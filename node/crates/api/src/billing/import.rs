@@ -3,6 +3,7 @@
 use std::cell::{Cell, OnceCell};
 use std::collections::BTreeMap;
 
+use api_messages::admin as api;
 use base::clock::cluster_now;
 use billing::{Cost, Counter, HouseholdEntry, Households, Place};
 use billing_store::{Change, ImportedReading};
@@ -15,10 +16,9 @@ use lists::billing_import::{
     Import, Options, accounts, advances, costs, decimal_mark, flats, households, readings, weather,
 };
 use lists::table::{Choices, shortened};
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
-use raft_store::state::UnixMillis;
+use message_codes::Message;
+use message_codes::coded;
+use plant_state::UnixMillis;
 use reading_store::heat_requests::Request;
 use tokio::runtime::Handle;
 use tokio::sync::SemaphorePermit;

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use api_messages::admin as api;
 use billing::Issuer;
 use billing_store::BillingStore;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use tonic::Status;
 
 use super::households::listed;

@@ -1,15 +1,15 @@
 //! The outbox, and the messages of one mailing: listed, previewed, sent or printed.
 
+use api_messages::admin as api;
 use billing::{Days, Mailing, MessageState, Reach, Run};
 use billing_store::{BillingStore, Messages};
 use delivery::files::Format;
 use delivery::letters::{Letters, compared_months};
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::{Message, escaped};
-use raft_store::state::inventory::InventoryChange;
-use raft_store::state::level::FeatureLevel;
-use raft_store::state::{Entry, State, UnixMillis};
+use message_codes::coded;
+use message_codes::{Message, escaped};
+use plant_state::inventory::InventoryChange;
+use plant_state::level::FeatureLevel;
+use plant_state::{Entry, State, UnixMillis};
 use tonic::Status;
 
 use super::printing::PrintJob;

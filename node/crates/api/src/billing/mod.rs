@@ -31,8 +31,8 @@ mod shared;
 mod tariff_names;
 mod tariffs;
 
-use protocol::api::admin as api;
-use protocol::api::admin::billing_server::Billing;
+use api_messages::admin as api;
+use api_messages::admin::billing_server::Billing;
 pub(super) use rename::rename_act;
 pub(super) use shared::{CONNECTIONS_MAX, Store, failed, page};
 use tonic::{Request, Response, Status};

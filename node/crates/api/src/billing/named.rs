@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use billing::{Account, HouseholdEntry, Reach};
 use billing_store::BillingStore;
-use protocol::coded;
-use protocol::codes::{Message, escaped};
+use message_codes::coded;
+use message_codes::{Message, escaped};
 use tonic::Status;
 
 use super::shared::failed;

@@ -2,12 +2,12 @@
 
 use std::collections::HashSet;
 
+use api_messages::admin as api;
 use billing_store::{BillingStore, Messages};
 use delivery::files::{Format, LetterFile};
 use delivery::letters::Letters;
-use protocol::api::admin as api;
-use protocol::coded;
-use raft_store::state::access::Role;
+use message_codes::coded;
+use plant_state::access::Role;
 use tonic::Status;
 
 use super::shared::failed;

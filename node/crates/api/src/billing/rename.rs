@@ -7,18 +7,18 @@
 
 use std::collections::BTreeMap;
 
+use api_messages::admin as api;
 use base::clock::cluster_now;
 use billing::{Place, RunState};
 use billing_store::BillingStore;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::labels::Selector;
-use protocol::place::{KnownPlaces, Rename};
-use raft_store::state::inventory::InventoryChange;
-use raft_store::state::level::FeatureLevel;
-use raft_store::state::registry::{MeterPlaces, Registry};
-use raft_store::state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
+use message_codes::Message;
+use message_codes::coded;
+use metering_model::labels::Selector;
+use metering_model::place::{KnownPlaces, Rename};
+use plant_state::inventory::InventoryChange;
+use plant_state::level::FeatureLevel;
+use plant_state::registry::{MeterPlaces, Registry};
+use plant_state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
 use tonic::Status;
 
 use super::shared::{Store, failed};

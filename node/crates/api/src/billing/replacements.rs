@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use api_messages::admin as api;
 use billing::{Advance, Cost, Days, HouseholdEntry, Households, Place, PlaceKey, Replacement};
 use billing_store::BillingStore;
 use jiff::civil::date;
-use protocol::api::admin as api;
-use protocol::coded;
+use message_codes::coded;
 use tonic::Status;
 
 use super::shared::failed;

@@ -1,10 +1,10 @@
 //! What a person has to look at beside a draft's rows: its doubts, and the issued runs that are out of date.
 
+use api_messages::admin as api;
 use billing::Days;
 use consumption::bills::IssuedRuns;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use tonic::Status;
 
 use super::shared::{everything, failed};

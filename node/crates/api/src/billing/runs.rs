@@ -1,13 +1,13 @@
 //! Looking at billing runs, and ending a draft: it is issued or discarded.
 
+use api_messages::admin as api;
 use billing::{Balance, Counter, Days, Run, RunState, Unit};
 use billing_store::{BillingStore, RowFilter, RunQuery, StatementFilter};
 use consumption::RunError;
 use consumption::bills::Calculator;
 use consumption::runs::check_issue;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use tonic::Status;
 
 use super::shared::{failed, page, run_failed};

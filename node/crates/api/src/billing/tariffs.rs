@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use api_messages::admin as api;
 use billing::{Classes, DWELLING, Days, Place, Tariff, Tariffs};
 use billing_store::BillingStore;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use reading_store::MeterCondition;
 use tonic::Status;
 

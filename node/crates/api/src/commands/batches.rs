@@ -7,18 +7,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use api_messages::admin as api;
 use base::clock::cluster_now;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::exchange::{Exchange, Target, Timing};
-use protocol::meter::{Action, CivilTime, CommandId, Dialect, LineId};
-use protocol::profile::Catalogue;
-use raft_store::state::batch::NewBatch;
-use raft_store::state::command::Phase;
-use raft_store::state::level::FeatureLevel;
-use raft_store::state::registry::{Meter, PLACES};
-use raft_store::state::{Entry, State};
+use message_codes::Message;
+use message_codes::coded;
+use meter_protocols::exchange::{Exchange, Target, Timing};
+use meter_protocols::profile::Catalogue;
+use metering_model::meter::{Action, CivilTime, CommandId, Dialect, LineId};
+use plant_state::batch::NewBatch;
+use plant_state::command::Phase;
+use plant_state::level::FeatureLevel;
+use plant_state::registry::{Meter, PLACES};
+use plant_state::{Entry, State};
 use tonic::Status;
 
 use super::{batch_message, chosen, closes_valve, deadline_ms, key_or_random, parse_action};
@@ -124,7 +124,7 @@ pub(super) fn list(state: &State, limit: u32) -> api::ListBatchesReply {
 struct Plan {
     action: Action,
     /// In the order in which they may start.
-    batch_meters: Vec<protocol::meter::MeterId>,
+    batch_meters: Vec<metering_model::meter::MeterId>,
     /// How many meters the line with the most has.
     longest_line: u32,
     reply: api::SubmitBatchReply,
@@ -169,7 +169,7 @@ impl Plan {
 }
 
 /// Returns the number of queued commands that `action` on `meters` would replace.
-fn replaced_by(state: &State, action: &Action, meters: &[protocol::meter::MeterId]) -> u32 {
+fn replaced_by(state: &State, action: &Action, meters: &[metering_model::meter::MeterId]) -> u32 {
     if !action.moves_valve() || state.level < FeatureLevel::V9 {
         return 0;
     }
@@ -214,7 +214,7 @@ fn place(state: &State, label: &str, meters: &[&Meter]) -> Option<api::BatchPlac
 
 #[cfg(test)]
 mod tests {
-    use raft_store::state::UnixMillis;
+    use plant_state::UnixMillis;
     use status::testing;
 
     use super::*;
@@ -254,7 +254,7 @@ mod tests {
     #[test]
     fn a_batch_is_found_by_any_of_its_commands_with_the_number_in_each_state() {
         let mut state = testing::cluster_of_three();
-        let meters = vec![protocol::meter::MeterId(1), protocol::meter::MeterId(3)];
+        let meters = vec![metering_model::meter::MeterId(1), metering_model::meter::MeterId(3)];
         let batch = NewBatch {
             meters,
             action: Action::ReadNow,

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::meter::MeterId;
-use raft_store::state::State;
-use raft_store::state::registry::Meter;
+use api_messages::admin as api;
+use message_codes::coded;
+use metering_model::meter::MeterId;
+use plant_state::State;
+use plant_state::registry::Meter;
 use tonic::Status;
 
 use crate::names::find_meter;

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use api_messages::admin as api;
 use base::timetable::{Zone, is_heated};
 use billing::{BUILDING, Place};
-use protocol::api::admin as api;
-use protocol::meter::{Action, MeterId};
-use raft_store::state::registry::{Meter, Registry};
-use raft_store::state::{State, UnixMillis};
+use metering_model::meter::{Action, MeterId};
+use plant_state::registry::{Meter, Registry};
+use plant_state::{State, UnixMillis};
 
 /// The homes and buildings behind some valves.
 #[derive(Debug, Default)]
@@ -72,9 +72,9 @@ impl HeatLoss {
 
 #[cfg(test)]
 mod tests {
-    use protocol::meter::Address;
-    use raft_store::state::Entry;
-    use raft_store::state::registry::MeterSpec;
+    use metering_model::meter::Address;
+    use plant_state::Entry;
+    use plant_state::registry::MeterSpec;
     use status::testing;
 
     use super::*;

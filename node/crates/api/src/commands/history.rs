@@ -3,12 +3,12 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::meter::CommandId;
-use raft_store::state::State;
-use raft_store::state::command::{Command, Phase};
-use raft_store::state::registry::Meter;
+use api_messages::admin as api;
+use message_codes::coded;
+use metering_model::meter::CommandId;
+use plant_state::State;
+use plant_state::command::{Command, Phase};
+use plant_state::registry::Meter;
 use reading_store::{Columns, CommandColumn, CommandQuery, Order};
 use status::names::meter_name;
 use tonic::Status;

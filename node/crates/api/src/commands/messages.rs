@@ -2,13 +2,13 @@
 
 use std::collections::HashMap;
 
+use api_messages::admin as api;
 use discovery::advice;
-use protocol::api::admin as api;
-use protocol::codes::Message;
-use protocol::meter::{Action, CommandId};
-use raft_store::state::State;
-use raft_store::state::batch::Batch;
-use raft_store::state::command::{Command, Outcome, Phase};
+use message_codes::Message;
+use metering_model::meter::{Action, CommandId};
+use plant_state::State;
+use plant_state::batch::Batch;
+use plant_state::command::{Command, Outcome, Phase};
 use reading_store::{CommandRow, StoredCommand};
 use status::names::meter_name;
 

@@ -21,21 +21,21 @@ mod submissions;
 use std::sync::Arc;
 use std::time::Duration;
 
+use api_messages::admin as api;
+use api_messages::admin::commands_server::Commands;
 use base::clock::cluster_now;
 use base::config;
 use cluster::Applied;
 use imbl::ordmap::DiffItem;
 use imports::fields::idempotency_key;
+use message_codes::Message;
+use message_codes::coded;
 pub use messages::APPROVAL;
 use messages::{batch_message, command_message};
-use protocol::api::admin as api;
-use protocol::api::admin::commands_server::Commands;
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::meter::{Action, CommandId, Dialect};
-use raft_store::state::batch::NewBatch;
-use raft_store::state::command::Command;
-use raft_store::state::{Entry, Reply, State, UnixMillis};
+use metering_model::meter::{Action, CommandId, Dialect};
+use plant_state::batch::NewBatch;
+use plant_state::command::Command;
+use plant_state::{Entry, Reply, State, UnixMillis};
 use security::caller::Caller;
 use tokio::sync::watch;
 use tonic::{Request, Response, Status};
@@ -295,8 +295,8 @@ fn changed_commands<'a>(before: &'a CommandsById, after: &'a CommandsById) -> im
 
 #[cfg(test)]
 mod tests {
-    use protocol::meter::NodeId;
-    use raft_store::state::access::Role;
+    use metering_model::meter::NodeId;
+    use plant_state::access::Role;
     use security::caller::{KnownUser, Who};
     use status::testing;
 

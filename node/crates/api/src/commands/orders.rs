@@ -4,9 +4,9 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use analysis::now::home::Order;
-use protocol::api::admin as api;
-use protocol::meter::Action;
-use raft_store::state::State;
+use api_messages::admin as api;
+use metering_model::meter::Action;
+use plant_state::State;
 use reading_store::CommandQuery;
 use tonic::Status;
 

@@ -2,8 +2,8 @@
 
 use std::collections::HashMap;
 
-use protocol::coded;
-use raft_store::state::State;
+use message_codes::coded;
+use plant_state::State;
 use reading_store::DatabaseError;
 
 use crate::Admin;

@@ -1,13 +1,13 @@
 //! The rules for closing valves, as the API shows, sets and applies them.
 
+use api_messages::admin as api;
 use control::valve_rules::configured;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::meter::{Action, MeterId};
-use raft_store::state::expected::Expected;
-use raft_store::state::valve_rules::Demands;
-use raft_store::state::{Entry, State};
+use message_codes::Message;
+use message_codes::coded;
+use metering_model::meter::{Action, MeterId};
+use plant_state::expected::Expected;
+use plant_state::valve_rules::Demands;
+use plant_state::{Entry, State};
 use tonic::Status;
 
 use super::closes_valve;

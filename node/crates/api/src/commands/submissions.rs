@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use protocol::api::admin as api;
-use protocol::meter::CommandId;
-use raft_store::state::State;
+use api_messages::admin as api;
+use metering_model::meter::CommandId;
+use plant_state::State;
 use reading_store::{Columns, CommandCount, CommandQuery, DatabaseError};
 use tonic::Status;
 

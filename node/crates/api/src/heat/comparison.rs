@@ -4,13 +4,13 @@ use std::collections::HashMap;
 
 use analysis::comparison::{Comparison, Plan, Values};
 use analysis::selection::Selection;
+use api_messages::admin as api;
 use base::clock::cluster_now;
 use billing::Place;
 use heat_store::HeatStore;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
-use raft_store::state::State;
+use message_codes::Message;
+use message_codes::coded;
+use plant_state::State;
 use tonic::Status;
 
 use super::{failed, progress};

@@ -1,16 +1,16 @@
 //! Lists and shows findings, acknowledges their alarms, and records visits.
 
 use analysis::{alarms, wording};
+use api_messages::admin as api;
 use base::clock::cluster_now;
 use billing::Unit;
 use heat::Kind;
 use heat_store::HeatStore;
 use heat_store::{FindingFilter, StoredFinding, VisitResult};
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
-use raft_store::state::State;
-use raft_store::state::alarms::AlarmChange;
+use message_codes::Message;
+use message_codes::coded;
+use plant_state::State;
+use plant_state::alarms::AlarmChange;
 use reading_store::{MeterCondition, Order, Page};
 use tonic::Status;
 

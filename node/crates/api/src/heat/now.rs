@@ -4,10 +4,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use analysis::now::{Controller, Survey, in_place_order};
+use api_messages::admin as api;
 use base::clock::cluster_now;
-use protocol::api::admin as api;
-use raft_store::state::State;
-use raft_store::state::plant::Selector;
+use plant_state::State;
+use plant_state::plant::Selector;
 use reading_store::ReadingQuery;
 use status::names::meter_name;
 use tonic::Status;

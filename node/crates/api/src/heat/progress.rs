@@ -1,13 +1,13 @@
 //! How far the analysis has come, requests for it, and the plant's unit.
 
 use analysis::earliest_day;
+use api_messages::admin as api;
 use billing::{Counter, Unit};
 use heat_store::HeatStore;
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use reading_store::MeterCondition;
 use reading_store::heat_requests::Request;
 use tonic::Status;

@@ -2,15 +2,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use api_messages::admin as api;
 use billing::{Place, Reach};
 use heat_store::HeatStore;
-use protocol::api::admin as api;
-use protocol::codes::Message;
-use protocol::exchange::LineFault;
-use protocol::meter::{Address, MeterId};
-use protocol::{MissReason, coded};
-use raft_store::state::State;
-use raft_store::state::registry::Meter;
+use message_codes::Message;
+use message_codes::coded;
+use meter_protocols::MissReason;
+use meter_protocols::exchange::LineFault;
+use metering_model::meter::{Address, MeterId};
+use plant_state::State;
+use plant_state::registry::Meter;
 use status::names::line_name;
 use status::silent_meters::ListedMeter;
 use tonic::Status;

@@ -1,10 +1,10 @@
 //! The plant's settings of heat: the unit of energy, and the device that measures the weather.
 
+use api_messages::admin as api;
 use billing::Unit;
 use heat_store::HeatStore;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::meter::{MeterId, Quantity};
+use message_codes::coded;
+use metering_model::meter::{MeterId, Quantity};
 use reading_store::ReadingQuery;
 use reading_store::heat_requests::Request;
 use tonic::Status;

@@ -1,10 +1,10 @@
 //! Findings as a file for those who go on site.
 
+use api_messages::admin as api;
 use lists::language::Language;
 use lists::work_list::{self, Format};
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use reading_store::Page;
 use tonic::Status;
 

@@ -4,12 +4,12 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use analysis::now::home::Order;
+use api_messages::admin as api;
 use billing::Place;
 use billing_store::{BillingStore, Change, StoredEdit};
 use jiff::civil::Date;
-use protocol::api::admin as api;
-use raft_store::state::UnixMillis;
-use raft_store::state::registry::Meter;
+use plant_state::UnixMillis;
+use plant_state::registry::Meter;
 use reading_store::{MeterCondition, PlantZone};
 use tonic::Status;
 

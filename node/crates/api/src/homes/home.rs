@@ -6,17 +6,17 @@ use std::sync::Arc;
 
 use analysis::now::home::{Building, Circumstances, Supply, concerns, judge};
 use analysis::now::in_place_order;
+use api_messages::admin as api;
 use base::clock::cluster_now;
 use billing::{BUILDING, Household, Place};
 use billing_store::{BillingStore, HOUSEHOLD_COLUMNS, HouseholdFilter};
 use heat::Kind;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::escaped;
-use raft_store::state::State;
-use raft_store::state::alarms::Alarm;
-use raft_store::state::plant::Selector;
-use raft_store::state::registry::Meter;
+use message_codes::coded;
+use message_codes::escaped;
+use plant_state::State;
+use plant_state::alarms::Alarm;
+use plant_state::plant::Selector;
+use plant_state::registry::Meter;
 use tonic::Status;
 
 use super::history::Past;

@@ -4,8 +4,8 @@ mod history;
 mod home;
 mod search;
 
-use protocol::api::admin as api;
-use protocol::api::admin::homes_server::Homes;
+use api_messages::admin as api;
+use api_messages::admin::homes_server::Homes;
 
 use crate::Admin;
 

@@ -9,9 +9,9 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+use api_messages::admin as api;
 use billing::{Account, Place, Reach, RunState};
 use billing_store::{BillingStore, SoughtWord, StatementNumber};
-use protocol::api::admin as api;
 use tonic::Status;
 
 use crate::Admin;

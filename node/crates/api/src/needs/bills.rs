@@ -1,13 +1,13 @@
 //! What waits for those who bill.
 
+use api_messages::admin as api;
+use api_messages::admin::billing_server::Billing;
+use api_messages::admin::delivery_server::Delivery;
+use api_messages::admin::plant_server::Plant;
+use api_messages::admin::readings_server::Readings;
 use billing::{Days, RunState};
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use protocol::api::admin as api;
-use protocol::api::admin::billing_server::Billing;
-use protocol::api::admin::delivery_server::Delivery;
-use protocol::api::admin::plant_server::Plant;
-use protocol::api::admin::readings_server::Readings;
 use tonic::Status;
 
 use super::{ROUTINE, WARNING, counted, need};

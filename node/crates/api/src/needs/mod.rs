@@ -10,10 +10,10 @@ macro_rules! ask {
 mod bills;
 mod operation;
 
-use protocol::api::admin as api;
-use protocol::api::admin::needs_server::Needs;
-use protocol::codes::Message;
-use raft_store::state::access::Role;
+use api_messages::admin as api;
+use api_messages::admin::needs_server::Needs;
+use message_codes::Message;
+use plant_state::access::Role;
 use tonic::{Request, Response, Status};
 
 use crate::Admin;

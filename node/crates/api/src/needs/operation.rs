@@ -1,12 +1,12 @@
 //! What waits for those who run the plant.
 
-use protocol::api::admin as api;
-use protocol::api::admin::alarms_server::Alarms;
-use protocol::api::admin::cluster_server::Cluster;
-use protocol::api::admin::commands_server::Commands;
-use protocol::api::admin::heat_server::Heat;
-use protocol::api::admin::meters_server::Meters;
-use protocol::codes::alarm::FindingsWithoutAlarm;
+use api_messages::admin as api;
+use api_messages::admin::alarms_server::Alarms;
+use api_messages::admin::cluster_server::Cluster;
+use api_messages::admin::commands_server::Commands;
+use api_messages::admin::heat_server::Heat;
+use api_messages::admin::meters_server::Meters;
+use message_codes::alarm::FindingsWithoutAlarm;
 use tonic::Status;
 
 use super::{CRITICAL, ROUTINE, WARNING, counted};

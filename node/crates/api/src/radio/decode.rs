@@ -1,13 +1,13 @@
 //! Decodes pasted telegrams. Their key is neither kept nor repeated in an answer.
 
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::{Message, escaped};
-use protocol::heard::{self, Source};
-use protocol::profile::Catalogue;
-use protocol::telegram::pushed::{Outcome, Reader};
-use protocol::telegram::{Fault, hex};
-use protocol::wmbus::Key;
+use api_messages::admin as api;
+use message_codes::coded;
+use message_codes::{Message, escaped};
+use meter_protocols::heard::{self, Source};
+use meter_protocols::profile::Catalogue;
+use meter_protocols::telegram::pushed::{Outcome, Reader};
+use meter_protocols::telegram::{Fault, hex};
+use meter_protocols::wmbus::Key;
 use tonic::Status;
 
 use crate::profiles::tried_message;

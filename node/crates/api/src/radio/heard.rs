@@ -2,17 +2,17 @@
 
 use std::collections::BTreeSet;
 
+use api_messages::admin as api;
+use api_messages::peer::SendersRequest;
 use base::clock::cluster_now;
 use intake::listing::{ask_messages, ask_reach, ask_senders, position};
 use intake::reach::{GatewayKey, GatewayReach, Reach};
-use protocol::api::admin as api;
-use protocol::api::peer::SendersRequest;
-use protocol::coded;
-use protocol::codes::discard;
-use protocol::meter::LineId;
-use raft_store::state::State;
-use raft_store::state::radio::RadioChange;
-use raft_store::state::registry::Line;
+use message_codes::coded;
+use message_codes::discard;
+use metering_model::meter::LineId;
+use plant_state::State;
+use plant_state::radio::RadioChange;
+use plant_state::registry::Line;
 use status::names::line_name;
 use tonic::Status;
 

@@ -1,12 +1,12 @@
 //! The meters' keys. They go in, and only their number comes out.
 
+use api_messages::admin as api;
 use lists::keys::KeyList;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::mbus::header::{manufacturer, manufacturer_letters};
-use protocol::wmbus::Key;
-use raft_store::state::radio::{ANY_MANUFACTURER, KeyScope, RadioChange};
-use raft_store::state::{Reply, State};
+use message_codes::coded;
+use meter_protocols::mbus::header::{manufacturer, manufacturer_letters};
+use meter_protocols::wmbus::Key;
+use plant_state::radio::{ANY_MANUFACTURER, KeyScope, RadioChange};
+use plant_state::{Reply, State};
 use status::names::line_name;
 use tonic::Status;
 
@@ -37,7 +37,7 @@ impl Admin {
     }
 
     pub(super) async fn count_meter_keys(&self, request: api::ListKeysRequest) -> Result<api::ListKeysReply, Status> {
-        self.check_whole_plant(&protocol::codes::Message::uncoded("Radio/ListKeys"))?;
+        self.check_whole_plant(&message_codes::Message::uncoded("Radio/ListKeys"))?;
         let (state, limit) = (self.read().await?.state, page::rows(request.limit, &self.config.admin)? as usize);
         let token = &request.page_token;
         let offset = if token.is_empty() { Ok(0) } else { token.parse() };
@@ -86,7 +86,7 @@ fn plan(state: &State, request: &api::AddKeysRequest) -> Result<(RadioChange, ap
     let mut rows_without_key = 0;
     if !request.file.is_empty() {
         let list: KeyList =
-            lists::keys::read(&request.file, &request.password).map_err(protocol::codes::Message::invalid_argument)?;
+            lists::keys::read(&request.file, &request.password).map_err(message_codes::Message::invalid_argument)?;
         let of_row = |row: lists::keys::KeyRow| {
             (KeyScope::Meter { id: row.id, manufacturer: row.manufacturer.unwrap_or(ANY_MANUFACTURER) }, row.key)
         };

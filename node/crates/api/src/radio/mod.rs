@@ -5,13 +5,13 @@ mod heard;
 mod keys;
 mod tokens;
 
-use protocol::api::admin as api;
-use protocol::api::admin::radio_server::Radio;
-use protocol::coded;
-use protocol::codes::Message;
-use raft_store::state::radio::RadioChange;
-use raft_store::state::registry::Line;
-use raft_store::state::{Entry, Reply, State};
+use api_messages::admin as api;
+use api_messages::admin::radio_server::Radio;
+use message_codes::Message;
+use message_codes::coded;
+use plant_state::radio::RadioChange;
+use plant_state::registry::Line;
+use plant_state::{Entry, Reply, State};
 use status::names::line_name;
 use tonic::Status;
 

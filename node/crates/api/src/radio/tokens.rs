@@ -1,11 +1,11 @@
 //! What lets messages in: delivery tokens, and the passwords of brokers.
 
+use api_messages::admin as api;
 use base::clock::cluster_now;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
-use raft_store::state::State;
-use raft_store::state::radio::{DeliveryToken, Password, RadioChange};
+use message_codes::Message;
+use message_codes::coded;
+use plant_state::State;
+use plant_state::radio::{DeliveryToken, Password, RadioChange};
 use security::token::Token;
 use status::names::line_name;
 use tonic::Status;

@@ -15,8 +15,8 @@ use std::time::{Duration, Instant};
 
 use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
-use protocol::meter::{LineId, MeterId};
-use raft_store::state::registry::{Line, Meter, Meters, Registry};
+use metering_model::meter::{LineId, MeterId};
+use plant_state::registry::{Line, Meter, Meters, Registry};
 use texts::{SoughtWord, Texts};
 pub use words::Word;
 

@@ -1,4 +1,4 @@
-use raft_store::state::State;
+use plant_state::State;
 use status::testing;
 
 use super::*;
@@ -66,8 +66,8 @@ fn nobody_finds_a_meter_outside_his_area_though_all_share_the_texts() {
 fn the_meter_called_exactly_so_comes_first_and_pages_neither_repeat_nor_skip() {
     let (texts, mut state) = (MeterSearch::default(), testing::cluster_of_three());
     let rows = (1..=20).map(|n| testing::meter(&format!("x{n}"), "l3", n)).collect();
-    let at = raft_store::state::UnixMillis(4_000);
-    testing::applied(&mut state, vec![raft_store::state::Entry::ImportMeters { at, meters: rows }]);
+    let at = plant_state::UnixMillis(4_000);
+    testing::applied(&mut state, vec![plant_state::Entry::ImportMeters { at, meters: rows }]);
     let (mut names, mut after) = (Vec::new(), None);
     loop {
         let page = Search { text: "x2", line: None, after, limit: 1 };

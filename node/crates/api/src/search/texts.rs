@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::ops::{Range, RangeInclusive};
 use std::sync::Arc;
 
-use protocol::meter::{LineId, MeterId};
+use metering_model::meter::{LineId, MeterId};
 
 use super::words::Word;
 

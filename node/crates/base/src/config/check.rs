@@ -3,7 +3,7 @@
 use std::fmt::Display;
 use std::time::Duration;
 
-use raft_store::state::level::FeatureLevel;
+use plant_state::level::FeatureLevel;
 
 use super::{Config, DialIn};
 

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ipnet::IpNet;
-use protocol::dialin::packet::Layout;
-use protocol::dialin::{Heartbeat, Pattern, UnitFormat, Wrapper};
+use meter_protocols::dialin::packet::Layout;
+use meter_protocols::dialin::{Heartbeat, Pattern, UnitFormat, Wrapper};
 use serde::{Deserialize, Serialize};
 
 use super::check::{WrongSetting, at_least_one};

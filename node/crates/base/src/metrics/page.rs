@@ -6,13 +6,13 @@ mod tests;
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 
+use api_messages::admin::{LedgerStatus, OutletProgress};
 use prometheus_client::encoding::prometheus_text::encode;
 use prometheus_client::encoding::{EncodeCounterValue, EncodeGaugeValue};
 use prometheus_client::metrics::counter::ConstCounter;
 use prometheus_client::metrics::family::Family;
 use prometheus_client::metrics::gauge::{ConstGauge, Gauge};
 use prometheus_client::registry::{Metric, Registry};
-use protocol::api::admin::{LedgerStatus, OutletProgress};
 use rustix::process::{Resource, getrlimit};
 use rustix::time::{ClockId, clock_gettime};
 

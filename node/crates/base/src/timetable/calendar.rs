@@ -6,9 +6,9 @@ use std::str::FromStr;
 use jiff::civil::{self, DateTime};
 use jiff::tz::{AmbiguousOffset, TimeZone, TimeZoneDatabase};
 use jiff::{Timestamp, ToSpan};
-use protocol::coded;
-use protocol::codes::Message;
-use raft_store::state::plant::calendar::{Calendar, Date, MonthDay};
+use message_codes::Message;
+use message_codes::coded;
+use plant_state::plant::calendar::{Calendar, Date, MonthDay};
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{}", self.message())]

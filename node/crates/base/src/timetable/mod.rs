@@ -17,18 +17,18 @@ mod tests;
 use std::collections::{BTreeSet, HashMap};
 use std::sync::{Arc, Weak};
 
+use api_messages::admin::UpcomingSlot;
 use calendar::CivilMoments;
 pub use calendar::{NoSuchZone, Zone, parse_calendar};
 use imbl::ordmap::DiffItem;
 use jiff::ToSpan;
 use jiff::civil::Date;
-use protocol::api::admin::UpcomingSlot;
-use protocol::meter::LineId;
-use raft_store::state::State;
-use raft_store::state::plant::calendar::{Calendar, Date as CalendarDate, MonthDay};
-use raft_store::state::plant::duty::ZonedSchedule;
-use raft_store::state::plant::schedule::{Freeze, Priority, Rule, Schedule, Season, Times};
-use raft_store::state::registry::Meter;
+use metering_model::meter::LineId;
+use plant_state::State;
+use plant_state::plant::calendar::{Calendar, Date as CalendarDate, MonthDay};
+use plant_state::plant::duty::ZonedSchedule;
+use plant_state::plant::schedule::{Freeze, Priority, Rule, Schedule, Season, Times};
+use plant_state::registry::Meter;
 
 /// The time in which one reading of a meter is due. All times are Unix ms.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

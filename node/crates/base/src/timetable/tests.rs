@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use jiff::Timestamp;
+use metering_model::meter::{Address, LineId};
+use plant_state::plant::calendar::{Calendar, MonthDay};
+use plant_state::plant::schedule::{Freeze, Priority};
+use plant_state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
+use plant_state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
 use proptest::prelude::*;
-use protocol::meter::{Address, LineId};
-use raft_store::state::plant::calendar::{Calendar, MonthDay};
-use raft_store::state::plant::schedule::{Freeze, Priority};
-use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
-use raft_store::state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
 
 use super::{Slot, Timetable, Timetables, Zone, replanned_lines};
 

@@ -1,7 +1,7 @@
 //! A class that has no effect on its home's prices, although other classes have. It may be mistyped, or its tariff is missing.
 
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 use super::last_class;
 use crate::class_names::DWELLING;

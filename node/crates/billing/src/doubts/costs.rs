@@ -1,8 +1,8 @@
 //! The costs of a building: fuel covers each day once, and no kind is far from that of the run before.
 
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
+use api_messages::admin as api;
+use message_codes::Message;
+use message_codes::coded;
 use rust_decimal::Decimal;
 
 use super::{differ, invoices};

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 use crate::days::{Days, day_of};
 use crate::row::Row;

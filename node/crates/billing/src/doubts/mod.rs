@@ -12,8 +12,8 @@ mod prices;
 mod shares;
 
 pub(crate) use invoices::unusual_co2_information;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use rust_decimal::Decimal;
 pub use shares::{earlier_meters, main_rows};
 

@@ -5,8 +5,8 @@ mod weather;
 
 use std::collections::BTreeSet;
 
+use api_messages::admin as api;
 use jiff::ToSpan as _;
-use protocol::api::admin as api;
 use rust_decimal::Decimal;
 
 use crate::averages::hides_each_home;

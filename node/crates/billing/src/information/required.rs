@@ -1,8 +1,8 @@
 //! What a tariff requires on its statements, and nobody has entered. Each is a doubt of its period.
 
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
+use api_messages::admin as api;
+use message_codes::Message;
+use message_codes::coded;
 
 use super::weather::YEAR_DAYS_MIN;
 use crate::costs::{Cost, CostKind};

@@ -2,8 +2,8 @@
 
 use std::collections::HashMap;
 
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use serde::Deserialize;
 use toml::{Spanned, Value};
 

@@ -1,7 +1,7 @@
 //! TOML as a price list has it: numbers keep their digits, and errors name their line.
 
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use serde::de::{DeserializeOwned, Error as _};
 use serde::{Deserialize, Deserializer};
 use toml::Value;

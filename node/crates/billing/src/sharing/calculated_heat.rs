@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use rust_decimal::Decimal;
 
 use super::groups::Group;

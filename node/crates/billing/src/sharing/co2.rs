@@ -1,7 +1,7 @@
 //! How the CO2 costs of a building are divided between its landlord and its tenants.
 
+use api_messages::admin as api;
 use jiff::ToSpan as _;
-use protocol::api::admin as api;
 use rust_decimal::Decimal;
 
 use crate::days::Days;

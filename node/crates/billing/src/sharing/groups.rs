@@ -1,8 +1,8 @@
 //! Homes with different devices for heating. Heating costs are first divided among their groups, by the heat and the area of each.
 
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
+use api_messages::admin as api;
+use message_codes::Message;
+use message_codes::coded;
 use rust_decimal::Decimal;
 
 use super::parts::{Building, joules};

@@ -1,7 +1,7 @@
 //! The cost items that a period has of a building, with the energy and the CO2 of their fuel.
 
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use rust_decimal::Decimal;
 
 use super::stock::Store;

@@ -21,10 +21,10 @@ mod uses;
 
 use std::collections::BTreeMap;
 
+use api_messages::admin as api;
 use jiff::ToSpan as _;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use vee::Status;
 
 use self::parts::{Building, Costs};

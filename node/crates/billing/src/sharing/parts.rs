@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
+use api_messages::admin as api;
+use message_codes::Message;
+use message_codes::coded;
 use rust_decimal::Decimal;
 
 use super::co2::{self, Emissions};

@@ -1,8 +1,8 @@
 //! The fuel that a period has used of a store: its first stock, plus deliveries, less its last stock. The oldest fuel is used first.
 
 use jiff::civil::Date;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use rust_decimal::Decimal;
 
 use crate::cost_details::CostDetails;

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::civil::Date;
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::labels::RATING_FACTOR;
+use message_codes::Message;
+use message_codes::coded;
+use metering_model::labels::RATING_FACTOR;
 use rust_decimal::Decimal;
 use vee::Status;
 

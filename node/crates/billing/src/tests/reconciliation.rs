@@ -72,7 +72,7 @@ fn only_a_settlement_lets_a_shared_main_meter_be_far_above_its_homes() {
     let mut building = priced("meters").two_homes().main("", 1_000 * KWH);
     building.row.status = vee::Status::Manual;
     assert_eq!(building.billed()[0], "0 main-above-homes", "a reading was typed");
-    building.row.remarks.push(protocol::codes::Message { code: "settled".into(), ..Default::default() });
+    building.row.remarks.push(message_codes::Message { code: "settled".into(), ..Default::default() });
     assert_eq!(building.billed(), ["A1 15000 15000.00", "A2 15000 15000.00"]);
 }
 

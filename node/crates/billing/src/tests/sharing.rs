@@ -2,9 +2,9 @@
 
 use jiff::ToSpan as _;
 use jiff::civil::Date;
+use message_codes::coded;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
-use protocol::coded;
 
 use super::*;
 
@@ -19,7 +19,7 @@ struct House {
     costs: Vec<api::Cost>,
     advances: Vec<Advance>,
     /// By the position of the meter.
-    remarks: Vec<(usize, protocol::codes::Message)>,
+    remarks: Vec<(usize, message_codes::Message)>,
 }
 
 const YEAR: (&str, &str) = ("2026-01-01", "2027-01-01");

@@ -2,6 +2,7 @@
 
 mod rule;
 
+use api_messages::admin as api;
 use base::clock::cluster_now;
 use clap::Subcommand;
 use clap::builder::NonEmptyStringValueParser;
@@ -11,7 +12,6 @@ use client::output::{List, Out};
 use client::session::Session;
 use client::time::parse_duration_ms;
 use client::{json, output};
-use protocol::api::admin as api;
 
 pub const AFTER_HELP: &str = "\
 A problem that lasts longer than alarms.open_after (2 minutes) is an alarm, until it has cleared for a minute. An alarm rule

@@ -1,5 +1,6 @@
 //! `hearth alarm rule`: limits on the values of readings.
 
+use api_messages::admin as api;
 use clap::{Args, Subcommand};
 use client::failure::Failure;
 use client::format::utc_time;
@@ -7,8 +8,7 @@ use client::output::{List, Out};
 use client::session::Session;
 use client::time::parse_duration_ms;
 use client::{json, output};
-use protocol::api::admin as api;
-use protocol::codes::counted;
+use message_codes::counted;
 
 #[derive(Debug, Subcommand)]
 pub enum Command {

@@ -1,12 +1,12 @@
 //! Edits of a meter's history: `hearth reading enter|correct|void`, `hearth meter exchange|assign`, `hearth billing edits|withdraw`.
 
+use api_messages::admin as api;
 use client::confirm::confirm;
 use client::failure::Failure;
 use client::json;
 use client::output::Out;
 use client::session::{PAGE_ROWS, Session};
 use client::time::{Moment, Zone, parse_moment};
-use protocol::api::admin as api;
 
 use super::args::{self, COUNTERS};
 use super::text::{edits_table, what};

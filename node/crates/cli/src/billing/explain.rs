@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use api_messages::admin as api;
 use client::failure::Failure;
 use client::format::hex;
 use client::json;
@@ -11,7 +12,6 @@ use client::time::{Zone, parse_moment};
 use documents::Language;
 use documents::charges::explanation;
 use documents::sharing::steps;
-use protocol::api::admin as api;
 
 use super::args::{self, COUNTERS, Period, UNITS};
 use super::text::{edits_table, or_dash, signed, sparse_table, with_unit};

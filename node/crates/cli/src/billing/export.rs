@@ -2,11 +2,11 @@
 
 use std::path::PathBuf;
 
+use api_messages::admin as api;
 use client::bom;
 use client::failure::Failure;
 use client::session::Session;
 use client::target::{Target, format_of};
-use protocol::api::admin as api;
 
 use super::args;
 

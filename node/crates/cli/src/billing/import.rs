@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use api_messages::admin as api;
 use clap::Subcommand;
 use client::failure::Failure;
 use client::format::count;
@@ -9,8 +10,7 @@ use client::output::{Out, table, table_of};
 use client::session::Session;
 use client::{json, progress};
 use lists::place;
-use protocol::api::admin as api;
-use protocol::codes::counted;
+use message_codes::counted;
 
 use super::edits::NEXT;
 use crate::completion;

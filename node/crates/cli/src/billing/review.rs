@@ -1,9 +1,9 @@
 //! The review of a run: `hearth billing rows|statements|balance|settle`.
 
+use api_messages::admin as api;
 use client::failure::Failure;
 use client::output::{List, Out};
 use client::session::{PAGE_ROWS, Session, all_offsets};
-use protocol::api::admin as api;
 
 use super::args::{self, COUNTERS, UNITS};
 use super::runs;

@@ -2,6 +2,7 @@
 
 use std::collections::HashMap;
 
+use api_messages::admin as api;
 use client::confirm::confirm;
 use client::failure::Failure;
 use client::format::count;
@@ -9,8 +10,7 @@ use client::output::{List, Out};
 use client::session::Session;
 use client::time::Zone;
 use client::{json, progress};
-use protocol::api::admin as api;
-use protocol::codes::counted;
+use message_codes::counted;
 
 use super::args::{self, Period};
 use super::text::{minute, signed, sparse_table, with_unit};

@@ -1,9 +1,9 @@
 //! Rows, statements and edits as tables for people.
 
+use api_messages::admin as api;
 use client::output::table_of;
 use client::time::Zone;
 pub use lists::bill_report::remarks;
-use protocol::api::admin as api;
 
 /// A table without those columns of `optional` that are empty in every row.
 pub fn sparse_table<const N: usize>(

@@ -2,14 +2,14 @@
 
 use std::time::Duration;
 
+use api_messages::admin as api;
 use client::contexts::Login;
 use client::failure::Failure;
 use client::format::{count, utc_time};
 use client::output::{List, Out, table};
 use client::session::Session;
 use client::{json, progress};
-use protocol::api::admin as api;
-use protocol::codes::counted;
+use message_codes::counted;
 use tonic::Response;
 
 use super::{RETRIES_MAX, RETRY_INTERVAL};

@@ -2,13 +2,13 @@
 
 use std::path::PathBuf;
 
+use api_messages::admin as api;
 use client::failure::Failure;
 use client::output::{List, Out};
 use client::session::{PAGE_ROWS, Session};
 use client::table_file;
 use client::time::parse_utc_ms;
 use lists::language::Language;
-use protocol::api::admin as api;
 
 use super::commands_table;
 

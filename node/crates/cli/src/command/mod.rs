@@ -15,6 +15,7 @@ mod submit;
 
 use std::time::Duration;
 
+use api_messages::admin as api;
 use clap::Subcommand;
 use client::contexts::Login;
 use client::failure::Failure;
@@ -23,7 +24,6 @@ use client::json;
 use client::output::{Out, table};
 use client::session::Session;
 pub use find::{ExportArgs, ListArgs};
-use protocol::api::admin as api;
 pub use submit::SubmitArgs;
 use tonic::Response;
 

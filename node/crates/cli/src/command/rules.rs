@@ -1,11 +1,11 @@
 //! `hearth command rules`: what closing a valve needs.
 
+use api_messages::admin as api;
 use clap::ValueEnum;
 use client::failure::Failure;
 use client::json;
 use client::output::{Out, table};
 use client::session::Session;
-use protocol::api::admin as api;
 
 #[derive(Debug, clap::Args)]
 pub struct RulesArgs {

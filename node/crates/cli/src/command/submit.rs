@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use api_messages::admin as api;
 use client::confirm::confirm;
 use client::contexts::Login;
 use client::failure::Failure;
@@ -10,9 +11,8 @@ use client::output::Out;
 use client::random_id;
 use client::session::Session;
 use client::time::parse_duration_ms;
-use protocol::api::admin as api;
-use protocol::codes::counted;
-use protocol::meter::{Action, Dialect};
+use message_codes::counted;
+use metering_model::meter::{Action, Dialect};
 use tonic::{Response, Status};
 
 use super::{batch, show, wait_for};

@@ -7,24 +7,24 @@
 //!
 //! The current values come first; only a few are shown.
 
-use protocol::cjt188::control as cjt188;
-use protocol::cjt188::frame::{ANYONE, Frame as Cjt188};
-use protocol::cjt188::identifier::di;
-use protocol::cjt188::payload::Current;
-use protocol::cjt188::reply::{CLOSE, Lead, OPEN};
-use protocol::en61107::message::{Identification, Message};
-use protocol::kmp::frame::{Frame as Kmp, GET_REGISTER};
-use protocol::kmp::register;
-use protocol::mbus::frame::{self, Frame as Mbus, ci, control};
-use protocol::mbus::payload::{Payload, application_error};
-use protocol::mbus::record::{Place, Record};
-use protocol::mbus::selection::Selection;
-use protocol::mbus::value::Value;
-use protocol::meter::Address;
-use protocol::modbus::frame::Frame as Modbus;
-use protocol::modbus::payload::{Reply, Request, exception};
-use protocol::telegram::json::Json;
-use protocol::telegram::{cjt188::quantities, hex, words};
+use meter_protocols::cjt188::control as cjt188;
+use meter_protocols::cjt188::frame::{ANYONE, Frame as Cjt188};
+use meter_protocols::cjt188::identifier::di;
+use meter_protocols::cjt188::payload::Current;
+use meter_protocols::cjt188::reply::{CLOSE, Lead, OPEN};
+use meter_protocols::en61107::message::{Identification, Message};
+use meter_protocols::kmp::frame::{Frame as Kmp, GET_REGISTER};
+use meter_protocols::kmp::register;
+use meter_protocols::mbus::frame::{self, Frame as Mbus, ci, control};
+use meter_protocols::mbus::payload::{Payload, application_error};
+use meter_protocols::mbus::record::{Place, Record};
+use meter_protocols::mbus::selection::Selection;
+use meter_protocols::mbus::value::Value;
+use meter_protocols::modbus::frame::Frame as Modbus;
+use meter_protocols::modbus::payload::{Reply, Request, exception};
+use meter_protocols::telegram::json::Json;
+use meter_protocols::telegram::{cjt188::quantities, hex, words};
+use metering_model::meter::Address;
 
 /// Values told, at most.
 const VALUES: usize = 4;
@@ -186,7 +186,8 @@ fn current(frame: &Cjt188, of: u16) -> String {
             let told = quantities.iter().skip(1).take(VALUES);
             // Only a profile can say whether the status has the position of a valve.
             let status = format!("status {}", hex(&current.data.status().0));
-            let values = told.map(|(name, shown)| format!("{name} {}", protocol::telegram::cjt188::amount_text(shown)));
+            let values =
+                told.map(|(name, shown)| format!("{name} {}", meter_protocols::telegram::cjt188::amount_text(shown)));
             values.chain([status]).collect::<Vec<_>>().join(", ")
         }
         Err(fault) if of == di::CURRENT => fault.to_string(),
@@ -226,9 +227,9 @@ fn modbus_request(request: &Request) -> String {
 
 #[cfg(test)]
 mod tests {
-    use protocol::mbus::header::{Header, Status, manufacturer};
-    use protocol::mbus::reply::{EnergyUnit, ReplyBuilder};
-    use protocol::modbus::payload::Table;
+    use meter_protocols::mbus::header::{Header, Status, manufacturer};
+    use meter_protocols::mbus::reply::{EnergyUnit, ReplyBuilder};
+    use meter_protocols::modbus::payload::Table;
 
     use super::*;
 

@@ -3,23 +3,23 @@
 //! Replies that make one reading are taken together: M-Bus telegrams that announce another, the replies to all reads of a
 //! Modbus profile, and KMP replies until a quantity comes again. The reading is shown with the last of them.
 
+use api_messages::admin::Value;
 use client::format::value_text;
-use protocol::api::admin::Value;
-use protocol::cjt188::frame::Frame as Cjt188Frame;
-use protocol::cjt188::layout::Layout;
-use protocol::cjt188::reading::in_layout;
-use protocol::decoded::Values;
-use protocol::detect::Frame;
-use protocol::en61107::message::Message;
-use protocol::exchange::LineFault;
-use protocol::kmp::frame::Frame as KmpFrame;
-use protocol::mbus::frame::Frame as MbusFrame;
-use protocol::meter::{Dialect, Quality, Reading};
-use protocol::modbus::frame::Direction;
-use protocol::profile::Catalogue;
-use protocol::stored;
-use protocol::telegram::json::Json;
-use protocol::telegram::{Told, stored as preview};
+use meter_protocols::cjt188::frame::Frame as Cjt188Frame;
+use meter_protocols::cjt188::layout::Layout;
+use meter_protocols::cjt188::reading::in_layout;
+use meter_protocols::decoded::Values;
+use meter_protocols::detect::Frame;
+use meter_protocols::en61107::message::Message;
+use meter_protocols::exchange::LineFault;
+use meter_protocols::kmp::frame::Frame as KmpFrame;
+use meter_protocols::mbus::frame::Frame as MbusFrame;
+use meter_protocols::modbus::frame::Direction;
+use meter_protocols::profile::Catalogue;
+use meter_protocols::stored;
+use meter_protocols::telegram::json::Json;
+use meter_protocols::telegram::{Told, stored as preview};
+use metering_model::meter::{Dialect, Quality, Reading};
 
 /// The most replies that make one reading.
 const REPLIES_MAX: usize = 64;

@@ -13,13 +13,13 @@ mod writer;
 
 use std::path::{Path, PathBuf};
 
+use api_messages::admin as api;
 use client::failure::Failure;
 use client::format::count;
 use client::progress;
 use client::session::Session;
 use client::target::Target;
 use client::time::{Moment, Zone, parse_moment};
-use protocol::api::admin as api;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::sync::{mpsc, oneshot};
 use writer::WriteJob;

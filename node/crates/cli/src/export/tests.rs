@@ -4,6 +4,8 @@
 use std::fs::File;
 use std::path::Path;
 
+use api_messages::admin as api;
+use api_messages::admin::ExportRow;
 use calamine::{Data, Reader as _, Xlsx as Workbook, open_workbook};
 use client::failure::Failure;
 use client::fake_node;
@@ -11,11 +13,9 @@ use client::fake_node::FakeNode;
 use client::session::Session;
 use client::target::Target;
 use client::time::{Zone, parse_moment};
+use metering_model::meter::Quality;
 use parquet::file::reader::{FileReader as _, SerializedFileReader};
 use parquet::record::Field;
-use protocol::api::admin as api;
-use protocol::api::admin::ExportRow;
-use protocol::meter::Quality;
 use tonic::Status;
 
 use super::writer::{self, WriteJob};

@@ -5,13 +5,13 @@ use std::io::{BufWriter, Seek as _, Write as _};
 use std::path::Path;
 
 use anyhow::Result;
+use api_messages::admin::ExportRow;
 use client::bom;
 use client::time::Zone;
 use lists::language::Language;
 use lists::reading_export::csv;
 use lists::reading_export::parquet::ParquetWriter;
 use lists::reading_export::xlsx::{self, XlsxWriter};
-use protocol::api::admin::ExportRow;
 use tokio::sync::mpsc::Receiver;
 
 use super::Format;

@@ -13,17 +13,17 @@ use std::io::{ErrorKind, Write as _};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use api_messages::admin as api;
 use client::contexts::Login;
 use client::failure::Failure;
 use client::output::Out;
 use client::session::Session;
 use client::target::Target;
 use client::time::Zone;
+use message_codes::error::{FeedExpired, FeedRestored, FeedSelectorChanged};
+use message_codes::{Message, counted};
 use nodes::Nodes;
 use output::Output;
-use protocol::api::admin as api;
-use protocol::codes::error::{FeedExpired, FeedRestored, FeedSelectorChanged};
-use protocol::codes::{Message, counted};
 use tokio::sync::mpsc::{self, Receiver, Sender};
 use tonic::{Response, Status};
 

@@ -4,6 +4,7 @@ use std::fs::File;
 use std::io::{self, BufRead as _, BufReader, Read as _, Seek as _, SeekFrom, Write as _};
 use std::os::fd::AsRawFd as _;
 
+use api_messages::admin as api;
 use client::bom;
 use client::failure::Failure;
 use client::target::Target;
@@ -11,7 +12,6 @@ use client::time::Zone;
 use lists::csv_writer::BYTE_ORDER_MARK;
 use lists::reading_export::csv::{self, Layout};
 use lists::reading_export::json_lines;
-use protocol::api::admin as api;
 
 /// No header and no reading is longer.
 const LINE_BYTES_MAX: u64 = 1 << 20;

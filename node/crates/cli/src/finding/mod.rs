@@ -4,6 +4,7 @@ mod text;
 
 use std::path::PathBuf;
 
+use api_messages::admin as api;
 use clap::Subcommand;
 use client::failure::Failure;
 use client::output::{List, Out};
@@ -11,7 +12,6 @@ use client::session::{PAGE_ROWS, Session, all_offsets};
 use client::target::{Target, format_of};
 use client::time::Zone;
 use client::{bom, json};
-use protocol::api::admin as api;
 
 use self::text::{finding_text, findings_table, round_text};
 use super::billing::args;

@@ -1,9 +1,9 @@
 //! Findings and their evidence as text for people.
 
+use api_messages::admin as api;
 use client::format::amount;
 use client::output::{fields, table};
 use client::time::Zone;
-use protocol::api::admin as api;
 
 use crate::billing::text::{minute, sparse_table, with_unit};
 
@@ -91,7 +91,7 @@ pub(super) fn finding_text(finding: &api::Finding, zone: &Zone) -> String {
 
 /// What the two series of a kind are. A kind of a newer release gets general names.
 fn sides(kind: &str) -> [&'static str; 2] {
-    let known = protocol::codes::finding::ALL.iter().find(|known| known.code == kind);
+    let known = message_codes::finding::ALL.iter().find(|known| known.code == kind);
     known.and_then(|known| known.series).unwrap_or(["value", "expected"])
 }
 

@@ -5,12 +5,12 @@ mod text;
 
 use std::time::Duration;
 
+use api_messages::admin as api;
 use clap::{Subcommand, ValueEnum};
 use client::failure::Failure;
 use client::output::Out;
 use client::session::{Session, all_offsets};
 use client::{json, progress};
-use protocol::api::admin as api;
 
 use self::text::{analysis_text, heat_text};
 use super::billing::args;

@@ -1,12 +1,12 @@
 //! `hearth heat now`: the present state of a place, and its last 24 hours.
 
+use api_messages::admin as api;
 use clap::ValueEnum;
 use client::failure::Failure;
 use client::format::{count, duration, rounded, utc_time};
 use client::json;
 use client::output::Out;
 use client::session::Session;
-use protocol::api::admin as api;
 
 use crate::billing::text::{or_dash, sparse_table};
 use crate::reading_text;

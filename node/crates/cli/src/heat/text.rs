@@ -1,7 +1,7 @@
 //! Heat figures as a table for people.
 
+use api_messages::admin as api;
 use client::format::{amount, count, rounded};
-use protocol::api::admin as api;
 
 use super::By;
 use crate::billing::text::sparse_table;

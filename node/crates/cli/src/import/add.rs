@@ -1,10 +1,10 @@
 //! `hearth line add`, `hearth meter add` and `hearth scan --register`: imports without a file, which never change what exists.
 
+use api_messages::admin::{ImportReply, LineSpec, MeterSpec};
 use client::failure::Failure;
 use client::output::Out;
 use client::session::Session;
 use lists::ListRow;
-use protocol::api::admin::{ImportReply, LineSpec, MeterSpec};
 
 use super::file::List;
 use super::show::{show_addition, show_import};

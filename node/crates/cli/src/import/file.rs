@@ -9,8 +9,8 @@ use client::progress;
 use encoding_rs::Encoding;
 use lists::table::{Choices, Limits};
 use lists::{Edits, FILE_LIMITS, ListRow, Listed};
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 use super::advance;
 

@@ -17,6 +17,9 @@ use std::path::{Path, PathBuf};
 
 pub(crate) use add::given_line;
 pub use add::{AddLine, AddMeter, add_line, add_meter, register};
+use api_messages::admin::{
+    ImportLinesRequest, ImportMetersRequest, ImportOptions, ImportReply, LineSpec, MeterSpec, RowError,
+};
 use client::confirm::confirm;
 use client::failure::Failure;
 use client::format::count;
@@ -28,12 +31,9 @@ pub use file::read_meter_names;
 pub(crate) use file::{FileArgs, read_bytes, with_option};
 use file::{List, read_list, shell_word};
 use lists::{ListRow, Listed, table};
-use protocol::api::admin::{
-    ImportLinesRequest, ImportMetersRequest, ImportOptions, ImportReply, LineSpec, MeterSpec, RowError,
-};
-use protocol::coded;
-use protocol::codes::counted;
-use protocol::meter::Address;
+use message_codes::coded;
+use message_codes::counted;
+use metering_model::meter::Address;
 use show::{changes_table, show_import, show_plan};
 use tonic::{Response, Status};
 

@@ -1,12 +1,12 @@
 //! What an import did or would do, for people and for programs.
 
+use api_messages::admin::{ImportReply, RowChange, RowError, RowWarning};
 use client::failure::Failure;
 use client::format::count;
 use client::json;
 use client::output::{Out, table, table_of};
 use lists::{Listed, place};
-use protocol::api::admin::{ImportReply, RowChange, RowError, RowWarning};
-use protocol::codes::counted;
+use message_codes::counted;
 use serde_json::{Value, json};
 
 /// Faults that a table for people shows, at most.

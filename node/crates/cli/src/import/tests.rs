@@ -1,7 +1,7 @@
 //! Exports that are read back, and what an import says.
 
+use api_messages::admin::{FieldChange, RowChange};
 use client::output::Format;
-use protocol::api::admin::{FieldChange, RowChange};
 use serde_json::Value;
 
 use super::show::{addition_faults_text, import_text, plan_json, plan_text};

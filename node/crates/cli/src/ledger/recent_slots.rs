@@ -1,12 +1,12 @@
 //! `hearth ledger --recent`: the last 24 hours by quarters of an hour.
 
+use api_messages::admin as api;
 use client::failure::Failure;
 use client::format::count;
 use client::json;
 use client::output::{Out, table};
 use client::session::Session;
 use client::time::Zone;
-use protocol::api::admin as api;
 
 const QUARTER_MS: u64 = 15 * 60 * 1000;
 /// Of the two days that the cluster tells.

@@ -1,10 +1,10 @@
 //! `hearth radio heard` and `hearth radio register`: commissioning.
 
+use api_messages::admin as api;
 use client::failure::Failure;
 use client::format::utc_time;
 use client::output::{self, List, Out};
 use client::session::{PAGE_ROWS, Session, all_pages};
-use protocol::api::admin as api;
 
 use crate::import::{AddMeter, add_meter};
 

@@ -2,12 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
+use api_messages::admin as api;
 use client::failure::Failure;
 use client::output::{self, List, Out};
 use client::session::{PAGE_ROWS, Session, all_pages};
 use client::{json, secret};
-use protocol::api::admin as api;
-use protocol::codes::counted;
+use message_codes::counted;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Command {

@@ -5,14 +5,14 @@ mod keys;
 
 use std::path::PathBuf;
 
+use api_messages::admin as api;
 use clap::Subcommand;
 use client::failure::Failure;
 use client::format::utc_time;
 use client::output::{List, Out};
 use client::session::Session;
 use client::{json, output, secret};
-use protocol::api::admin as api;
-use protocol::meter::clock_error;
+use metering_model::meter::clock_error;
 
 pub const AFTER_HELP: &str = "\
 Examples:

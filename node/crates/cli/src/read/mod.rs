@@ -5,13 +5,13 @@ mod results;
 
 use std::path::PathBuf;
 
+use api_messages::admin as api;
 use base::profiles;
 use client::failure::Failure;
-use protocol::api::admin as api;
-use protocol::meter::{Address, Dialect};
-use protocol::modbus::payload::Table;
-use protocol::profile::Catalogue;
-use protocol::scan::Method;
+use meter_protocols::modbus::payload::Table;
+use meter_protocols::profile::Catalogue;
+use meter_protocols::scan::Method;
+use metering_model::meter::{Address, Dialect};
 pub use registers::RegisterView;
 pub use results::{MeterResult, Results};
 

@@ -2,10 +2,10 @@
 
 use client::failure::Failure;
 use client::output::{Out, table};
-use protocol::meter::{POINT_ONE, Reading};
-use protocol::modbus::payload::Table;
-use protocol::modbus::register::{Kind, Order, decimal};
-use protocol::profile::Catalogue;
+use meter_protocols::modbus::payload::Table;
+use meter_protocols::modbus::register::{Kind, Order, decimal};
+use meter_protocols::profile::Catalogue;
+use metering_model::meter::{POINT_ONE, Reading};
 use serde_json::json;
 
 /// A longer decimal is written with an exponent. It comes from a wrong type or order.

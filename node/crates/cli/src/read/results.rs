@@ -1,13 +1,13 @@
 //! What `hearth read` has found and read. People see each meter as soon as it is read; programs get one document at the end.
 
+use api_messages::admin as api;
 use client::failure::Failure;
 use client::format::{hex, value_text};
 use client::json;
 use client::output::Out;
 use discovery::found::{self, FoundMeter, RegisteredMeters};
-use protocol::api::admin as api;
-use protocol::codes::{Message, counted};
-use protocol::meter::{Address, Dialect, PointValue, Reading, ValveState};
+use message_codes::{Message, counted};
+use metering_model::meter::{Address, Dialect, PointValue, Reading, ValveState};
 use serde_json::{Value, json};
 
 use crate::scan;

@@ -7,6 +7,7 @@
 
 use std::path::PathBuf;
 
+use api_messages::admin as api;
 use client::failure::Failure;
 use client::format::count;
 use client::output::{List, Out, table};
@@ -16,8 +17,7 @@ use client::{json, progress, table_file};
 use jiff::civil::Date;
 use lists::bill_report::{self, BillReport};
 use lists::language::Language;
-use protocol::api::admin as api;
-use protocol::codes::counted;
+use message_codes::counted;
 use serde_json::{Value, json};
 
 use crate::billing::args::{COUNTERS, UNITS, month};

@@ -1,11 +1,11 @@
 //! The report of a day on the screen: as text and as JSON.
 
+use api_messages::admin as api;
 use client::format::count;
 use client::json as messages;
 use client::output::table;
 use lists::day_report::{Report, Section, group_name, meter_name, not_read, percent};
 use lists::language::Language::English;
-use protocol::api::admin as api;
 use serde_json::json;
 
 /// Groups and meters that are shown, at most; files have all.

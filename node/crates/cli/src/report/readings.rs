@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use api_messages::admin as api;
 use client::failure::Failure;
 use client::output::Out;
 use client::session::{PAGE_ROWS, Session};
@@ -12,7 +13,6 @@ use jiff::ToSpan as _;
 use jiff::civil::{Date, DateTime};
 use lists::day_report::{Report, html};
 use lists::language::Language::English;
-use protocol::api::admin as api;
 use tonic::Response;
 
 use super::day::{json, text};

@@ -2,10 +2,10 @@
 
 use std::path::Path;
 
+use api_messages::admin::MeterSpec;
 use client::{bom, output};
 use discovery::found::FoundMeter;
 use lists::csv_writer::CsvWriter;
-use protocol::api::admin::MeterSpec;
 use serde_json::{Value, json};
 
 /// Columns of the import file. It says no schedule, so that the meters follow the plant's policies.

@@ -9,15 +9,15 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use api_messages::admin as api;
 use client::confirm::confirm;
 use client::failure::Failure;
 use client::json;
 use client::output::Out;
 use client::session::Session;
 use discovery::found::{FoundMeter, RegisteredMeters, has_tried, import_rows, merge};
+use meter_protocols::scan::Method;
 use progress::Progress;
-use protocol::api::admin as api;
-use protocol::scan::Method;
 
 use super::{completion, first_reading, import, meter};
 

@@ -3,8 +3,8 @@
 use std::io::{IsTerminal as _, Write as _};
 use std::time::Duration;
 
+use api_messages::admin as api;
 use client::format::duration;
-use protocol::api::admin as api;
 use tokio::time::Instant;
 
 /// Between two lines of progress, where stderr is not a terminal.

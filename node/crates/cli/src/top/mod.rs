@@ -13,10 +13,10 @@ use std::io::IsTerminal as _;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use api_messages::admin as api;
 use client::contexts::Login;
 use client::failure::Failure;
 use client::session::Session;
-use protocol::api::admin as api;
 use ratatui::DefaultTerminal;
 use ratatui::crossterm::event::{self, Event, KeyCode, KeyEventKind, KeyModifiers};
 use screen::View;

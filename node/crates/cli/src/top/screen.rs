@@ -9,8 +9,8 @@
 
 use std::collections::{HashMap, VecDeque};
 
+use api_messages::admin as api;
 use client::format::{count, enum_word, utc_time};
-use protocol::api::admin as api;
 use ratatui::Frame;
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::style::{Color, Modifier, Style};

@@ -7,8 +7,8 @@
 //!
 //! Every byte is shown once, in order, as part of a frame or as noise.
 
-use protocol::detect::{Format, Frame, find};
-use protocol::modbus::frame::Direction;
+use meter_protocols::detect::{Format, Frame, find};
+use meter_protocols::modbus::frame::Direction;
 
 use crate::decode::brief;
 

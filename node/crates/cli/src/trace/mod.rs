@@ -14,12 +14,12 @@ mod tests;
 
 use std::time::Duration;
 
+use api_messages::admin as api;
+use api_messages::admin::trace_piece::Direction;
 use client::failure::Failure;
 use client::output::Out;
 use client::session::Session;
 use frame_detector::{FrameDetector, Segment};
-use protocol::api::admin as api;
-use protocol::api::admin::trace_piece::Direction;
 use serde_json::{Value, json};
 use tokio::time::Instant;
 

@@ -2,11 +2,11 @@
 
 #![allow(clippy::indexing_slicing, reason = "a test fails by panicking")]
 
-use protocol::cjt188::frame as cjt188;
-use protocol::detect::Format;
-use protocol::mbus::frame::Frame;
-use protocol::modbus::frame as modbus;
-use protocol::modbus::mbap;
+use meter_protocols::cjt188::frame as cjt188;
+use meter_protocols::detect::Format;
+use meter_protocols::mbus::frame::Frame;
+use meter_protocols::modbus::frame as modbus;
+use meter_protocols::modbus::mbap;
 
 use super::frame_detector::{FrameDetector, Segment};
 use super::*;

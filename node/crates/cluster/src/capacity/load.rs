@@ -8,9 +8,9 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
 use base::timetable::{Slot, Timetable};
-use protocol::coded;
-use protocol::codes::Message;
-use raft_store::state::registry::LineSpec;
+use message_codes::Message;
+use message_codes::coded;
+use plant_state::registry::LineSpec;
 
 use super::{MeterGroup, ReadMethod, Shares};
 

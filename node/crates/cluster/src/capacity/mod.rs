@@ -20,9 +20,9 @@ use base::config;
 use base::timetable::{Timetable, Timetables, replanned_lines};
 use imbl::ordmap::DiffItem;
 pub use load::{Load, SpanCache, load};
-use protocol::meter::LineId;
-use raft_store::state::State;
-use raft_store::state::registry::Line;
+use metering_model::meter::LineId;
+use plant_state::State;
+use plant_state::registry::Line;
 pub use read_times::{MeasuredReadTimes, ReadMethod};
 
 /// Meters of one line with the same timetable and read method.

@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use protocol::meter::{Address, LineId};
-use raft_store::state::registry::LineSpec;
+use metering_model::meter::{Address, LineId};
+use plant_state::registry::LineSpec;
 use tokio::sync::watch;
 
 /// How a meter is asked for its values.

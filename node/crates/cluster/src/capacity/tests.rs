@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use base::timetable::Zone;
-use protocol::meter::{Address, LineId, MeterId};
-use raft_store::state::State;
-use raft_store::state::membership::Labels;
-use raft_store::state::plant::calendar::Calendar;
-use raft_store::state::registry::{Endpoint, Line, LineSpec, Meter, MeterSchedule, Parity, StopBits};
+use metering_model::meter::{Address, LineId, MeterId};
+use plant_state::State;
+use plant_state::membership::Labels;
+use plant_state::plant::calendar::Calendar;
+use plant_state::registry::{Endpoint, Line, LineSpec, Meter, MeterSchedule, Parity, StopBits};
 
 use super::load::SpanKind;
 use super::*;

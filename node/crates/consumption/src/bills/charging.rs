@@ -8,7 +8,7 @@ use billing::{
     PlaceKey, Row, Run, Statement, Tariffs, Terms,
 };
 use billing_store::BillingStore;
-use raft_store::state::registry::PLACES;
+use plant_state::registry::PLACES;
 use reading_store::DatabaseError;
 
 use super::Calculator;

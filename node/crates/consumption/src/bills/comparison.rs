@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use api_messages::admin as api;
 use billing::{Counter, Days, Decimal, Run, Statement, Unit};
 use billing_store::BillingStore;
-use protocol::api::admin as api;
 use reading_store::DatabaseError;
 use vee::{Remark, Status};
 

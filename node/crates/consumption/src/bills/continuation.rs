@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use billing::{Advance, Baseline, Days, Difference, Issued, IssuedTerms, Place, PlaceKey, Row, Run, Statement};
 use billing_store::{AdvanceSpan, BillingStore};
 use jiff::civil::Date;
-use protocol::codes::remark;
-use raft_store::planted::Bug;
+use message_codes::remark;
+use plant_state::planted::Bug;
 use reading_store::DatabaseError;
 
 use super::Calculator;

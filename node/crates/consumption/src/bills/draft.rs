@@ -5,11 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use api_messages::admin::RunTotals;
 use billing::{Balance, Counter, PlaceKey, Row, Run, RunRow, RunState, RunningTotals, Statement, Terms, Unit};
 use billing_store::BillingStore;
-use protocol::api::admin::RunTotals;
-use protocol::coded;
-use protocol::meter::Quality;
+use message_codes::coded;
+use metering_model::meter::Quality;
 use reading_store::{DatabaseError, MeterCondition};
 
 use super::continuation::RunsOfBuildings;

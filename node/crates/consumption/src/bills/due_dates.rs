@@ -1,7 +1,7 @@
 //! The due dates of an allocator: from its telegrams, and from its label.
 
 use billing::{Days, DueDate};
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use reading_store::{PlantZone, Register};
 use vee::{DueDates, DueValue, Reading, Source};
 

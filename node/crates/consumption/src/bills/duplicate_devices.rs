@@ -7,8 +7,8 @@ use std::sync::{Mutex, PoisonError};
 
 use billing::Row;
 use billing_store::BillingStore;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use reading_store::DatabaseError;
 
 /// The fewest digits of a serial number.

@@ -2,9 +2,9 @@
 
 use billing::Counter;
 use billing_store::{Change, StoredEdit};
-use protocol::coded;
-use protocol::codes::Message;
-use raft_store::state::UnixMillis;
+use message_codes::Message;
+use message_codes::coded;
+use plant_state::UnixMillis;
 use vee::{History, Part};
 
 use super::Calculator;

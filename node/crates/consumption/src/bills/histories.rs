@@ -10,17 +10,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use api_messages::admin as api;
 use base::config::Sanity;
 use billing::{Counter, Days, DueDate, Labels, Unit};
 use billing_store::{BillingStore, Change, StoredEdit};
 use high_low::{Burst, Series};
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::meter::Quality;
-use raft_store::state::UnixMillis;
+use message_codes::Message;
+use message_codes::coded;
+use metering_model::meter::Quality;
+use plant_state::UnixMillis;
 use reading_store::{CounterMonth, DatabaseError, PlantZone, Register};
 use vee::{DueDates, Edits, Exchange, History, Limits, Reading, Source};
 

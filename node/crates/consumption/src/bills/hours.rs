@@ -1,8 +1,8 @@
 //! Consumption hour by hour, between good readings. What was used across hours without one is not spread over them.
 
+use api_messages::admin as api;
 use billing::Counter;
 use billing_store::BillingStore;
-use protocol::api::admin as api;
 use reading_store::DatabaseError;
 use vee::{Estimator, History, Part};
 

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use billing::{IssuedDays, LeftOut, PlaceKey, Run, RunState};
 use billing_store::BillingStore;
-use raft_store::planted::Bug;
-use raft_store::state::registry::PLACES;
+use plant_state::planted::Bug;
+use plant_state::registry::PLACES;
 use reading_store::DatabaseError;
 
 use super::Calculator;

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use billing::{Assignments, Counter, Days, Device, Labels, Place, Tariff};
 use billing_store::{BillingStore, Change, MeterFacts, StoredEdit};
 use jiff::civil::Date;
-use protocol::meter::MeterId;
-use raft_store::state::plant::Selector;
+use metering_model::meter::MeterId;
+use plant_state::plant::Selector;
 use reading_store::{DatabaseError, MeterCondition, MeterPlace};
 
 use super::Calculator;

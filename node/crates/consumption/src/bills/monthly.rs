@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use billing::{Households, Issued, Mailing, MonthlyUse, PlaceKey, Row, Run, Tallies, Terms};
 use billing_store::{BillingStore, MailingRow};
-use protocol::coded;
+use message_codes::coded;
 use reading_store::DatabaseError;
 
 use super::{Calculator, PAGE_METERS};

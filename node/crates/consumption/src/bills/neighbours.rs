@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use billing::{BUILDING, Counter, Days, Device, Place};
 use billing_store::BillingStore;
 use jiff::civil::Date;
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use reading_store::DatabaseError;
 use vee::{History, Part, Remark};
 

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use api_messages::admin as api;
 use billing::{Decimal, Money, Run, money};
 use billing_store::{AdvanceSpan, BillingStore};
-use protocol::api::admin as api;
 use reading_store::DatabaseError;
 
 use super::Calculator;

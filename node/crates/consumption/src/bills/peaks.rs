@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use billing::{Counter, DailyPower, Days, Decimal, Place, Row, Unit};
 use billing_store::BillingStore;
 use heat::Used;
-use protocol::meter::{Quality, ValueUse};
+use metering_model::meter::{Quality, ValueUse};
 use reading_store::DatabaseError;
 use vee::{Estimator, Status};
 

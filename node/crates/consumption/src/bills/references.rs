@@ -7,8 +7,8 @@ use billing::{Counter, Days, Device, Household, Place};
 use billing_store::MeterFault;
 use billing_store::{BillingStore, Change};
 use high_low::{KWH, Peer, Premises, RangeCheck, Row, Season, Series, Water, check};
-use protocol::codes::Message;
-use raft_store::state::plant::Selector;
+use message_codes::Message;
+use plant_state::plant::Selector;
 use reading_store::DatabaseError;
 use vee::{Estimator, Part, Status};
 

@@ -1,10 +1,10 @@
 //! What validation and corroboration say of a row, in words.
 
 use high_low::{Basis, Burst, Doubt};
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::meter::{Quality, ValueUse};
-use raft_store::state::UnixMillis;
+use message_codes::Message;
+use message_codes::coded;
+use metering_model::meter::{Quality, ValueUse};
+use plant_state::UnixMillis;
 use vee::{Event, Method, Part, Remark, Status};
 
 use super::Calculator;

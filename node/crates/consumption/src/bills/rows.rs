@@ -4,8 +4,8 @@ use billing::{Counter, Days, Row, Unit};
 use billing_store::Change;
 use high_low::KWH;
 use jiff::civil::Date;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use vee::{Estimator, History, Part, Status};
 
 use super::histories::Registers;
@@ -48,7 +48,7 @@ impl Calculator {
                 let parts = vee::consumption(history, self.span(days), meter.in_service, estimator);
                 let from_zero = |part: Part| Part { used: part.end.map(|end| end.value), ..part };
                 let parts = parts.into_iter().map(|part| {
-                    if raft_store::planted::Bug::BillFromZero.is_planted() { from_zero(part) } else { part }
+                    if plant_state::planted::Bug::BillFromZero.is_planted() { from_zero(part) } else { part }
                 });
                 pieces.extend((0..).zip(parts).map(|(device, part)| Piece { stretch, days, device, part }));
             }

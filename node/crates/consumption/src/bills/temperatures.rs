@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use billing::{COVERAGE_MIN_PERCENT, NeededMeans, Row, Tariff, TemperatureBasis, Temperatures, WaterSample};
 use billing_store::BillingStore;
-use protocol::coded;
+use message_codes::coded;
 use reading_store::DatabaseError;
 
 use super::histories::{FAR_DAYS, Registers, widened};

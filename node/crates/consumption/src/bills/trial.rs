@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use api_messages::admin as api;
 use billing::{Classes, Days, Decimal, Place, Run, Statement, Tariff, Tariffs};
 use billing_store::BillingStore;
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use protocol::api::admin as api;
 use reading_store::DatabaseError;
 
 use super::{Calculator, PAGE_METERS};

@@ -7,14 +7,14 @@ use std::io;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
+use api_messages::admin::BackupReport;
 use archive::{Store, StoreError};
 use base::clock::cluster_now;
 use base::config::{ArchivePlace, Config};
 use base::metrics::Metrics;
 use cluster::Cluster;
-use protocol::api::admin::BackupReport;
-use raft_store::state::State;
-use raft_store::state::level::FeatureLevel;
+use plant_state::State;
+use plant_state::level::FeatureLevel;
 use reading_store::DatabaseError;
 use tokio::task::spawn_blocking;
 use tokio::time::sleep;

@@ -15,10 +15,10 @@ use std::io::{self, Read, Write};
 
 use base::config::{Config, Mysql};
 use bytes::Buf as _;
+use plant_state::level::FeatureLevel;
+use plant_state::{LogPosition, State, UnixMillis};
 use raft_store::Applied;
 use raft_store::codec::{self, CodecError, STATE_LIMIT};
-use raft_store::state::level::FeatureLevel;
-use raft_store::state::{LogPosition, State, UnixMillis};
 use reading_store::dump::{self, Contents, Dump, DumpError};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};

@@ -288,9 +288,9 @@ impl Write for Limited<'_> {
 
 #[cfg(test)]
 mod tests {
+    use plant_state::UnixMillis;
+    use plant_state::access::Secret;
     use raft_store::Applied;
-    use raft_store::state::UnixMillis;
-    use raft_store::state::access::Secret;
 
     use super::*;
 

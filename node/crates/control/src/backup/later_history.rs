@@ -1,18 +1,18 @@
 //! What a database that is younger than a restored state tells of the time in between. Only what takes something away is repeated: a
 //! restore may be meant to undo the rest.
 
-use protocol::MissReason;
-use protocol::codes::{Message, act};
-use protocol::mbus::compact::Formats;
-use protocol::mbus::header::manufacturer;
-use protocol::meter::Dialect;
-use protocol::pushed;
-use protocol::wmbus::Access;
-use raft_store::state::access::{AccessChange, Role, Secret};
-use raft_store::state::inventory::InventoryChange;
-use raft_store::state::plant::Selector;
-use raft_store::state::radio::{ANY_MANUFACTURER, KeyScope};
-use raft_store::state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
+use message_codes::{Message, act};
+use meter_protocols::MissReason;
+use meter_protocols::mbus::compact::Formats;
+use meter_protocols::mbus::header::manufacturer;
+use meter_protocols::pushed;
+use meter_protocols::wmbus::Access;
+use metering_model::meter::Dialect;
+use plant_state::access::{AccessChange, Role, Secret};
+use plant_state::inventory::InventoryChange;
+use plant_state::plant::Selector;
+use plant_state::radio::{ANY_MANUFACTURER, KeyScope};
+use plant_state::{Entry, LogPosition, Reply, State, UnixMillis, apply};
 use reading_store::{DatabaseError, Session, recovery};
 
 /// What the audit log has of the time since a state.
@@ -172,8 +172,8 @@ fn narrow_rights(state: &mut State, name: &str, rights: &str) {
 
 #[cfg(test)]
 mod tests {
-    use raft_store::state::access::{Token, User};
-    use raft_store::state::level::FeatureLevel;
+    use plant_state::access::{Token, User};
+    use plant_state::level::FeatureLevel;
 
     use super::*;
 

@@ -11,10 +11,10 @@ use std::time::Duration;
 
 use base::config::Config;
 use cluster::{Applied, Cluster};
-use raft_store::state::access::Secret;
-use raft_store::state::level::FeatureLevel;
-use raft_store::state::recovery_key::RecoveryKeyChange;
-use raft_store::state::{Entry, State};
+use plant_state::access::Secret;
+use plant_state::level::FeatureLevel;
+use plant_state::recovery_key::RecoveryKeyChange;
+use plant_state::{Entry, State};
 use security::tls::credentials::write_secret;
 use sha2::{Digest as _, Sha256};
 

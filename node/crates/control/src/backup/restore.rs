@@ -8,11 +8,11 @@ use base::clock::wall_now;
 use base::config::Config;
 use cluster::consensus::FOLDER;
 use futures::future::join_all;
-use protocol::meter::NodeId;
+use metering_model::meter::NodeId;
+use plant_state::membership::NewNode;
+use plant_state::record::Act;
+use plant_state::{LogPosition, State};
 use raft_store::offline::{self, OfflineError};
-use raft_store::state::membership::NewNode;
-use raft_store::state::record::Act;
-use raft_store::state::{LogPosition, State};
 use security::tls::connector::probe;
 
 use super::file::Backup;

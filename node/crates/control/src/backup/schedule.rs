@@ -3,10 +3,10 @@
 
 use std::time::Duration;
 
+use api_messages::admin::{BackupReport, NodeHealth};
+use api_messages::peer::HeardNode;
 use base::backoff::Backoff;
-use protocol::api::admin::{BackupReport, NodeHealth};
-use protocol::api::peer::HeardNode;
-use protocol::meter::NodeId;
+use metering_model::meter::NodeId;
 
 use super::summary::Summary;
 
@@ -123,7 +123,7 @@ impl Others {
 
 #[cfg(test)]
 mod tests {
-    use protocol::api::admin::NodeReport;
+    use api_messages::admin::NodeReport;
 
     use super::*;
 

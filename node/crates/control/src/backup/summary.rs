@@ -2,8 +2,8 @@
 
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 
-use raft_store::state::State;
-use raft_store::state::registry::Meters;
+use plant_state::State;
+use plant_state::registry::Meters;
 use serde::{Deserialize, Serialize};
 
 /// Meters are dealt into this many groups by their ids.
@@ -70,7 +70,7 @@ fn digests(meters: &Meters) -> Vec<u64> {
 
 #[cfg(test)]
 mod tests {
-    use raft_store::state::{Entry, UnixMillis};
+    use plant_state::{Entry, UnixMillis};
     use status::testing::{applied, line, meter};
 
     use super::*;
@@ -79,7 +79,7 @@ mod tests {
     fn summary(count: u8, disabled: u8) -> Summary {
         let at = UnixMillis(1);
         let spec =
-            |n: u8| raft_store::state::registry::MeterSpec { enabled: n > disabled, ..meter(&format!("m{n}"), "l", n) };
+            |n: u8| plant_state::registry::MeterSpec { enabled: n > disabled, ..meter(&format!("m{n}"), "l", n) };
         let mut state = State::default();
         applied(&mut state, vec![Entry::ImportLines { at, lines: vec![line("l", [].into())] }]);
         if count > 0 {

@@ -12,8 +12,8 @@
 use base::clock::cluster_now;
 use billing_store::BillingStore;
 use cluster::Cluster;
-use raft_store::state::inventory::{InventoryChange, JournalEntry};
-use raft_store::state::{Entry, State};
+use plant_state::inventory::{InventoryChange, JournalEntry};
+use plant_state::{Entry, State};
 use reading_store::CLOCK_TOLERANCE_MS;
 
 use super::JournalError;

@@ -3,16 +3,16 @@
 
 use std::time::Duration;
 
+use api_messages::peer::journal_client::JournalClient;
+use api_messages::peer::journal_server::Journal;
+use api_messages::peer::{JournalCopied, JournalFile, JournalPart};
 use bytesize::MIB;
 use cluster::Cluster;
 use futures::future::{FutureExt as _, select_ok};
 use futures::stream::{self, BoxStream, StreamExt as _};
-use protocol::api::peer::journal_client::JournalClient;
-use protocol::api::peer::journal_server::Journal;
-use protocol::api::peer::{JournalCopied, JournalFile, JournalPart};
-use protocol::meter::NodeId;
-use raft_store::state::State;
-use raft_store::state::inventory::JournalEntry;
+use metering_model::meter::NodeId;
+use plant_state::State;
+use plant_state::inventory::JournalEntry;
 use tokio::task::spawn_blocking;
 use tokio::time::{sleep, timeout};
 use tonic::{Code, Request, Response, Status};

@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use base::config::Config;
-use raft_store::state::inventory::Inventory;
+use plant_state::inventory::Inventory;
 use reading_store::dump;
 use tokio::task::spawn_blocking;
 

@@ -27,8 +27,8 @@ use billing_store::BillingStore;
 use cluster::{Cluster, ProposeError};
 pub use copies::{JournalService, copy_to_another_node};
 pub use files::JournalFiles;
-use raft_store::state::inventory::{InventoryChange, JournalEntry};
-use raft_store::state::{Entry, State};
+use plant_state::inventory::{InventoryChange, JournalEntry};
+use plant_state::{Entry, State};
 use reading_store::DatabaseError;
 use tokio::time::{sleep, timeout};
 

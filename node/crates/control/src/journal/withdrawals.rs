@@ -2,7 +2,7 @@
 
 use billing::Contact;
 use billing_store::BillingStore;
-use protocol::codes::{Message, act};
+use message_codes::{Message, act};
 use reading_store::DatabaseError;
 use status::names::utc_text;
 

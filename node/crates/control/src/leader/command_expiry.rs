@@ -6,9 +6,9 @@ use std::time::Duration;
 use base::clock::cluster_now;
 use cluster::Cluster;
 use cluster::ticks::Ticks;
-use raft_store::planted::Bug;
-use raft_store::state::level::FeatureLevel;
-use raft_store::state::{Entry, State, UnixMillis};
+use plant_state::level::FeatureLevel;
+use plant_state::planted::Bug;
+use plant_state::{Entry, State, UnixMillis};
 use tokio_util::sync::CancellationToken;
 
 const CHECK_EVERY: Duration = Duration::from_millis(500);

@@ -6,9 +6,9 @@ use std::time::Duration;
 use base::clock::Moment;
 use cluster::Cluster;
 use cluster::heartbeat_table::NodeSilence;
-use protocol::coded;
-use raft_store::state::Entry;
-use raft_store::state::level::FeatureLevel;
+use message_codes::coded;
+use plant_state::Entry;
+use plant_state::level::FeatureLevel;
 use status::leader_status::LeaderStatus;
 use tokio_util::sync::CancellationToken;
 
@@ -54,7 +54,7 @@ fn level_of(node: &NodeSilence) -> FeatureLevel {
 
 #[cfg(test)]
 mod tests {
-    use protocol::api::admin::NodeReport;
+    use api_messages::admin::NodeReport;
 
     use super::*;
 

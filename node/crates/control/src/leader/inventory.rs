@@ -7,14 +7,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use api_messages::admin::database_status::State as DatabaseState;
 use base::clock::cluster_now;
 use base::config::Config;
 use billing_store::BillingStore;
 use cluster::Cluster;
-use protocol::api::admin::database_status::State as DatabaseState;
-use protocol::codes::counted;
-use raft_store::state::inventory::{Inventory, InventoryChange, JournalEntry, Missing};
-use raft_store::state::{Entry, State};
+use message_codes::counted;
+use plant_state::inventory::{Inventory, InventoryChange, JournalEntry, Missing};
+use plant_state::{Entry, State};
 use reading_store::inventory::{COUNTED, issued_runs, last_change, skip_changes};
 use reading_store::{DatabaseError, Session, SessionPurpose};
 use status::leader_status::LeaderStatus;

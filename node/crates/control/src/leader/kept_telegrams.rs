@@ -6,16 +6,16 @@
 
 use std::sync::Arc;
 
+use api_messages::admin::database_status::State as DatabaseState;
 use base::clock::cluster_now;
 use base::config::Config;
 use cluster::Cluster;
 use cluster::ticks::Ticks;
 use intake::{DeliveryError, Intake, KeptTelegram, oldest_taken};
-use protocol::api::admin::database_status::State as DatabaseState;
-use protocol::meter::{Address, LineId, MeterId};
-use raft_store::state::State;
-use raft_store::state::radio::Radio;
-use raft_store::state::registry::Meter;
+use metering_model::meter::{Address, LineId, MeterId};
+use plant_state::State;
+use plant_state::radio::Radio;
+use plant_state::registry::Meter;
 use reading_store::{DatabaseError, KeptRow, Session, SessionPurpose};
 use status::leader_status::LeaderStatus;
 use tokio_util::sync::CancellationToken;

@@ -11,8 +11,8 @@ use cluster::Cluster;
 use cluster::consensus::Votes;
 use cluster::heartbeat_table::NodeSilence;
 use cluster::ticks::Ticks;
-use protocol::coded;
-use protocol::meter::NodeId;
+use message_codes::coded;
+use metering_model::meter::NodeId;
 use status::leader_status::LeaderStatus;
 use tokio_util::sync::CancellationToken;
 
@@ -68,7 +68,7 @@ fn successor(
 
 #[cfg(test)]
 mod tests {
-    use protocol::api::admin::NodeReport;
+    use api_messages::admin::NodeReport;
 
     use super::*;
 

@@ -22,9 +22,9 @@ use cluster::consensus::Votes;
 use cluster::heartbeat_table::HeartbeatTable;
 use cluster::ticks::Ticks;
 use cluster::{Applied, Cluster};
-use protocol::coded;
-use protocol::meter::NodeId;
-use raft_store::state::State;
+use message_codes::coded;
+use metering_model::meter::NodeId;
+use plant_state::State;
 use status::leader_status::LeaderStatus;
 use tokio_util::sync::CancellationToken;
 
@@ -235,9 +235,9 @@ impl Membership {
 
 #[cfg(test)]
 mod tests {
-    use raft_store::state::fleet::FleetChange;
-    use raft_store::state::membership::{Labels, NewNode};
-    use raft_store::state::{Entry, LogPosition, UnixMillis, apply};
+    use plant_state::fleet::FleetChange;
+    use plant_state::membership::{Labels, NewNode};
+    use plant_state::{Entry, LogPosition, UnixMillis, apply};
 
     use super::*;
 

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use api_messages::peer::{GatewayReport, MissedMeters, UnreadMeters};
 use intake::reach::{GatewayKey, GatewayReach, Reach};
 use ledger::{GatewayCoverage, SourceCoverage};
-use protocol::MissReason;
-use protocol::api::peer::{GatewayReport, MissedMeters, UnreadMeters};
-use protocol::meter::{LineId, MeterId};
-use raft_store::state::State;
+use meter_protocols::MissReason;
+use metering_model::meter::{LineId, MeterId};
+use plant_state::State;
 use roaring::RoaringTreemap;
 use status::leader_status::{LeaderStatus, RecentSlots, ReceptionFaults};
 

@@ -2,13 +2,13 @@
 
 use std::time::Duration;
 
+use api_messages::admin::NodeHealth;
 use base::clock::cluster_now;
 use cluster::ticks::Ticks;
 use cluster::{Cluster, ProposeError};
-use protocol::api::admin::NodeHealth;
-use protocol::meter::NodeId;
-use raft_store::state::inventory::{InventoryChange, Undelivered};
-use raft_store::state::{Entry, UnixMillis};
+use metering_model::meter::NodeId;
+use plant_state::inventory::{InventoryChange, Undelivered};
+use plant_state::{Entry, UnixMillis};
 use tokio_util::sync::CancellationToken;
 
 const LOOK_EVERY: Duration = Duration::from_secs(2);

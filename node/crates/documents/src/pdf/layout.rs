@@ -2,7 +2,7 @@
 //!
 //! Positions are points from the top left corner.
 
-use protocol::api::admin::Issuer;
+use api_messages::admin::Issuer;
 
 use super::lines::{Line, Style};
 use crate::document::{Bar, Block, Chart, Document, Table};

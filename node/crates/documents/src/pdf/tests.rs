@@ -1,11 +1,11 @@
 //! No text of any kind of letter overlaps another, leaves its page, or is cut.
 
-use billing::{Averages, Days, MonthlyUse};
-use jiff::tz::TimeZone;
-use protocol::api::admin::{
+use api_messages::admin::{
     BillRow, Charge, Co2Division, Cost, CostSharing, Issuer, PeakDay, Run, SharedPart, Statement, StatementInformation,
     Tax, TermCharge, UserGroup, YearChange,
 };
+use billing::{Averages, Days, MonthlyUse};
+use jiff::tz::TimeZone;
 
 use super::layout::{Mark, PAGE, pages};
 use crate::document::{Block, Document, Envelope};

@@ -1,8 +1,8 @@
 //! What an outlet hands to its receiver at once.
 
+use api_messages::admin::ExportRow;
+use message_codes::Parameters;
 use prost::Message as _;
-use protocol::api::admin::ExportRow;
-use protocol::codes::Parameters;
 use serde::Serialize;
 
 use crate::{Gap, Page};

@@ -2,8 +2,8 @@
 //!
 //! They are kept in the fragment of the outlet's URL, which is never sent. So they are as secret as that URL, and go when it is replaced.
 
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use reqwest::header::{HeaderMap, HeaderName, HeaderValue};
 use security::webhook::SIGNATURE_HEADERS;
 use url::{Url, form_urlencoded};

@@ -20,7 +20,7 @@ use std::sync::Arc;
 
 use base::config::Config;
 use cluster::Cluster;
-use raft_store::state::outlets::{Outlet, OutletSettings, Outlets};
+use plant_state::outlets::{Outlet, OutletSettings, Outlets};
 use sender::Sender;
 use status::leader_status::LeaderStatus;
 use tokio_util::sync::CancellationToken;

@@ -2,7 +2,7 @@
 
 use base::config::Config;
 use jiff::tz::TimeZone;
-use raft_store::state::outlets::OutletSettings;
+use plant_state::outlets::OutletSettings;
 
 use super::broker::Broker;
 use super::delivery::Delivery;

@@ -3,16 +3,16 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use api_messages::admin::OutletProgress;
 use base::backoff::Backoff;
 use base::clock::cluster_now;
 use base::config::Config;
 use cluster::Cluster;
 use jiff::tz::{TimeZone, TimeZoneDatabase};
-use protocol::api::admin::OutletProgress;
-use protocol::coded;
-use raft_store::planted::Bug;
-use raft_store::state::Entry;
-use raft_store::state::outlets::{OutletChange, OutletSettings};
+use message_codes::coded;
+use plant_state::Entry;
+use plant_state::outlets::{OutletChange, OutletSettings};
+use plant_state::planted::Bug;
 use status::leader_status::LeaderStatus;
 use tokio::time::{Instant, sleep};
 

@@ -2,15 +2,15 @@
 
 use std::path::{Path, PathBuf};
 
+use api_messages::admin as api;
+use message_codes::coded;
+use message_codes::{Message, escaped};
 use mqtt::Login;
 use percent_encoding::percent_decode_str;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::{Message, escaped};
-use raft_store::state::outlets::{OutletSecrets, OutletSettings};
-use raft_store::state::plant::Selector;
-use raft_store::state::radio::Password;
-use raft_store::state::registry::Registry;
+use plant_state::outlets::{OutletSecrets, OutletSettings};
+use plant_state::plant::Selector;
+use plant_state::radio::Password;
+use plant_state::registry::Registry;
 use reqwest::header::HeaderMap;
 use security::tls::service::Encryption;
 use url::Url;

@@ -1,9 +1,9 @@
 //! A cloud and a cluster in memory, in which every call may fail, also after it was carried out.
 
 use cloud::Port;
+use plant_state::fleet::Fleet;
+use plant_state::servers::Servers;
 use proptest::prelude::*;
-use raft_store::state::fleet::Fleet;
-use raft_store::state::servers::Servers;
 
 use super::*;
 use crate::inventory::{Inventory, Orphan};

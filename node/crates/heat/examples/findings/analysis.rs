@@ -119,7 +119,7 @@ impl<'a> Analysis<'a> {
         });
         let days: Vec<Vec<_>> = days.collect();
         let meters = days.iter().zip(self.site.meters.keys()).enumerate().map(|(meter, (days, name))| Meter {
-            place: self.site.places.get(name).map(protocol::place::Place::borrowed).unwrap_or_default(),
+            place: self.site.places.get(name).map(metering_model::place::Place::borrowed).unwrap_or_default(),
             days,
             target_cooling: self.site.target_cooling,
             faulty_until: self.faulty_until(meter, last),

@@ -19,7 +19,7 @@ pub struct Site {
     pub name: &'static str,
     pub meters: BTreeMap<String, Vec<Sample>>,
     /// Of those of `meters` that have one.
-    pub places: BTreeMap<String, protocol::place::Place>,
+    pub places: BTreeMap<String, metering_model::place::Place>,
     /// Of those that are room sensors: times, each with its m°C.
     pub rooms: BTreeMap<String, Vec<(u64, i64)>>,
     /// By the number of the day since 1970, m°C.

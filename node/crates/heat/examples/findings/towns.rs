@@ -92,8 +92,10 @@ fn site(town: &Town) -> Site {
     for (number, Device { community, building, household, is_room_sensor, readings }) in town.devices.iter().enumerate()
     {
         let name = format!("{number:05}");
-        site.places
-            .insert(name.clone(), protocol::place::PlacePath(["", "", community, building, "", household]).owned());
+        site.places.insert(
+            name.clone(),
+            metering_model::place::PlacePath(["", "", community, building, "", household]).owned(),
+        );
         if *is_room_sensor {
             let temperatures = readings.iter().filter_map(|it| Some((it.at * 1_000, scaled(it.room_celsius, 1e3)?)));
             site.rooms.insert(name.clone(), temperatures.collect());

@@ -4,7 +4,7 @@ use std::cmp::Ordering;
 use std::collections::HashMap;
 use std::ops::Range;
 
-use protocol::place::{HOME, PlaceRef};
+use metering_model::place::{HOME, PlaceRef};
 
 /// The depth of a single meter, below a home.
 const METER: usize = HOME + 1;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use protocol::place::STATION;
+use metering_model::place::STATION;
 use roaring::RoaringBitmap;
 
 use super::breach::Breach;

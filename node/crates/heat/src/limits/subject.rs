@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::meter::{Declaration, POINT_ONE, PointValue, Role};
-use protocol::modbus::register::Named;
+use message_codes::Message;
+use message_codes::coded;
+use meter_protocols::modbus::register::Named;
+use metering_model::meter::{Declaration, POINT_ONE, PointValue, Role};
 
 use crate::present::{PresentValues, Quantity};
 

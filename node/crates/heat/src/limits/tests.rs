@@ -1,9 +1,9 @@
 #![allow(clippy::indexing_slicing, reason = "a test fails by panicking")]
 
+use metering_model::labels::PLACES;
+use metering_model::place::{PlacePath, PlaceRef};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
-use protocol::labels::PLACES;
-use protocol::place::{PlacePath, PlaceRef};
 
 use super::*;
 use crate::present::PresentValues;
@@ -12,7 +12,7 @@ use crate::{HOUR, MINUTE};
 type Reading = super::Reading<'static>;
 
 const COLD_SUPPLY: Limit = Limit {
-    subject: Subject::Quantity(protocol::meter::Quantity::SupplyTemp.declaration()),
+    subject: Subject::Quantity(metering_model::meter::Quantity::SupplyTemp.declaration()),
     side: Side::Below,
     value: 50_000,
     clears_at: 55_000,

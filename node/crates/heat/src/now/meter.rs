@@ -1,6 +1,6 @@
 //! What the last readings of one meter say about the present.
 
-use protocol::meter::{Quality, ValueUse, ValveState, booked_at, true_at};
+use metering_model::meter::{Quality, ValueUse, ValveState, booked_at, true_at};
 
 use super::values::{Value, Values};
 use crate::present::{PresentValues, Quantity};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use protocol::place::{BUILDING, PlaceRef};
+use metering_model::place::{BUILDING, PlaceRef};
 
 use super::window::Window;
 use crate::finding::Kind;

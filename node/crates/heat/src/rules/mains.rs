@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use protocol::place::{BUILDING, PlaceRef};
+use metering_model::place::{BUILDING, PlaceRef};
 
 use super::loss::Loss;
 use super::window::Window;

@@ -2,8 +2,8 @@
 
 use std::collections::HashMap;
 
-use protocol::api::admin::{Flat, GetBuildingReply};
-use protocol::coded;
+use api_messages::admin::{Flat, GetBuildingReply};
+use message_codes::coded;
 
 use super::rows::{Faults, Row};
 

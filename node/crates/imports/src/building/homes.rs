@@ -2,13 +2,13 @@
 
 use std::collections::HashMap;
 
+use api_messages::admin::SetHouseholdRequest;
 use billing::{EnteredAreas, Household, HouseholdEntry, Place, Tenancy};
 use jiff::civil::Date;
 use lists::billing_import::flats::typed_area;
 use lists::billing_import::households::means_vacant;
-use protocol::api::admin::SetHouseholdRequest;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 use super::rows::{Faults, Known, Row, has_meter, has_values};
 use crate::plan::has_lost_zeros;

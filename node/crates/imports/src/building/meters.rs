@@ -5,14 +5,14 @@
 
 use std::collections::{HashMap, HashSet};
 
+use api_messages::admin as api;
 use billing::Place;
 use jiff::civil::Date;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::meter::{Address, Dialect, MeterId};
-use raft_store::state::registry::{Line, LineSpec, LineUpdate, Meter, MeterUpdate, PLACES, READ_BY_HAND, Registry};
-use raft_store::state::{Entry, LogPosition, State, UnixMillis, apply};
+use message_codes::Message;
+use message_codes::coded;
+use metering_model::meter::{Address, Dialect, MeterId};
+use plant_state::registry::{Line, LineSpec, LineUpdate, Meter, MeterUpdate, PLACES, READ_BY_HAND, Registry};
+use plant_state::{Entry, LogPosition, State, UnixMillis, apply};
 
 use super::emptied::SeenMeter;
 use super::rows::{Faults, Known, Row, has_meter};

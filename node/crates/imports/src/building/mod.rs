@@ -10,11 +10,11 @@ mod tests;
 
 use std::collections::HashMap;
 
+use api_messages::admin::{GetBuildingReply, SetBuildingRequest};
 use billing::{BUILDING, HouseholdEntry, Place};
+use message_codes::Message;
+use message_codes::coded;
 pub use meters::{MeterChanges, serials_to_look_up};
-use protocol::api::admin::{GetBuildingReply, SetBuildingRequest};
-use protocol::coded;
-use protocol::codes::Message;
 pub use rows::{Faults, Known};
 pub use shown::shown;
 

@@ -2,13 +2,13 @@
 
 use std::collections::HashMap;
 
+use api_messages::admin::{Flat, RowError};
 use billing::{Households, Place};
 use jiff::civil::Date;
-use protocol::api::admin::{Flat, RowError};
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::profile::Catalogue;
-use raft_store::state::State;
+use message_codes::Message;
+use message_codes::coded;
+use meter_protocols::profile::Catalogue;
+use plant_state::State;
 
 use crate::faults::row_error;
 use crate::fields;

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use api_messages::admin::{Flat, GetBuildingReply};
+use api_messages::etag;
 use billing::{BUILDING, Place};
 use jiff::civil::Date;
-use protocol::api::admin::{Flat, GetBuildingReply};
-use protocol::etag;
-use raft_store::state::registry::Meter;
+use plant_state::registry::Meter;
 
 use super::homes::present;
 use super::rows::Known;

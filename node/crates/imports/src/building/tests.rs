@@ -1,10 +1,10 @@
+use api_messages::admin::{Flat, RowError, SetBuildingRequest};
 use billing::{HouseholdEntry, Place};
 use jiff::civil::date;
-use protocol::api::admin::{Flat, RowError, SetBuildingRequest};
-use protocol::profile::Catalogue;
-use raft_store::state::level::FeatureLevel;
-use raft_store::state::registry::LineSpec;
-use raft_store::state::{Entry, State, UnixMillis};
+use meter_protocols::profile::Catalogue;
+use plant_state::level::FeatureLevel;
+use plant_state::registry::LineSpec;
+use plant_state::{Entry, State, UnixMillis};
 use status::testing;
 
 use super::{BuildingPlan, Known, shown};

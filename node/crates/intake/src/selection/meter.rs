@@ -4,15 +4,15 @@
 //!   another kind of device? --> its time, corrected --> has its slot an earlier one? --> values --> a replay? --> the best of its slot?
 //! ```
 
-use protocol::MissReason;
-use protocol::api::peer::spool_record::Content as Record;
-use protocol::decoded::Values;
-use protocol::dialogue::LineFault;
-use protocol::heard::Content;
-use protocol::meter::ExtraQuantity;
-use protocol::meter::{Address, Device, Quality};
-use protocol::pushed::Unread;
-use raft_store::state::registry::Meter;
+use api_messages::peer::spool_record::Content as Record;
+use meter_protocols::MissReason;
+use meter_protocols::decoded::Values;
+use meter_protocols::dialogue::LineFault;
+use meter_protocols::heard::Content;
+use meter_protocols::pushed::Unread;
+use metering_model::meter::ExtraQuantity;
+use metering_model::meter::{Address, Device, Quality};
+use plant_state::registry::Meter;
 
 use super::{Miss, Selection};
 use crate::arrival::{Dated, DatedBy};

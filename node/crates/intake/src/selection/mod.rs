@@ -6,16 +6,16 @@ use std::cell::OnceCell;
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 
+use api_messages::peer::SpoolRecord;
+use api_messages::peer::spool_record::{Content as Record, Kind};
 use base::clock::millis;
 use base::timetable::{Slot, Timetable, Timetables, Zone};
-use protocol::MissReason;
-use protocol::api::peer::SpoolRecord;
-use protocol::api::peer::spool_record::{Content as Record, Kind};
-use protocol::heard::{Content, Paths, Refusal};
-use protocol::meter::{Address, Dialect, Epoch, LineId, MeterId};
-use raft_store::state::listener::Listener;
-use raft_store::state::registry::Meter;
-use raft_store::state::{State, UnixMillis};
+use meter_protocols::MissReason;
+use meter_protocols::heard::{Content, Paths, Refusal};
+use metering_model::meter::{Address, Dialect, Epoch, LineId, MeterId};
+use plant_state::listener::Listener;
+use plant_state::registry::Meter;
+use plant_state::{State, UnixMillis};
 
 use crate::arrival::{self, Dated, Incoming};
 use crate::counts::{MessageCounts, Outcome};

@@ -13,9 +13,9 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use meter_protocols::MissReason;
 use mysql_async::{Row, Value};
-use protocol::MissReason;
-use raft_store::planted::Bug;
+use plant_state::planted::Bug;
 use sql::connection::{NamedRow, OnDuplicate, Table, as_ms, cell, millis, only};
 use sql::row;
 

@@ -11,6 +11,6 @@ fn last_day(to: &str) -> String {
     to.parse().and_then(Date::yesterday).map(|day| day.to_string()).unwrap_or_default()
 }
 
-fn is_draft(run: &protocol::api::admin::Run) -> bool {
+fn is_draft(run: &api_messages::admin::Run) -> bool {
     run.state != billing::RunState::Issued.name()
 }

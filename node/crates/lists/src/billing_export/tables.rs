@@ -1,10 +1,10 @@
 //! The statements, charges, rows and balances of a run as tables. Billing systems rely on their columns: add at the end, and never rename.
 
+use api_messages::admin::{Balance, Charge, Run, RunRow, Statement};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use protocol::api::admin::{Balance, Charge, Run, RunRow, Statement};
-use protocol::codes::words;
-use raft_store::state::registry::PLACES;
+use message_codes::words;
+use plant_state::registry::PLACES;
 
 use super::{is_draft, last_day};
 use crate::language::Language;

@@ -1,7 +1,7 @@
 //! A correction of one statement, as tables.
 
+use api_messages::admin::{BillRemark, BillRow, Charge, Run, RunRow, Statement};
 use jiff::tz::TimeZone;
-use protocol::api::admin::{BillRemark, BillRow, Charge, Run, RunRow, Statement};
 
 use super::tables::{self, RunTable};
 use crate::csv_writer::CsvWriter;

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, HashMap};
 
+use api_messages::admin::SetAccountRequest;
 use billing::Account;
-use protocol::api::admin::SetAccountRequest;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 use super::columns::ACCOUNTS;
 use super::harmless::Subject;

@@ -2,10 +2,10 @@
 
 use std::collections::HashMap;
 
+use api_messages::admin as api;
 use billing::{Account, Advance};
-use protocol::api::admin as api;
-use protocol::coded;
-use raft_store::state::registry::PLACES;
+use message_codes::coded;
+use plant_state::registry::PLACES;
 
 use super::accounts::{self, Lookup};
 use super::columns::ADVANCES;
@@ -75,7 +75,7 @@ fn advance<'a>(
         amount: amount.normalize().to_string(),
         ..Default::default()
     };
-    let refuse = |message: protocol::codes::Message| {
+    let refuse = |message: message_codes::Message| {
         report.error(row, message.parameter("field").unwrap_or("day"), message.clone());
     };
     Advance::parse(&given, account).map_err(refuse).ok()

@@ -3,8 +3,8 @@
 use jiff::civil::{DateTime, date};
 use jiff::tz::{AmbiguousOffset, Offset, TimeZone};
 use jiff::{SignedDuration, Timestamp};
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 use super::Options;
 use crate::table::{Fit, Moment, Row, Table, Times, fold_all, is_time_format, qualifier, shortened};

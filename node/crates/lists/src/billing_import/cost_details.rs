@@ -1,9 +1,9 @@
 //! What a row of costs has beside its amount: its fuel, its CO2, and the labour and taxes that the amount includes.
 
+use api_messages::admin as api;
 use billing::{Decimal, Money};
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 use super::money::Amounts;
 use super::quantities::Quantities;

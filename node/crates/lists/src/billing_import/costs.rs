@@ -2,12 +2,12 @@
 
 use std::collections::HashMap;
 
+use api_messages::admin as api;
 use billing::{Cost, CostKind, CostPart, Money, Place, SharedBy};
 use jiff::civil::Date;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
-use raft_store::state::registry::BUILDING_LABELS;
+use message_codes::Message;
+use message_codes::coded;
+use plant_state::registry::BUILDING_LABELS;
 
 use super::columns::COSTS;
 use super::cost_details::CostDetails;

@@ -1,8 +1,8 @@
 //! The table of a building's flats, from a file or from the clipboard. Its values are checked when it is saved.
 
-use protocol::api::admin::Flat;
-use protocol::coded;
-use protocol::codes::Message;
+use api_messages::admin::Flat;
+use message_codes::Message;
+use message_codes::coded;
 
 use super::columns::FLATS;
 use super::harmless::Subject;

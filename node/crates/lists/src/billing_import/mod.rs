@@ -20,12 +20,12 @@ mod tests;
 mod units;
 pub mod weather;
 
+use api_messages::admin::{ImportFileReply, PreviewRow, RowError};
 use harmless::Subject;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use protocol::api::admin::{ImportFileReply, PreviewRow, RowError};
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 use crate::table::{self, Choices, Column, Limits, Mark, Marks, Row, Table, shortened};
 

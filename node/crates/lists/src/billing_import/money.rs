@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use billing::{Decimal, Money};
 use jiff::civil::Date;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 use super::{Report, extremes, units};
 use crate::table::{Fit, Marks, Numbers, Row, Table, Times, agreed_unit, heading_unit, unit_key, unknown_unit};

@@ -1,7 +1,7 @@
 //! Columns of numbers with a unit. The unit stands in the heading, behind the number, in the cell's format or in a column of units.
 
 use billing::Decimal;
-use protocol::codes::Message;
+use message_codes::Message;
 
 use super::measures::{Measure, Unit};
 use crate::table::{Cell, Marks, Numbers, Row, Table, agreed_unit, heading_unit, unknown_unit};

@@ -1,7 +1,7 @@
 //! The units of temperatures.
 
 use billing::Decimal;
-use protocol::codes::Message;
+use message_codes::Message;
 
 use crate::table::{fold_all, key};
 

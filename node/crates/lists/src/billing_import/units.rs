@@ -1,8 +1,8 @@
 //! The units of registers and the currencies that headings and cells name.
 
 use billing::{Counter, Decimal, Unit};
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 use crate::table::{Fit, key, unit_key, words};
 

@@ -2,9 +2,9 @@
 
 use std::cmp::Reverse;
 
+use api_messages::admin as api;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
-use protocol::api::admin as api;
 
 use super::{Report, Section, not_read};
 

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use protocol::api::admin as api;
+use api_messages::admin as api;
 
 use super::{MISSED, Report, Section, UNREAD_COLUMNS, group_name, meter_name, percent, share};
 use crate::language::Language;

@@ -6,9 +6,9 @@ mod sheets;
 #[cfg(test)]
 mod tests;
 
+use api_messages::admin as api;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
-use protocol::api::admin as api;
 
 use crate::language::Language;
 use crate::local_time::local_time;

@@ -1,6 +1,6 @@
 //! The report of a day as tables.
 
-use protocol::api::admin as api;
+use api_messages::admin as api;
 
 use super::{MISSED, Report, Section, UNREAD_COLUMNS, group_name, meter_name, not_read, share};
 use crate::language::Language;

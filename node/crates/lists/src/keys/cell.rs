@@ -1,7 +1,7 @@
 //! Keys, serial numbers and manufacturers as people write them.
 
-use protocol::mbus::header;
-use protocol::wmbus::Key;
+use meter_protocols::mbus::header;
+use meter_protocols::wmbus::Key;
 
 use crate::table::{fold_all, is_absent, key};
 

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 use super::cell::{KeyDigits, Serial, is_near_key, is_rounded};
 use super::heading::{Rank, Role};

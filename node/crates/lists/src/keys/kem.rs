@@ -8,8 +8,8 @@ use aes::cipher::{BlockModeDecrypt, KeyIvInit};
 use aes::{Aes128Dec, Block};
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use zip::ZipArchive;
 
 use super::Collector;

@@ -1,7 +1,7 @@
 //! A supplier's list: a row for each meter, with its serial number and its keys.
 
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 use super::Collector;
 use super::cell::{self, KeyDigits, Serial};

@@ -20,9 +20,9 @@ mod xml;
 use std::collections::HashSet;
 
 use cell::{KeyDigits, Serial};
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::wmbus::Key;
+use message_codes::Message;
+use message_codes::coded;
+use meter_protocols::wmbus::Key;
 
 use crate::UPLOAD_LIMITS;
 

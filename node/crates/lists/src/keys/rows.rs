@@ -1,6 +1,6 @@
 //! The rows of a sheet, in blocks below their headings.
 
-use protocol::codes::Message;
+use message_codes::Message;
 
 use super::cell::{KeyDigits, Serial, is_near_key};
 use super::check_count;

@@ -4,10 +4,10 @@ use std::io::{Cursor, Write};
 
 use aes::cipher::{BlockModeEncrypt, KeyIvInit};
 use base64::Engine as _;
+use meter_protocols::mbus::header::manufacturer;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use proptest::test_runner::RngSeed;
-use protocol::mbus::header::manufacturer;
 use zip::write::SimpleFileOptions;
 
 use super::*;

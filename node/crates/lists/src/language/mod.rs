@@ -7,8 +7,8 @@ mod tests;
 
 use headings::HEADINGS;
 use jiff::civil::Date;
-use protocol::codes::{Words, words};
-use protocol::meter::Declaration;
+use message_codes::{Words, words};
+use metering_model::meter::Declaration;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Language {

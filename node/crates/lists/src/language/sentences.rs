@@ -1,8 +1,8 @@
 //! The sentences of the catalogue of codes in Chinese and German.
 
+use api_messages::admin::BillRemark;
 use jiff::civil::Date;
-use protocol::api::admin::BillRemark;
-use protocol::codes::{Definition, Parameters, finding, reason, remark, render_filtered, words};
+use message_codes::{Definition, Parameters, finding, reason, remark, render_filtered, words};
 
 use super::Language;
 

@@ -1,11 +1,11 @@
 use std::collections::BTreeSet;
 
+use api_messages::admin::{BillRemark, BillRow};
 use jiff::tz::TimeZone;
-use protocol::api::admin::{BillRemark, BillRow};
-use protocol::coded;
-use protocol::codes::{Message, finding};
-use protocol::meter::Quality;
-use protocol::miss_reason::MissReason;
+use message_codes::coded;
+use message_codes::{Message, finding};
+use meter_protocols::miss_reason::MissReason;
+use metering_model::meter::Quality;
 
 use super::Language::{self, Chinese, English, German};
 use crate::bill_report::BillReport;

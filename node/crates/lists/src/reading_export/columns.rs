@@ -8,11 +8,11 @@ use std::fmt;
 use std::ops::RangeInclusive;
 use std::sync::LazyLock;
 
+use api_messages::admin::{ExportRow, Point};
 use jiff::tz::TimeZone;
-use protocol::amount::Dimension;
-use protocol::api::admin::{ExportRow, Point};
-use protocol::codes::words::{READING_KINDS, VALVE_STATES};
-use protocol::meter::{Declaration, PointValue, Quality};
+use message_codes::words::{READING_KINDS, VALVE_STATES};
+use metering_model::amount::Dimension;
+use metering_model::meter::{Declaration, PointValue, Quality};
 
 use crate::language::Language;
 

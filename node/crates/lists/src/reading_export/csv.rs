@@ -2,8 +2,8 @@
 
 use std::io::{self, Write};
 
+use api_messages::admin::ExportRow;
 use jiff::tz::{TimeZone, TimeZoneDatabase};
-use protocol::api::admin::ExportRow;
 
 use super::columns::{Cell, Column, columns, utc_text};
 use crate::csv_writer::{BYTE_ORDER_MARK, CsvWriter};

@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use protocol::api::admin::ExportRow;
+use api_messages::admin::ExportRow;
 
 const LINES_AT_ONCE: usize = 64;
 

@@ -4,7 +4,9 @@ use std::borrow::Cow;
 use std::io::Write;
 use std::sync::Arc;
 
+use api_messages::admin::ExportRow;
 use jiff::tz::TimeZone;
+use metering_model::meter::Declaration;
 use parquet::basic::Compression;
 use parquet::data_type::{ByteArray, ByteArrayType, Int32Type, Int64Type};
 use parquet::errors::Result;
@@ -12,8 +14,6 @@ use parquet::file::metadata::KeyValue;
 use parquet::file::properties::WriterProperties;
 use parquet::file::writer::SerializedFileWriter;
 use parquet::schema::parser::parse_message_type;
-use protocol::api::admin::ExportRow;
-use protocol::meter::Declaration;
 
 use super::columns::{QUANTITY_GROUPS, points_text, quality_words, quantities};
 use crate::local_time::local_ms;

@@ -5,8 +5,8 @@
 use std::io::{Seek, Write};
 use std::path::Path;
 
+use api_messages::admin::ExportRow;
 use jiff::tz::TimeZone;
-use protocol::api::admin::ExportRow;
 use rust_xlsxwriter::{Format, Workbook, Worksheet, XlsxError};
 
 use super::columns::{Cell, Column, Decimal, columns, utc_text};

@@ -9,8 +9,8 @@
 
 use std::collections::HashMap;
 
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 use super::grid::{Area, Budget, Content, Kind, Sheet, damaged};
 use super::number_format::NumberFormat;

@@ -2,8 +2,8 @@
 
 use std::borrow::Cow;
 
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 use super::grid::{Entry, Kind, Sheet};
 use super::number_format::with_unit;

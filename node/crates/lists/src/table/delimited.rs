@@ -5,8 +5,8 @@
 
 use std::borrow::Cow;
 
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 use super::grid::{Budget, Content, Kind, Sheet};
 

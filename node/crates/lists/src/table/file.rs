@@ -4,8 +4,8 @@ use std::io::{BufReader, Cursor, Read};
 
 use base::encoding;
 use encoding_rs::Encoding;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use quick_xml::events::Event;
 use zip::ZipArchive;
 

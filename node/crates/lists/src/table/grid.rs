@@ -5,8 +5,8 @@
 
 use std::ops::Range;
 
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 /// Columns of a sheet, as in Excel and LibreOffice.
 pub const COLUMNS_MAX: u32 = 16_384;

@@ -2,8 +2,8 @@
 
 use std::collections::HashMap;
 
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 use super::column::{CLOSING, Fit, OPENING, splits};
 use super::grid::{COLUMNS_MAX, column_letters};

@@ -3,8 +3,8 @@
 use std::cell::OnceCell;
 
 use billing::Decimal;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 use super::decimal::{self, Mark, Written};
 use super::grid::Kind;

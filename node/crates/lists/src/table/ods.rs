@@ -7,7 +7,7 @@ use std::io::BufRead;
 
 use jiff::SignedDuration;
 use jiff::civil::DateTime;
-use protocol::codes::Message;
+use message_codes::Message;
 use quick_xml::XmlVersion;
 use quick_xml::escape::resolve_predefined_entity;
 use quick_xml::events::{BytesStart, Event};

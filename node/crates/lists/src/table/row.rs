@@ -1,7 +1,7 @@
 //! One row of a table: its cells by the names of their columns, and its headings.
 
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 use super::grid::{Entry, Merged, column_letters};
 use super::layout::is_unsplit;

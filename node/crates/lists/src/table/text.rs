@@ -11,8 +11,8 @@ use std::borrow::Cow;
 
 use encoding_rs::WINDOWS_1252;
 use icu_normalizer::ComposingNormalizerBorrowed;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 /// Characters of a cell that a message shows.
 const SHOWN_CHARACTERS: usize = 48;

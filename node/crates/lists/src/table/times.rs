@@ -5,8 +5,8 @@ use std::cell::OnceCell;
 use jiff::SignedDuration;
 use jiff::civil::{Date, DateTime};
 use jiff::tz::Offset;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 use super::grid::Kind;
 use super::text::{fold_all, shortened};

@@ -1,7 +1,7 @@
 //! Finds the unit that a heading or a formatted number names. Every importer asks here, and converts that unit or refuses it.
 
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 use super::column::{CLOSING, Fit, OPENING, qualifier};
 use super::headings::{PLAIN_ADDITIONS, key};

@@ -3,7 +3,7 @@
 use std::io::Cursor;
 
 use calamine::{DataRef, Reader as _, SheetType, SheetVisible, Xlsb, Xlsx, XlsxError};
-use protocol::codes::Message;
+use message_codes::Message;
 
 use super::grid::{Area, Budget, Content, Kind, Sheet, damaged};
 use super::number_format::NumberFormat;

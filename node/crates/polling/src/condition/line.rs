@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use base::timetable::Zone;
 use jiff::ToSpan;
-use protocol::MissReason;
-use protocol::meter::MeterId;
+use meter_protocols::MissReason;
+use metering_model::meter::MeterId;
 
 use super::bus_time::BusTime;
 

@@ -16,21 +16,21 @@ use std::ops::Bound;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use api_messages::admin::line_condition::State;
+use api_messages::admin::{LineCondition, MeterCounts};
+use api_messages::peer::{
+    BusTimesReply, BusTimesRequest, ConditionsReply, ConditionsRequest, HeldLine, SilentMeter as SilentMeterMessage,
+    conditions_server,
+};
 use base::clock::cluster_now;
 use base::metrics::Metrics;
 pub use line::{Condition, SilentMeter};
 use line::{LineState, MeterTotals, SlotsToday};
-use protocol::MissReason;
-use protocol::api::admin::line_condition::State;
-use protocol::api::admin::{LineCondition, MeterCounts};
-use protocol::api::peer::{
-    BusTimesReply, BusTimesRequest, ConditionsReply, ConditionsRequest, HeldLine, SilentMeter as SilentMeterMessage,
-    conditions_server,
-};
-use protocol::heard::Refusal;
-use protocol::meter::{LineId, MeterId};
-use raft_store::state::UnixMillis;
-use raft_store::state::registry::Meter;
+use meter_protocols::MissReason;
+use meter_protocols::heard::Refusal;
+use metering_model::meter::{LineId, MeterId};
+use plant_state::UnixMillis;
+use plant_state::registry::Meter;
 use tonic::{Request, Response, Status};
 
 /// The conditions of this node's lines; clones share them.

@@ -1,10 +1,10 @@
 use std::io;
 
-use protocol::MissReason;
-use protocol::api::peer::conditions_server::Conditions as _;
-use protocol::meter::{Address, LineId, MeterId};
-use raft_store::state::UnixMillis;
-use raft_store::state::registry::MeterSchedule;
+use api_messages::peer::conditions_server::Conditions as _;
+use meter_protocols::MissReason;
+use metering_model::meter::{Address, LineId, MeterId};
+use plant_state::UnixMillis;
+use plant_state::registry::MeterSchedule;
 
 use super::*;
 

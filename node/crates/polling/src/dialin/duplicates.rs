@@ -9,10 +9,10 @@
 
 use std::time::Duration;
 
+use api_messages::peer::dtus_client::DtusClient;
+use api_messages::peer::dtus_server::Dtus;
+use api_messages::peer::{ProbeDtuReply, ProbeDtuRequest};
 use cluster::Cluster;
-use protocol::api::peer::dtus_client::DtusClient;
-use protocol::api::peer::dtus_server::Dtus;
-use protocol::api::peer::{ProbeDtuReply, ProbeDtuRequest};
 use tokio::time::{Instant, sleep, timeout};
 use tonic::{Request, Response, Status};
 

@@ -19,7 +19,7 @@ use std::time::Duration;
 use base::config::DialIn;
 use cluster::Cluster;
 use ipnet::IpNet;
-use protocol::dialin::{UnitDecoder, UnitEvent, UnitFormat};
+use meter_protocols::dialin::{UnitDecoder, UnitEvent, UnitFormat};
 use rustix::net::sockopt::set_tcp_user_timeout;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Semaphore, watch};

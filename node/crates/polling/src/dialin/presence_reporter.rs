@@ -18,10 +18,10 @@ use base::config::{self, Config};
 use cluster::Cluster;
 use cluster::lease::NodeLease;
 use imbl::ordmap::DiffItem;
-use protocol::meter::{LineId, NodeId};
-use raft_store::state::presence::ConnectedUnit;
-use raft_store::state::registry::Line;
-use raft_store::state::{Entry, State};
+use metering_model::meter::{LineId, NodeId};
+use plant_state::presence::ConnectedUnit;
+use plant_state::registry::Line;
+use plant_state::{Entry, State};
 use tokio::time::{MissedTickBehavior, interval};
 use tokio_util::sync::CancellationToken;
 
@@ -229,7 +229,7 @@ fn lines_are_its_own(lease: &NodeLease, settings: &config::Lease) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use raft_store::state::UnixMillis;
+    use plant_state::UnixMillis;
 
     use super::*;
 

@@ -9,8 +9,8 @@ use std::time::Duration;
 
 use base::config::{self, DialIn};
 use base::metrics::Metrics;
-use protocol::dialin::packet::{Layout, Packet, kind};
-use protocol::meter::LineId;
+use meter_protocols::dialin::packet::{Layout, Packet, kind};
+use metering_model::meter::LineId;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::timeout;

@@ -16,8 +16,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use base::clock::cluster_now;
-use protocol::cjt188::push::PushDetector;
-use protocol::dialin::{Pattern, UnitDecoder};
+use meter_protocols::cjt188::push::PushDetector;
+use meter_protocols::dialin::{Pattern, UnitDecoder};
 use rustix::net::connect_unspec;
 use rustix::net::sockopt::{set_socket_keepalive, set_tcp_keepidle, set_tcp_keepintvl};
 use tokio::net::TcpStream;

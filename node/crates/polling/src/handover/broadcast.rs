@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use futures::future::join_all;
-use protocol::meter::NodeId;
+use metering_model::meter::NodeId;
 use tokio::time::{Instant, timeout};
 
 /// For a node to answer.

@@ -1,10 +1,10 @@
 //! Handovers as messages of peer.proto.
 
+use api_messages::peer::{HandedLine, HandedSlot, HandoverRequest, UnreadSlot};
 use base::timetable::Slot;
-use protocol::api::peer::{HandedLine, HandedSlot, HandoverRequest, UnreadSlot};
-use protocol::meter::{Epoch, LineId, MeterId};
-use raft_store::state::UnixMillis;
-use raft_store::state::plant::schedule::{Freeze, Priority};
+use metering_model::meter::{Epoch, LineId, MeterId};
+use plant_state::UnixMillis;
+use plant_state::plant::schedule::{Freeze, Priority};
 
 use super::{Handover, LineProgress};
 

@@ -17,17 +17,17 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use api_messages::peer::handover_client::HandoverClient;
+use api_messages::peer::handover_server::Handover as HandoverApi;
+use api_messages::peer::{HandoverReply, HandoverRequest};
 use base::timetable::Slot;
 use broadcast::Broadcast;
 use cluster::Cluster;
 use message::{from_message, to_message};
+use metering_model::meter::{Epoch, LineId, MeterId, NodeId};
+use plant_state::UnixMillis;
+use plant_state::assignment::Phase;
 use prost::Message as _;
-use protocol::api::peer::handover_client::HandoverClient;
-use protocol::api::peer::handover_server::Handover as HandoverApi;
-use protocol::api::peer::{HandoverReply, HandoverRequest};
-use protocol::meter::{Epoch, LineId, MeterId, NodeId};
-use raft_store::state::UnixMillis;
-use raft_store::state::assignment::Phase;
 use tonic::{Code, Request, Response, Status};
 
 /// Lines remembered, at most. The meters of further lines are read again.
@@ -194,7 +194,7 @@ fn decode(bytes: &[u8]) -> Option<Vec<Handover>> {
 #[cfg(test)]
 #[allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "a test fails by panicking")]
 mod tests {
-    use raft_store::state::plant::schedule::{Freeze, Priority};
+    use plant_state::plant::schedule::{Freeze, Priority};
 
     use super::*;
 

@@ -2,11 +2,11 @@
 
 use base::clock::cluster_now;
 use intake::validate::check;
-use protocol::exchange::{Answer, Exchange, LineFault, Target};
-use protocol::meter::MeterId;
-use raft_store::planted::Bug;
-use raft_store::state::UnixMillis;
-use raft_store::state::registry::Meter;
+use meter_protocols::exchange::{Answer, Exchange, LineFault, Target};
+use metering_model::meter::MeterId;
+use plant_state::UnixMillis;
+use plant_state::planted::Bug;
+use plant_state::registry::Meter;
 use tokio::time::Instant;
 
 use super::LineTask;

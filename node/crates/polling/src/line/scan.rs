@@ -13,8 +13,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use discovery::advice::ScanAdvice;
-use protocol::scan::Scan;
-use raft_store::state::registry::LineSpec;
+use meter_protocols::scan::Scan;
+use plant_state::registry::LineSpec;
 use tokio::time::Instant;
 
 use super::LineTask;

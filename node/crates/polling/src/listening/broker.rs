@@ -7,7 +7,7 @@ use std::time::Duration;
 use base::backoff::Backoff;
 use intake::mqtt::{BrokerError, Published, Subscriber, Subscription};
 use intake::{Delivery, Messages};
-use raft_store::state::listener::{Broker, Listener};
+use plant_state::listener::{Broker, Listener};
 use tokio::time::{Instant, sleep};
 
 use super::ListeningTask;

@@ -17,10 +17,10 @@ use std::time::Duration;
 
 use base::clock::cluster_now;
 use intake::ValveReport;
-use protocol::heard;
-use protocol::meter::{Action, Address, CommandId, MeterId};
-use raft_store::state::command::{Command, Outcome};
-use raft_store::state::{Entry, State};
+use meter_protocols::heard;
+use metering_model::meter::{Action, Address, CommandId, MeterId};
+use plant_state::command::{Command, Outcome};
+use plant_state::{Entry, State};
 use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep};
 

@@ -10,8 +10,8 @@ use std::sync::Arc;
 
 use downlinks::Downlinks;
 use intake::{Delivery, Receipt};
-use raft_store::state::listener::Input;
-use raft_store::state::registry::LineSpec;
+use plant_state::listener::Input;
+use plant_state::registry::LineSpec;
 use tokio::sync::watch;
 
 use crate::condition::Reporter;

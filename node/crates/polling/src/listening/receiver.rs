@@ -7,9 +7,9 @@ use std::time::Duration;
 
 use futures::FutureExt as _;
 use intake::{Delivery, Messages, ParsedMessage, TimeSource};
-use protocol::heard::Refusal;
-use protocol::receiver::{Event, Model, QuotedEvent, Receiver};
-use raft_store::state::registry::LineSpec;
+use meter_protocols::heard::Refusal;
+use meter_protocols::receiver::{Event, Model, QuotedEvent, Receiver};
+use plant_state::registry::LineSpec;
 use tokio::time::{Instant, sleep_until};
 
 use super::ListeningTask;

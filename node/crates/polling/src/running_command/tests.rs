@@ -1,10 +1,10 @@
-use protocol::meter::{CivilTime, LineId, NodeId, Quality, Shape, ValveState};
-use raft_store::state::command::{Phase, Request, Start};
+use metering_model::meter::{CivilTime, LineId, NodeId, Quality, Shape, ValveState};
+use plant_state::command::{Phase, Request, Start};
 
 use super::*;
 
 fn command(action: Action, starts: usize) -> RunningCommand {
-    let start = Start { at: UnixMillis(1), node: NodeId(1), epoch: protocol::meter::Epoch(1) };
+    let start = Start { at: UnixMillis(1), node: NodeId(1), epoch: metering_model::meter::Epoch(1) };
     let request = Request { meter: MeterId(1), action, deadline: UnixMillis(u64::MAX), key: "k".to_owned() };
     let command = Command {
         id: CommandId(1),

@@ -16,11 +16,11 @@ use std::time::Duration;
 
 use base::config;
 use discovery::advice::ScanAdvice;
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::meter::{Epoch, LineId};
-use protocol::scan::{Plan, Progress, Scan, Sighting};
-use raft_store::state::registry::LineSpec;
+use message_codes::Message;
+use message_codes::coded;
+use meter_protocols::scan::{Plan, Progress, Scan, Sighting};
+use metering_model::meter::{Epoch, LineId};
+use plant_state::registry::LineSpec;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 
 /// What the task of a line reports about its scan.
@@ -177,7 +177,7 @@ impl Drop for ScanInbox {
 
 #[cfg(test)]
 mod tests {
-    use protocol::scan::{ANYBODY, Method, PRIMARY, UNITS};
+    use meter_protocols::scan::{ANYBODY, Method, PRIMARY, UNITS};
 
     use super::*;
 

@@ -1,16 +1,16 @@
 //! Scans of this node's lines for other nodes, over gRPC.
 
+use api_messages::admin::{FoundMeter, ScanLineRequest, ScanReport};
+use api_messages::peer::SurveyRequest;
+use api_messages::peer::survey_server::Survey;
 use futures::StreamExt as _;
 use futures::stream::{self, BoxStream};
-use protocol::api::admin::{FoundMeter, ScanLineRequest, ScanReport};
-use protocol::api::peer::SurveyRequest;
-use protocol::api::peer::survey_server::Survey;
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::mbus::selection::Selection;
-use protocol::meter::{Epoch, LineId, NodeId};
-use protocol::profile::Catalogue;
-use protocol::scan::{ANYBODY, Method, PRIMARY, Plan, Sighting, UNITS};
+use message_codes::Message;
+use message_codes::coded;
+use meter_protocols::mbus::selection::Selection;
+use meter_protocols::profile::Catalogue;
+use meter_protocols::scan::{ANYBODY, Method, PRIMARY, Plan, Sighting, UNITS};
+use metering_model::meter::{Epoch, LineId, NodeId};
 use tonic::{Request, Response, Status};
 
 use super::{ScanError, ScanRequests, ScanUpdate, ScanUpdates};
@@ -148,8 +148,8 @@ fn found_meter(seen: &Sighting, profiles: &Catalogue) -> FoundMeter {
 
 #[cfg(test)]
 mod tests {
-    use protocol::exchange::LineFault;
-    use protocol::meter::{Address, Dialect};
+    use meter_protocols::exchange::LineFault;
+    use metering_model::meter::{Address, Dialect};
 
     use super::*;
 

@@ -12,11 +12,11 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use base::timetable::{Slot, Timetable};
-use protocol::MissReason;
-use protocol::exchange::LineFault;
-use protocol::meter::{LineId, MeterId};
-use raft_store::state::UnixMillis;
-use raft_store::state::plant::schedule::Priority;
+use meter_protocols::MissReason;
+use meter_protocols::exchange::LineFault;
+use metering_model::meter::{LineId, MeterId};
+use plant_state::UnixMillis;
+use plant_state::plant::schedule::Priority;
 
 use super::{DueRead, MissedSlot, ReadOutcome, ScheduleLimits, Throttle};
 use crate::line_update::ScheduledMeter;

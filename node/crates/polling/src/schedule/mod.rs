@@ -22,10 +22,10 @@ use std::time::Duration;
 
 use base::config;
 use meter_plan::{MeterPlan, SlotLookup, Spread};
-use protocol::MissReason;
-use protocol::exchange::LineFault;
-use protocol::meter::{LineId, MeterId};
-use raft_store::state::UnixMillis;
+use meter_protocols::MissReason;
+use meter_protocols::exchange::LineFault;
+use metering_model::meter::{LineId, MeterId};
+use plant_state::UnixMillis;
 
 use super::line_update::ScheduledMeter;
 use super::millis;

@@ -9,11 +9,11 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use base::clock::cluster_now;
-use protocol::exchange::{Answer, Exchange, LineFault, MeterDialogue, Step, Target, Timing};
-use protocol::meter::Address;
-use protocol::profile::Catalogue;
-use raft_store::state::UnixMillis;
-use raft_store::state::registry::Endpoint;
+use meter_protocols::exchange::{Answer, Exchange, LineFault, MeterDialogue, Step, Target, Timing};
+use meter_protocols::profile::Catalogue;
+use metering_model::meter::Address;
+use plant_state::UnixMillis;
+use plant_state::registry::Endpoint;
 
 use super::channels::{answers, mbus, server};
 use super::field::{Field, PseudoTerminal, SimMeter};

@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
+use api_messages::peer::SpoolRecord;
+use api_messages::peer::spool_record::Content;
 use base::clock::cluster_now;
 use base::timetable::Zone;
 use cluster::MissingFreeze;
-use protocol::api::peer::SpoolRecord;
-use protocol::api::peer::spool_record::Content;
-use protocol::meter::{Address, CivilTime, LineId, MeterId, Quality};
-use protocol::profile::Catalogue;
-use raft_store::state::UnixMillis;
-use raft_store::state::plant::schedule::Freeze;
+use meter_protocols::profile::Catalogue;
+use metering_model::meter::{Address, CivilTime, LineId, MeterId, Quality};
+use plant_state::UnixMillis;
+use plant_state::plant::schedule::Freeze;
 
 use super::field::{Field, RequestKind, SimMeter};
 use super::test_node::{ME, TestNode, is_reading, reason, soon, value};
@@ -148,7 +148,7 @@ async fn a_meter_that_kept_another_moment_is_asked_again_each_time_the_leader_sa
     // A fourth question would come before these reads have ended.
     for energy in [51, 52] {
         test.field.change(7, |sim| sim.energy = energy);
-        test.node.cluster.submit(test.meter, protocol::meter::Action::ReadNow, u64::from(energy) * 1_000);
+        test.node.cluster.submit(test.meter, metering_model::meter::Action::ReadNow, u64::from(energy) * 1_000);
         test.node.record(|record| value(record, ENERGY) == Some(i64::from(energy) * 3_600_000)).await;
     }
     assert_eq!(asks(&test.field.requests.borrow()), 3);

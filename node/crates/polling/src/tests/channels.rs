@@ -9,17 +9,17 @@ use std::time::Duration;
 
 use base::clock::Moment;
 use base::config::DialIn;
-use protocol::mbus::header::{Header, Status};
-use protocol::mbus::reply::{EnergyUnit, ReplyBuilder};
-use protocol::mbus::selection::Selection;
-use protocol::meter::{Action, Address, Dialect, LineId};
-use protocol::modbus::mbap;
-use protocol::modbus::payload::Table;
-use protocol::modbus::slave::Bank;
-use protocol::profile::Catalogue;
-use protocol::scan::{ANYBODY, Method, Plan, UNITS};
-use raft_store::state::command::Outcome;
-use raft_store::state::registry::Endpoint;
+use meter_protocols::mbus::header::{Header, Status};
+use meter_protocols::mbus::reply::{EnergyUnit, ReplyBuilder};
+use meter_protocols::mbus::selection::Selection;
+use meter_protocols::modbus::mbap;
+use meter_protocols::modbus::payload::Table;
+use meter_protocols::modbus::slave::Bank;
+use meter_protocols::profile::Catalogue;
+use meter_protocols::scan::{ANYBODY, Method, Plan, UNITS};
+use metering_model::meter::{Action, Address, Dialect, LineId};
+use plant_state::command::Outcome;
+use plant_state::registry::Endpoint;
 use tokio_util::sync::CancellationToken;
 
 use super::field::PseudoTerminal;
@@ -163,7 +163,7 @@ async fn a_meter_behind_modbus_tcp_is_read_and_late_replies_are_dropped() {
     node.start();
     for meter in meters {
         let record = node.record(|r| r.meter == meter.0).await;
-        let Some(protocol::api::peer::spool_record::Content::Reading(reading)) = record.content else {
+        let Some(api_messages::peer::spool_record::Content::Reading(reading)) = record.content else {
             panic!("no reading: {record:?}");
         };
         readings.push(reading.values);
@@ -206,7 +206,7 @@ fn pausing_pty(pause: Duration) -> Endpoint {
 #[tokio::test]
 async fn a_telegram_broken_by_a_pause_on_a_serial_port_is_not_joined() {
     let mut node = TestNode::new(|config| config.polling.gap_allowance = Duration::from_millis(150)).with_lease();
-    let slow = |spec: &mut raft_store::state::registry::LineSpec| spec.extra_answer_ms = 600;
+    let slow = |spec: &mut plant_state::registry::LineSpec| spec.extra_answer_ms = 600;
     let whole = node.cluster.add_line(pausing_pty(Duration::from_millis(10)), slow);
     let broken = node.cluster.add_line(pausing_pty(Duration::from_millis(400)), slow);
     let meters = [whole, broken].map(|line| node.cluster.add_meter(line, Address::MbusPrimary(1), 5));
@@ -382,7 +382,7 @@ const TWINS: Header =
 
 #[tokio::test]
 async fn twins_behind_a_unit_are_each_read_at_their_own_address_and_by_the_profile_of_their_model() {
-    assert_eq!(TWINS.manufacturer, protocol::mbus::header::manufacturer(*b"SVM"));
+    assert_eq!(TWINS.manufacturer, meter_protocols::mbus::header::manufacturer(*b"SVM"));
     let mut node = TestNode::new(|_| {}).with_lease();
     let (address, _stop) = with_units(&node).await;
     let line = node.cluster.add_line(Endpoint::DialIn { unit: "12345678".to_owned() }, |_| {});
@@ -408,6 +408,6 @@ async fn slots_of_a_unit_that_is_not_connected_are_missed_with_that_reason() {
     node.cluster.assign(line, ME);
     node.start();
     let record = node.record(|r| r.meter == meter.0).await;
-    let Some(protocol::api::peer::spool_record::Content::Miss(miss)) = record.content else { panic!("{record:?}") };
+    let Some(api_messages::peer::spool_record::Content::Miss(miss)) = record.content else { panic!("{record:?}") };
     assert_eq!((miss.reason.as_str(), miss.detail.as_str()), ("line-down", "unit 12345678 is not connected"));
 }

@@ -3,14 +3,14 @@
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use api_messages::peer::spool_record::Kind;
 use base::clock::cluster_now;
-use protocol::api::peer::spool_record::Kind;
-use protocol::meter::{Action, Address, NodeId, ValveState};
-use raft_store::state::batch::NewBatch;
-use raft_store::state::command::Outcome;
-use raft_store::state::level::FeatureLevel;
-use raft_store::state::registry::Endpoint;
-use raft_store::state::{Entry, Reply};
+use metering_model::meter::{Action, Address, NodeId, ValveState};
+use plant_state::batch::NewBatch;
+use plant_state::command::Outcome;
+use plant_state::level::FeatureLevel;
+use plant_state::registry::Endpoint;
+use plant_state::{Entry, Reply};
 
 use super::field::{Field, Request, RequestKind, SimMeter};
 use super::test_node::{ME, TestNode, is_reading, reason, soon, until, value};

@@ -4,12 +4,12 @@ use std::io::Write as _;
 use std::net::UdpSocket;
 use std::thread;
 
-use protocol::api::peer::SpoolRecord;
-use protocol::meter::Address;
-use protocol::telnet::{Decoder, Item, escape};
-use raft_store::state::Entry;
-use raft_store::state::level::FeatureLevel;
-use raft_store::state::registry::Endpoint;
+use api_messages::peer::SpoolRecord;
+use meter_protocols::telnet::{Decoder, Item, escape};
+use metering_model::meter::Address;
+use plant_state::Entry;
+use plant_state::level::FeatureLevel;
+use plant_state::registry::Endpoint;
 
 use super::channels::{answers, mbus, server};
 use super::test_node::{ME, OTHER, TestNode, is_reading, reason, value};

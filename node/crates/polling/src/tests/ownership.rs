@@ -8,10 +8,10 @@ use base::clock::Moment;
 use base::config::Config;
 use base::metrics::Metrics;
 use cluster::lease::NodeLease;
-use protocol::meter::{Address, Epoch};
-use raft_store::state::assignment::Phase;
-use raft_store::state::registry::{Endpoint, LineSpec, Parity, StopBits};
-use raft_store::state::{Entry, UnixMillis};
+use metering_model::meter::{Address, Epoch};
+use plant_state::assignment::Phase;
+use plant_state::registry::{Endpoint, LineSpec, Parity, StopBits};
+use plant_state::{Entry, UnixMillis};
 
 use super::field::{Field, RequestKind, SimMeter};
 use super::test_node::{ME, OTHER, TestNode, is_reading, is_release, reason, soon, until};

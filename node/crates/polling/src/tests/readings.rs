@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
+use api_messages::peer::spool_record::{Content, Kind};
+use api_messages::peer::{SpoolRecord, SpooledMiss};
 use base::config::WhenFull;
 use bytesize::ByteSize;
 use cluster::capacity::ReadMethod;
-use protocol::api::peer::spool_record::{Content, Kind};
-use protocol::api::peer::{SpoolRecord, SpooledMiss};
-use protocol::meter::{Action, Address, LineId, MeterId, Quality};
-use raft_store::state::command::Outcome;
-use raft_store::state::registry::Endpoint;
+use metering_model::meter::{Action, Address, LineId, MeterId, Quality};
+use plant_state::command::Outcome;
+use plant_state::registry::Endpoint;
 use spool::SpoolLevel;
 
 use super::field::{Field, RequestKind, SimMeter, mbus_reading};
@@ -223,7 +223,7 @@ async fn a_line_whose_channel_changes_is_served_over_the_new_one() {
     let mut spec = node.cluster.applied.borrow().state.registry.lines[&line].spec.clone();
     spec.endpoint = new.serve_tcp(0);
     let at = base::clock::cluster_now();
-    node.cluster.apply(&raft_store::state::Entry::ImportLines { at, lines: vec![spec] });
+    node.cluster.apply(&plant_state::Entry::ImportLines { at, lines: vec![spec] });
     let record = node.record(|r| value(r, ENERGY) == Some(11 * 3_600_000)).await;
     assert_eq!(record.epoch, 1, "a new channel is no new ownership");
     let mut connections = old.connections.subscribe();

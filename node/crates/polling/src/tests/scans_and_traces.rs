@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use base::clock::{Moment, cluster_now};
-use protocol::mbus::selection::Selection;
-use protocol::meter::{Action, Address, LineId};
-use protocol::scan::{ANYBODY, Method, PRIMARY, Plan, Sighting, UNITS};
-use raft_store::state::command::Outcome;
+use meter_protocols::mbus::selection::Selection;
+use meter_protocols::scan::{ANYBODY, Method, PRIMARY, Plan, Sighting, UNITS};
+use metering_model::meter::{Action, Address, LineId};
+use plant_state::command::Outcome;
 
 use super::field::{Field, RequestKind, SimMeter, identity};
 use super::test_node::{ME, OTHER, TestNode, is_reading, reason, soon, until};
@@ -235,7 +235,7 @@ async fn a_scan_of_a_line_that_is_down_or_without_a_lease_says_so_at_once() {
     let mut node = TestNode::new(|_| {}).with_lease();
     let field = Field::new([]);
     let endpoint = field.serve_tcp(0);
-    if let raft_store::state::registry::Endpoint::Tcp { port, .. } = &endpoint {
+    if let plant_state::registry::Endpoint::Tcp { port, .. } = &endpoint {
         field.die(*port);
     }
     let line = node.cluster.add_line(endpoint, |_| {});

@@ -14,7 +14,7 @@ use base::backoff::Backoff;
 use base::config::Config;
 use base::metrics::Metrics;
 use futures::future::{BoxFuture, FutureExt};
-use raft_store::state::registry::{Endpoint, LineSpec};
+use plant_state::registry::{Endpoint, LineSpec};
 use tokio::time::{Instant, timeout};
 
 use super::Channel;

@@ -16,10 +16,10 @@ use std::time::Duration;
 
 use base::config;
 pub(super) use link::Link;
-use protocol::codes::Message;
-use protocol::dialin::Pattern;
-use protocol::exchange::{PortMode, Timing};
-use raft_store::state::registry::{Endpoint, LineSpec, Parity};
+use message_codes::Message;
+use meter_protocols::dialin::Pattern;
+use meter_protocols::exchange::{PortMode, Timing};
+use plant_state::registry::{Endpoint, LineSpec, Parity};
 use rustix::io::Errno;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
@@ -301,7 +301,7 @@ fn late(what: &str, limit: Duration) -> io::Error {
 
 #[cfg(test)]
 mod tests {
-    use raft_store::state::registry::StopBits;
+    use plant_state::registry::StopBits;
     use rustix::pty;
     use rustix::termios::{ControlModes, tcgetattr};
 

@@ -6,7 +6,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::os::fd::AsFd;
 
 use base::config;
-use raft_store::state::registry::{LineSpec, Parity, StopBits};
+use plant_state::registry::{LineSpec, Parity, StopBits};
 use rustix::fs::{Mode, OFlags};
 use rustix::net::sockopt::set_tcp_user_timeout;
 use rustix::termios::{Action, QueueSelector, tcflow, tcflush};

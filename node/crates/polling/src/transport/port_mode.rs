@@ -3,10 +3,10 @@
 use std::io;
 use std::time::Duration;
 
-use protocol::exchange::PortMode;
-use protocol::optical::Speed;
-use protocol::telnet;
-use raft_store::state::registry::{LineSpec, Parity};
+use meter_protocols::exchange::PortMode;
+use meter_protocols::optical::Speed;
+use meter_protocols::telnet;
+use plant_state::registry::{LineSpec, Parity};
 use tokio::time::timeout;
 use tokio_serial::{DataBits, SerialPort, SerialStream, StopBits};
 

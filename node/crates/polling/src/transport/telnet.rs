@@ -3,8 +3,8 @@
 use std::io;
 use std::time::Duration;
 
-use protocol::exchange::PortMode;
-use protocol::telnet::{Client, PortSettings, Progress};
+use meter_protocols::exchange::PortMode;
+use meter_protocols::telnet::{Client, PortSettings, Progress};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::{Instant, timeout, timeout_at};

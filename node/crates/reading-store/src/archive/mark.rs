@@ -1,7 +1,7 @@
 //! Decides whether an archive without a mark is this cluster's.
 
 use archive::{Store, StoreError};
-use raft_store::planted::Bug;
+use plant_state::planted::Bug;
 use sql::connection::{DatabaseError, Session};
 
 use super::{catalogue, unusable};

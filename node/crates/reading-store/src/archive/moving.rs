@@ -6,7 +6,7 @@
 use archive::Store;
 use jiff::ToSpan as _;
 use jiff::civil::Date;
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use sql::connection::{DatabaseError, Session, day_value, if_table_exists, only};
 use sql::schema::partitions::{first_kept, merge_days, partition_name, partitioned_days, retire_readings};
 use sql::schema::{SchemaLock, progress};

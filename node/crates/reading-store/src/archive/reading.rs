@@ -7,7 +7,7 @@ use std::ops::RangeInclusive;
 use archive::{Reading, StoreError, read_file};
 use bytes::Bytes;
 use jiff::civil::Date;
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use sql::connection::{DatabaseError, Session, day_value, if_table_exists};
 use tokio::task::spawn_blocking;
 

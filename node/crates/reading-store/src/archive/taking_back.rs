@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use archive::{Reading, read_file};
 use base::clock::cluster_now;
 use bytes::Bytes;
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use sql::connection::{DatabaseError, Session};
 use sql::schema::progress;
 use tokio::task::spawn_blocking;

@@ -6,7 +6,7 @@ use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 
 use archive::{FileWriter, ParquetError, Reading, Store, StoreError, read_file};
 use bytes::Bytes;
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use sql::connection::{DatabaseError, Session};
 use tokio::task::spawn_blocking;
 

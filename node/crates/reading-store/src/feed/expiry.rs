@@ -4,7 +4,7 @@
 //! position at its end valid.
 
 use mysql_async::Row;
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use sql::connection::{DatabaseError, Session, as_ms, cell};
 
 const DAY_MS: u64 = 86_400_000;

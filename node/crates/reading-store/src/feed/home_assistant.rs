@@ -1,6 +1,6 @@
 //! The tables `home_assistant_total` and `home_assistant_device`. They come with a feature level: until then nothing is kept.
 
-use protocol::meter::Quality;
+use metering_model::meter::Quality;
 use sql::connection::{DatabaseError, OnDuplicate, Session, Table, cell};
 use sql::row;
 

@@ -3,7 +3,7 @@
 //! It first clears all bits in question, which locks their bitmaps, and only then reads which of them still hold. So it either sees
 //! what another writer has set, or that writer waits and sets it afterwards.
 
-use protocol::api::peer::SpoolRecord;
+use api_messages::peer::SpoolRecord;
 use sql::connection::{DatabaseError, Delete, Session, only};
 
 use super::bitmaps::{Bitmaps, DELETE, Summary};

@@ -8,7 +8,7 @@ use base::clock::cluster_now;
 use jiff::ToSpan as _;
 use jiff::civil::Date;
 use mysql_async::Row;
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use sql::connection::{DatabaseError, Session, day_cell, millis, only};
 use sql::schema::{progress, set_progress};
 

@@ -2,10 +2,10 @@
 
 use std::ops::Range;
 
+use message_codes::Message;
 use mysql_async::{Row, Value};
-use protocol::codes::Message;
-use raft_store::state::UnixMillis;
-use raft_store::state::record::{Act, RecordedAct};
+use plant_state::UnixMillis;
+use plant_state::record::{Act, RecordedAct};
 use sql::connection::{DatabaseError, Session, as_ms, cell, moment};
 
 use super::Reader;

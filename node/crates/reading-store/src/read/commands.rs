@@ -1,7 +1,7 @@
 //! Commands that have ended, for the console.
 
+use metering_model::meter::Action;
 use mysql_async::{Row, Value};
-use protocol::meter::Action;
 use serde::Deserialize;
 use sql::connection::{DatabaseError, Session, as_ms, cell, moment, only};
 

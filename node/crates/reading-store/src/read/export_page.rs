@@ -1,9 +1,9 @@
 //! One page of an export: rows of one table in the order of the primary key.
 
+use api_messages::peer::SpooledValue;
 use archive::Reading;
+use metering_model::meter::{PointValue, Quantity};
 use mysql_async::{Row, Value};
-use protocol::api::peer::SpooledValue;
-use protocol::meter::{PointValue, Quantity};
 use sql::connection::{DatabaseError, Session, as_ms, cell, millis, moment};
 
 use super::export_spans::ExportSpan;

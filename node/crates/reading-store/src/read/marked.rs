@@ -3,8 +3,8 @@
 use std::ops::Range;
 
 use base::config;
+use metering_model::meter::Quality;
 use mysql_async::Row;
-use protocol::meter::Quality;
 use sql::connection::{DatabaseError, Session, SharedConnection, as_ms, cell};
 
 /// A meter whose last reading has marks.

@@ -11,8 +11,8 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use base::clock::cluster_now;
+use metering_model::meter::Quality;
 use mysql_async::{Row, Value};
-use protocol::meter::Quality;
 use sql::connection::{DatabaseError, Session, cell, millis};
 
 use crate::flagged::{Candidates, IndexedTable};

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::meter_sets::list;
 use mysql_async::Row;
-use raft_store::state::registry::PLACES;
+use plant_state::registry::PLACES;
 use sql::connection::{DatabaseError, Session, cell, only};
 
 use super::Reader;

@@ -1,10 +1,10 @@
 //! Reads lines and meters back from the tables `line` and `meter`.
 
+use metering_model::meter::{Address, LineId};
 use mysql_async::Row;
-use protocol::meter::{Address, LineId};
-use raft_store::state::membership::Labels;
-use raft_store::state::plant::schedule::Schedule;
-use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, PLACES, Parity, Registry, StopBits};
+use plant_state::membership::Labels;
+use plant_state::plant::schedule::Schedule;
+use plant_state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, PLACES, Parity, Registry, StopBits};
 use sql::connection::{DatabaseError, Session, cell};
 
 use super::PAGE_ROWS;

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
+use message_codes::act;
 use mysql_async::Row;
-use protocol::codes::act;
 use sql::connection::{DatabaseError, Session, cell, only};
 
 /// A device that has readings under a meter's id, but only from before the meter was first due.

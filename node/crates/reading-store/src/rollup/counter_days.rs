@@ -2,8 +2,8 @@
 
 use billing::{Counter, Days};
 use jiff::civil::Date;
+use metering_model::meter::ExtraQuantity;
 use mysql_async::Row;
-use protocol::meter::ExtraQuantity;
 use sql::connection::{DatabaseError, NamedRow, OnDuplicate, Session, Table, as_ms, cell, day_value};
 use sql::row;
 

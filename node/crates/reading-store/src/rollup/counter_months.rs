@@ -2,8 +2,8 @@
 
 use billing::{Counter, Days};
 use jiff::civil::Date;
+use metering_model::meter::{Quality, ValueUse};
 use mysql_async::Row;
-use protocol::meter::{Quality, ValueUse};
 use sql::connection::{DatabaseError, NamedRow, OnDuplicate, Session, Table, cell, day_cell, day_value};
 use sql::row;
 

@@ -8,8 +8,8 @@ use std::collections::BTreeMap;
 
 use billing::Counter;
 use jiff::civil::Date;
+use metering_model::meter::{is_of_broken_sensor, sound_temperature};
 use mysql_async::{Row, Value};
-use protocol::meter::{is_of_broken_sensor, sound_temperature};
 use sql::connection::{NamedRow, OnDuplicate, Table, as_ms, cell, moment};
 use sql::row;
 

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
+use metering_model::meter::{PUNCTUAL_MS, Quality, booked_at};
 use mysql_async::{Row, Value};
-use protocol::meter::{PUNCTUAL_MS, Quality, booked_at};
 use sql::connection::{DatabaseError, OnDuplicate, Session, Table, as_ms, cell, millis, only};
 use sql::row;
 

@@ -17,7 +17,7 @@ use std::time::Duration;
 use jiff::ToSpan;
 use jiff::civil::Date;
 use mysql_async::Value;
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use sql::connection::{DatabaseError, Delete, OnDuplicate, Session, Table, cell, day_cell, only};
 use sql::row;
 use sql::schema::set_progress;

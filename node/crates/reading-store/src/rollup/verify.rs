@@ -7,7 +7,7 @@ use base::clock::cluster_now;
 use billing::Days;
 use jiff::civil::Date;
 use mysql_async::Row;
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 use sql::connection::{DatabaseError, Session, as_ms, cell, day_value, only};
 use sql::schema::progress;
 

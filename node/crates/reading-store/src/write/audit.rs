@@ -1,7 +1,7 @@
 //! The table `audit`: who changed what, and who was refused.
 
-use raft_store::state::UnixMillis;
-use raft_store::state::record::RecordedAct;
+use plant_state::UnixMillis;
+use plant_state::record::RecordedAct;
 use sql::connection::{DatabaseError, NamedRow, OnDuplicate, Session, Table};
 use sql::row;
 

@@ -3,11 +3,11 @@
 use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 use std::num::NonZeroU64;
 
+use api_messages::peer::SpoolRecord;
+use api_messages::peer::spool_record::Content;
+use meter_protocols::wmbus::MessageCounter;
+use metering_model::meter::{Device, KnownDevice};
 use mysql_async::Row;
-use protocol::api::peer::SpoolRecord;
-use protocol::api::peer::spool_record::Content;
-use protocol::meter::{Device, KnownDevice};
-use protocol::wmbus::MessageCounter;
 use sql::connection::{DatabaseError, OnDuplicate, Session, Table, as_ms, cell, moment};
 use sql::row;
 

@@ -99,8 +99,8 @@ fn packets(rows: &[&RecordRow<'_>], is_sent: &[bool], packet_bytes: usize) -> Ve
 
 #[cfg(test)]
 mod tests {
-    use protocol::api::peer::spool_record::{Content, Kind};
-    use protocol::api::peer::{SpoolRecord, SpooledReading, SpooledValue};
+    use api_messages::peer::spool_record::{Content, Kind};
+    use api_messages::peer::{SpoolRecord, SpooledReading, SpooledValue};
     use sql::connection::OnDuplicate;
 
     use super::super::rows::READING_COLUMNS;

@@ -8,7 +8,7 @@
 //!   3  otherwise                                   the earlier one
 //! ```
 
-use protocol::meter::{DeviceType, Quality};
+use metering_model::meter::{DeviceType, Quality};
 
 use super::last_readings::LastReading;
 

@@ -6,10 +6,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use billing::Labels;
 use jiff::civil::Date;
 use mysql_async::Value;
-use raft_store::state::command::{Phase, Start};
-use raft_store::state::command_replay::DetachedCommand;
-use raft_store::state::plant::Plant;
-use raft_store::state::registry::{Line, LineSpec, Meter, PLACES, Parity, Registry, StopBits};
+use plant_state::command::{Phase, Start};
+use plant_state::command_replay::DetachedCommand;
+use plant_state::plant::Plant;
+use plant_state::registry::{Line, LineSpec, Meter, PLACES, Parity, Registry, StopBits};
 use roaring::RoaringTreemap;
 use sql::connection::{DatabaseError, NamedRow, OnDuplicate, Session, Table, only};
 use sql::row;
@@ -299,6 +299,6 @@ impl CommandRow {
 fn labels(meter: &MeterRow) -> Labels {
     let others = meter.labels.others.as_deref().and_then(|json| serde_json::from_str(json).ok());
     let mut labels: Labels = others.unwrap_or_default();
-    labels.extend(protocol::place::PlacePath(meter.labels.places.clone()).labels());
+    labels.extend(metering_model::place::PlacePath(meter.labels.places.clone()).labels());
     labels
 }

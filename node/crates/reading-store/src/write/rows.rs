@@ -5,12 +5,12 @@
 
 use std::str::FromStr;
 
+use api_messages::peer::spool_record::Content;
+use api_messages::peer::{SpoolRecord, SpooledMiss, SpooledReading, SpooledValue};
 use jiff::civil::DateTime;
+use meter_protocols::MissReason;
+use metering_model::meter::Quantity;
 use mysql_async::Value;
-use protocol::MissReason;
-use protocol::api::peer::spool_record::Content;
-use protocol::api::peer::{SpoolRecord, SpooledMiss, SpooledReading, SpooledValue};
-use protocol::meter::Quantity;
 use sql::connection::{Cell, StatementRow, civil_moment, push_literal};
 
 use crate::extra::{self, Extra};

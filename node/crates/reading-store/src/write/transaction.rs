@@ -18,10 +18,10 @@
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
+use meter_protocols::MissReason;
+use metering_model::meter::Quality;
 use mysql_async::Value;
-use protocol::MissReason;
-use protocol::meter::Quality;
-use raft_store::planted::Bug;
+use plant_state::planted::Bug;
 use sql::connection::{
     Cell, DatabaseError, Delete, Insert, OnDuplicate, Session, as_ms, cell, civil_moment, push_literal,
 };

@@ -20,9 +20,9 @@ use std::sync::Arc;
 use base::config;
 pub use code_flow::{AuthorizationResponse, BrowserLogin};
 pub use device::{DeviceAnswer, DeviceLogin};
+use message_codes::Message;
+use message_codes::coded;
 pub use person::{Person, is_from_provider};
-use protocol::coded;
-use protocol::codes::Message;
 use provider::{Provider, Tokens};
 use tokio::sync::{Semaphore, SemaphorePermit};
 

@@ -1,9 +1,9 @@
 //! Who somebody is in hearth, from what the provider says about him.
 
 use base::config;
-use raft_store::state::access::Role;
-use raft_store::state::identity::Identity;
-use raft_store::state::plant::Selector;
+use plant_state::access::Role;
+use plant_state::identity::Identity;
+use plant_state::plant::Selector;
 use serde_json::Value;
 
 use super::OpenIdError;

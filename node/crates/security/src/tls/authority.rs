@@ -3,8 +3,8 @@
 
 use std::time::Duration;
 
-use raft_store::state::UnixMillis;
-use raft_store::state::access::{Authority, Secret};
+use plant_state::UnixMillis;
+use plant_state::access::{Authority, Secret};
 use rcgen::{
     BasicConstraints, CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair,
     KeyUsagePurpose, PublicKeyData, SanType,
@@ -136,7 +136,7 @@ fn set_life(params: &mut CertificateParams, now: UnixMillis, life: Duration) -> 
 
 #[cfg(test)]
 mod tests {
-    use protocol::meter::NodeId;
+    use metering_model::meter::NodeId;
 
     use super::*;
 

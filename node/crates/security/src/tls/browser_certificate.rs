@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 
-use raft_store::state::access::Authority;
+use plant_state::access::Authority;
 use rcgen::{
     BasicConstraints, CertificateParams, CidrSubnet, ExtendedKeyUsagePurpose, GeneralSubtree, IsCa, KeyIdMethod,
     KeyPair, KeyUsagePurpose, NameConstraints, SerialNumber,
@@ -80,8 +80,8 @@ fn key_identifier(own: &X509Certificate<'_>) -> Option<Vec<u8>> {
 mod tests {
     use std::time::Duration;
 
-    use protocol::meter::NodeId;
-    use raft_store::state::UnixMillis;
+    use metering_model::meter::NodeId;
+    use plant_state::UnixMillis;
     use rustls::client::WebPkiServerVerifier;
     use rustls::client::danger::ServerCertVerifier as _;
     use rustls::pki_types::{ServerName, UnixTime};

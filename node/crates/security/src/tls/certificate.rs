@@ -2,8 +2,8 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use protocol::meter::NodeId;
-use raft_store::state::UnixMillis;
+use metering_model::meter::NodeId;
+use plant_state::UnixMillis;
 use rustls::pki_types::CertificateDer;
 use sha2::{Digest as _, Sha256};
 use x509_parser::extensions::GeneralName;

@@ -1,7 +1,7 @@
 //! The company's own authority signs the certificates of the nodes, in the place of one that the cluster makes.
 
-use raft_store::state::UnixMillis;
-use raft_store::state::access::{Authority, Secret};
+use plant_state::UnixMillis;
+use plant_state::access::{Authority, Secret};
 use rcgen::string::{Ia5String, PrintableString};
 use rcgen::{CertificateParams, DistinguishedName, DnType, DnValue, KeyPair};
 use rustls::pki_types::CertificateDer;
@@ -90,7 +90,7 @@ pub(super) fn subject(own: &X509Certificate<'_>) -> Option<DistinguishedName> {
 mod tests {
     use std::time::Duration;
 
-    use protocol::meter::NodeId;
+    use metering_model::meter::NodeId;
 
     use super::super::authority::{Subject, create, issue};
     use super::super::certificate::NodeName;

@@ -6,8 +6,8 @@ use std::time::Duration;
 use axum::Router;
 use base::clock::wall_now;
 use base::metrics::Metrics;
-use protocol::meter::NodeId;
-use raft_store::state::access::Authority;
+use metering_model::meter::NodeId;
+use plant_state::access::Authority;
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
 

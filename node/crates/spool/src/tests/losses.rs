@@ -5,8 +5,8 @@ use std::fs;
 use std::io;
 use std::os::unix::fs::FileExt;
 
+use plant_state::spools::SpoolTally;
 use proptest::test_runner::{RngSeed, TestRunner};
-use raft_store::state::spools::SpoolTally;
 
 use super::faults::reading;
 use super::*;

@@ -10,17 +10,17 @@ mod sorted_chunks;
 use std::path::Path;
 use std::time::Duration;
 
+use api_messages::peer::spool_record::{Content, Kind};
+use api_messages::peer::spool_server::Spool as _;
+use api_messages::peer::{
+    AcknowledgeRequest, PullReply, PullRequest, SpoolRecord, SpooledMiss, SpooledReading, SpooledValue,
+};
 use base::config;
 use base::metrics::Metrics;
 use bytes::Bytes;
 use bytesize::ByteSize;
 use proptest::prelude::*;
 use prost::Message;
-use protocol::api::peer::spool_record::{Content, Kind};
-use protocol::api::peer::spool_server::Spool as _;
-use protocol::api::peer::{
-    AcknowledgeRequest, PullReply, PullRequest, SpoolRecord, SpooledMiss, SpooledReading, SpooledValue,
-};
 use tonic::{Code, Request};
 
 use super::file_format::{META, Meta};

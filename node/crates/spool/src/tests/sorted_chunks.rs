@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use protocol::api::peer::SortedKey;
+use api_messages::peer::SortedKey;
 
 use super::*;
 use crate::{ChunkCursor, ChunkProgress, SortKey, SpoolContents, acknowledge_steps};

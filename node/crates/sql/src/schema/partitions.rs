@@ -17,7 +17,7 @@ use std::time::Duration;
 use jiff::civil::Date;
 use jiff::{Timestamp, ToSpan};
 use mysql_async::Value;
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 
 use super::lock::SchemaLock;
 use super::progress::{progress, set_progress};

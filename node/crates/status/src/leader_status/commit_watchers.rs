@@ -8,8 +8,8 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use protocol::api::peer::SpoolRecord;
-use protocol::meter::MeterId;
+use api_messages::peer::SpoolRecord;
+use metering_model::meter::MeterId;
 use tokio::sync::mpsc;
 use tokio::sync::mpsc::error::TrySendError;
 

@@ -11,20 +11,20 @@ mod slot_outcomes;
 use std::collections::{BTreeMap, HashMap, VecDeque};
 use std::sync::{Arc, Mutex, PoisonError};
 
+use api_messages::admin::{
+    AlarmChannel, DatabaseStatus, Event, FleetStatus, LedgerStatus, OutletProgress, RetentionStatus,
+};
+use api_messages::peer::{
+    GatewayReport, LeaderViewReply, MailFailure, MissedMeters, RecentSlotsReply, SharedId, SpoolRecord, UnreadMeters,
+};
 use base::clock::cluster_now;
 use base::config::Config;
 use cluster::service::LeaderAnswers;
 pub use commit_watchers::WatchEnd;
 use commit_watchers::{CommitWatcher, CommitWatchers};
-use protocol::api::admin::{
-    AlarmChannel, DatabaseStatus, Event, FleetStatus, LedgerStatus, OutletProgress, RetentionStatus,
-};
-use protocol::api::peer::{
-    GatewayReport, LeaderViewReply, MailFailure, MissedMeters, RecentSlotsReply, SharedId, SpoolRecord, UnreadMeters,
-};
-use protocol::codes::Coded;
-use protocol::meter::MeterId;
-use raft_store::state::State;
+use message_codes::Coded;
+use metering_model::meter::MeterId;
+use plant_state::State;
 pub use recent_slots::RecentSlots;
 use roaring::RoaringTreemap;
 pub use slot_outcomes::Refusal;

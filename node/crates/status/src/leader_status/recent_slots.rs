@@ -12,7 +12,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use protocol::api::admin::QuarterCounts;
+use api_messages::admin::QuarterCounts;
 use roaring::RoaringTreemap;
 
 /// The span of one number.

@@ -3,11 +3,11 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use api_messages::peer::SpoolRecord;
+use api_messages::peer::spool_record::{Content, Kind};
 use base::timetable::{Timetable, Timetables};
-use protocol::api::peer::SpoolRecord;
-use protocol::api::peer::spool_record::{Content, Kind};
-use protocol::meter::{MeterId, Quality};
-use raft_store::state::State;
+use metering_model::meter::{MeterId, Quality};
+use plant_state::State;
 
 use super::recent_slots::{EndedSlot, Outcome};
 

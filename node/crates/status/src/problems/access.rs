@@ -1,8 +1,8 @@
 //! Problems of logins, certificates and encryption.
 
-use protocol::api::admin::{Node, NodeReport, Problem, PublicCertificate, StatusReply};
-use protocol::coded;
-use raft_store::state::UnixMillis;
+use api_messages::admin::{Node, NodeReport, Problem, PublicCertificate, StatusReply};
+use message_codes::coded;
+use plant_state::UnixMillis;
 use security::tls::authority;
 
 use super::{critical, node_text, report, warning};

@@ -1,7 +1,7 @@
 //! Alarms that reach nobody, or would reach others if another node led.
 
-use protocol::api::admin::{AlarmChannel, Node, Problem, StatusReply};
-use protocol::coded;
+use api_messages::admin::{AlarmChannel, Node, Problem, StatusReply};
+use message_codes::coded;
 
 use super::{node_text, report, warning};
 use crate::ClusterView;
@@ -51,7 +51,7 @@ pub fn other_settings(reply: &StatusReply) -> Option<Problem> {
 
 #[cfg(test)]
 mod tests {
-    use protocol::api::admin::NodeReport;
+    use api_messages::admin::NodeReport;
 
     use super::*;
 

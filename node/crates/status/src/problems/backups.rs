@@ -1,8 +1,8 @@
 //! Backups that are missing, too old or unreadable, or that nobody could open or find after a loss (docs/operate/recovery.md).
 
-use protocol::api::admin::{BackupReport, Node, NodeHealth, NodeReport, Problem, StatusReply};
-use protocol::coded;
-use protocol::codes::counted;
+use api_messages::admin::{BackupReport, Node, NodeHealth, NodeReport, Problem, StatusReply};
+use message_codes::coded;
+use message_codes::counted;
 
 use super::{critical, node_text, warning};
 use crate::ClusterView;

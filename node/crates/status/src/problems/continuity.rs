@@ -1,12 +1,12 @@
 //! Problems that stop the cluster or endanger its recovery: quorum, the Raft log and unfinished upgrades.
 
-use protocol::api::admin::database_status::State as Database;
-use protocol::api::admin::{Node, NodeReport, Problem, StatusReply};
-use protocol::coded;
-use protocol::codes::counted;
-use protocol::meter::NodeId;
-use raft_store::state::level::FeatureLevel;
-use raft_store::state::membership::Membership;
+use api_messages::admin::database_status::State as Database;
+use api_messages::admin::{Node, NodeReport, Problem, StatusReply};
+use message_codes::coded;
+use message_codes::counted;
+use metering_model::meter::NodeId;
+use plant_state::level::FeatureLevel;
+use plant_state::membership::Membership;
 
 use super::{critical, node_text, report, warning};
 use crate::ClusterView;
@@ -70,7 +70,7 @@ fn level_held(reply: &StatusReply, node: &Node) -> Option<Problem> {
 
 #[cfg(test)]
 mod tests {
-    use protocol::api::admin::problem::Severity;
+    use api_messages::admin::problem::Severity;
 
     use super::*;
     use crate::testing::{cluster_of_three, leader_view, status_of};

@@ -1,11 +1,11 @@
 //! A database that went back, and deletions that wait for a person or for the archive (docs/operate/recovery.md).
 
-use protocol::api::admin::{Deletion, Node, Problem, StatusReply};
-use protocol::coded;
-use protocol::codes::counted;
-use raft_store::state::State;
-use raft_store::state::database::Losses;
-use raft_store::state::inventory::Inventory;
+use api_messages::admin::{Deletion, Node, Problem, StatusReply};
+use message_codes::coded;
+use message_codes::counted;
+use plant_state::State;
+use plant_state::database::Losses;
+use plant_state::inventory::Inventory;
 
 use super::{critical, node_text, warning};
 use crate::ClusterView;

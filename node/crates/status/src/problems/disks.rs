@@ -1,11 +1,11 @@
 //! Disks that are nearly full, or will be: those of the nodes, and that of the database.
 
+use api_messages::admin::problem::Severity;
+use api_messages::admin::{Node, Problem, RetentionStatus, StatusReply};
 use base::disk::{CRITICAL_DAYS, LOW, WARNING_DAYS, days_until_full};
 use bytesize::ByteSize;
-use protocol::api::admin::problem::Severity;
-use protocol::api::admin::{Node, Problem, RetentionStatus, StatusReply};
-use protocol::coded;
-use protocol::codes::counted;
+use message_codes::coded;
+use message_codes::counted;
 
 use super::{critical, node_text, problem, warning};
 use crate::ClusterView;
@@ -72,7 +72,7 @@ fn low(node: &Node) -> Option<Problem> {
 
 #[cfg(test)]
 mod tests {
-    use protocol::api::admin::NodeReport;
+    use api_messages::admin::NodeReport;
 
     use super::*;
 

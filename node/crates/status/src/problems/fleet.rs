@@ -1,9 +1,9 @@
 //! Machines of the cloud that do not come or go as they should.
 
-use protocol::api::admin::{Problem, UnknownServer};
-use protocol::coded;
-use protocol::codes::fault;
-use raft_store::state::fleet::{Machine, MachineFault};
+use api_messages::admin::{Problem, UnknownServer};
+use message_codes::coded;
+use message_codes::fault;
+use plant_state::fleet::{Machine, MachineFault};
 
 use super::warning;
 use crate::ClusterView;

@@ -1,10 +1,10 @@
 //! Mail that does not reach the residents (docs/guide/delivery.md).
 
-use protocol::api::admin::database_status::State as Database;
-use protocol::api::admin::{Problem, StatusReply};
-use protocol::api::peer::{LeaderViewReply, MailFailure};
-use protocol::coded;
-use protocol::codes::counted;
+use api_messages::admin::database_status::State as Database;
+use api_messages::admin::{Problem, StatusReply};
+use api_messages::peer::{LeaderViewReply, MailFailure};
+use message_codes::coded;
+use message_codes::counted;
 
 use super::warning;
 use crate::ClusterView;
@@ -49,7 +49,7 @@ fn several_holders(leader_view: &LeaderViewReply) -> Option<Problem> {
 
 #[cfg(test)]
 mod tests {
-    use raft_store::state::State;
+    use plant_state::State;
 
     use super::*;
     use crate::testing::{NOW, leader_view, status_of};

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use api_messages::admin::{Problem, StatusReply};
 use base::timetable::Zone;
-use protocol::api::admin::{Problem, StatusReply};
-use protocol::coded;
+use message_codes::coded;
 
 use super::{report, warning};
 use crate::ClusterView;

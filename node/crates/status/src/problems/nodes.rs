@@ -1,10 +1,10 @@
 //! Problems of a single node.
 
+use api_messages::admin::database_status::State as Database;
+use api_messages::admin::{DatabaseStatus, Node, NodeHealth, NodeReport, Problem, StatusReply, UnknownUnit};
 use base::open_files;
-use protocol::api::admin::database_status::State as Database;
-use protocol::api::admin::{DatabaseStatus, Node, NodeHealth, NodeReport, Problem, StatusReply, UnknownUnit};
-use protocol::coded;
-use protocol::codes::counted;
+use message_codes::coded;
+use message_codes::counted;
 
 use super::{critical, exceeds, node_text, report, warning};
 use crate::ClusterView;

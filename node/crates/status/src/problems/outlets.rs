@@ -1,9 +1,9 @@
 //! Outlets whose receivers do not get the feed (docs/guide/connect.md).
 
-use protocol::api::admin::database_status::State as Database;
-use protocol::api::admin::{Problem, StatusReply};
-use protocol::coded;
-use raft_store::state::outlets::Outlet;
+use api_messages::admin::database_status::State as Database;
+use api_messages::admin::{Problem, StatusReply};
+use message_codes::coded;
+use plant_state::outlets::Outlet;
 
 use super::warning;
 use crate::ClusterView;

@@ -1,11 +1,11 @@
 //! Gateways that deliver nothing usable, and meters that stay unread.
 
-use protocol::api::admin::Problem;
-use protocol::api::peer::{GatewayReport, UnreadMeters};
-use protocol::coded;
-use protocol::codes::counted;
-use protocol::meter::{LineId, MeterId, clock_error};
-use raft_store::state::registry::Line;
+use api_messages::admin::Problem;
+use api_messages::peer::{GatewayReport, UnreadMeters};
+use message_codes::coded;
+use message_codes::counted;
+use metering_model::meter::{LineId, MeterId, clock_error};
+use plant_state::registry::Line;
 
 use super::{critical, warning};
 use crate::ClusterView;

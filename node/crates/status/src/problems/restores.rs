@@ -1,12 +1,12 @@
 //! What a person has to redo after a restore (docs/operate/recovery.md).
 
-use protocol::api::admin::Problem;
-use protocol::api::peer::SharedId;
-use protocol::coded;
-use protocol::codes::counted;
-use protocol::meter::MeterId;
-use raft_store::state::State;
-use raft_store::state::restores::Restores;
+use api_messages::admin::Problem;
+use api_messages::peer::SharedId;
+use message_codes::coded;
+use message_codes::counted;
+use metering_model::meter::MeterId;
+use plant_state::State;
+use plant_state::restores::Restores;
 
 use super::{critical, warning};
 use crate::ClusterView;

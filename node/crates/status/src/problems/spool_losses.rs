@@ -1,9 +1,9 @@
 //! Records that spools have lost (docs/operate/troubleshooting.md#a-damaged-spool).
 
-use protocol::api::admin::{Node, Problem, StatusReply};
-use protocol::coded;
-use protocol::codes::counted;
-use raft_store::state::spools::SpoolLoss;
+use api_messages::admin::{Node, Problem, StatusReply};
+use message_codes::coded;
+use message_codes::counted;
+use plant_state::spools::SpoolLoss;
 
 use super::critical;
 use crate::ClusterView;

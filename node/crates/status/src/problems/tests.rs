@@ -1,12 +1,12 @@
 //! Each problem by itself, in a cluster that has no other.
 
-use protocol::api::admin as api;
-use protocol::api::peer::{ClusterTime, LeaderViewReply};
-use protocol::meter::{Epoch, LineId};
-use raft_store::state::assignment::Move;
-use raft_store::state::membership::Labels;
-use raft_store::state::registry::LineSpec;
-use raft_store::state::{Entry, State, UnixMillis};
+use api_messages::admin as api;
+use api_messages::peer::{ClusterTime, LeaderViewReply};
+use metering_model::meter::{Epoch, LineId};
+use plant_state::assignment::Move;
+use plant_state::membership::Labels;
+use plant_state::registry::LineSpec;
+use plant_state::{Entry, State, UnixMillis};
 
 use super::*;
 use crate::testing;

@@ -1,10 +1,10 @@
 //! Problems of tokens: those of programs that end, and join tokens that last.
 
-use protocol::api::admin::Problem;
-use protocol::coded;
-use protocol::codes::{counted, escaped};
-use raft_store::state::UnixMillis;
-use raft_store::state::access::{JoinToken, Token};
+use api_messages::admin::Problem;
+use message_codes::coded;
+use message_codes::{counted, escaped};
+use plant_state::UnixMillis;
+use plant_state::access::{JoinToken, Token};
 
 use super::access::day_of;
 use super::{critical, warning};

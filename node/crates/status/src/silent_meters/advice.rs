@@ -2,14 +2,14 @@
 
 use std::io::ErrorKind;
 
+use api_messages::peer::SilentMeter;
 use discovery::advice;
-use protocol::MissReason;
-use protocol::api::peer::SilentMeter;
-use protocol::codes::advice::LineFailed;
-use protocol::codes::{Message, reason};
-use protocol::exchange::LineFault;
-use protocol::meter::{LineId, MeterId};
-use raft_store::state::State;
+use message_codes::advice::LineFailed;
+use message_codes::{Message, reason};
+use meter_protocols::MissReason;
+use meter_protocols::exchange::LineFault;
+use metering_model::meter::{LineId, MeterId};
+use plant_state::State;
 
 /// Whether a line that is down with this `code` has an open channel, on which no valid frame comes.
 pub(super) fn is_without_answers(code: &str) -> bool {

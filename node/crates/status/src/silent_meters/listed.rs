@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
-use protocol::api::admin as api;
-use protocol::api::admin::Silence;
-use protocol::api::peer::SilentMeter;
-use protocol::meter::{LineId, MeterId};
-use raft_store::state::State;
-use raft_store::state::registry::Meter;
+use api_messages::admin as api;
+use api_messages::admin::Silence;
+use api_messages::peer::SilentMeter;
+use metering_model::meter::{LineId, MeterId};
+use plant_state::State;
+use plant_state::registry::Meter;
 
 use super::{LinesByHost, NodeReply, UnservedLine, by_cause, cause_of_unserved, largest_first, texts};
 use crate::names::line_name;
@@ -63,7 +63,7 @@ pub fn list(
         let meters = state.registry.meters_of(line.line).filter(|meter| meter.enabled);
         let silent = |meter: &Meter| SilentMeter {
             meter: meter.id.0,
-            reason: protocol::MissReason::NoOwner.name().to_owned(),
+            reason: meter_protocols::MissReason::NoOwner.name().to_owned(),
             since: line.since,
         };
         without_owner.entry(cause_of_unserved(line)).or_default().extend(meters.map(silent));

@@ -18,17 +18,17 @@ mod texts;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
+use api_messages::admin::line_condition::State as LineState;
+use api_messages::admin::{LineCondition, Silence};
+use api_messages::peer::{ConditionsReply, HeldLine, SilentMeter};
 use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
 pub use listed::{ListedMeter, list};
-use protocol::MissReason;
-use protocol::api::admin::line_condition::State as LineState;
-use protocol::api::admin::{LineCondition, Silence};
-use protocol::api::peer::{ConditionsReply, HeldLine, SilentMeter};
-use protocol::exchange::LineFault;
-use protocol::meter::{LineId, MeterId, NodeId};
-use raft_store::state::State;
-use raft_store::state::registry::{BUILDING_LABELS, Line, Meter};
+use meter_protocols::MissReason;
+use meter_protocols::exchange::LineFault;
+use metering_model::meter::{LineId, MeterId, NodeId};
+use plant_state::State;
+use plant_state::registry::{BUILDING_LABELS, Line, Meter};
 
 /// How many meters of a cause are named.
 const EXAMPLES_MAX: usize = 5;

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use protocol::api::peer::{ConditionsReply, HeldLine, MissedMeters, SilentMeter};
-use protocol::meter::{LineId, MeterId, NodeId};
-use raft_store::state::State;
+use api_messages::peer::{ConditionsReply, HeldLine, MissedMeters, SilentMeter};
+use metering_model::meter::{LineId, MeterId, NodeId};
+use plant_state::State;
 use roaring::RoaringTreemap;
 
 use super::{NodeReply, UnservedLine};

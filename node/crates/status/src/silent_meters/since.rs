@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use protocol::api::peer::HeldLine;
-use protocol::meter::LineId;
-use raft_store::state::State;
+use api_messages::peer::HeldLine;
+use metering_model::meter::LineId;
+use plant_state::State;
 
 use super::{gateway_host, is_down};
 
@@ -29,10 +29,10 @@ pub fn date_back(state: &State, lines: &mut [HeldLine]) {
 
 #[cfg(test)]
 mod tests {
-    use protocol::api::admin::LineCondition;
-    use protocol::api::admin::line_condition::State as LineState;
-    use raft_store::state::alarms::{AlarmChange, Trouble};
-    use raft_store::state::{Entry, UnixMillis};
+    use api_messages::admin::LineCondition;
+    use api_messages::admin::line_condition::State as LineState;
+    use plant_state::alarms::{AlarmChange, Trouble};
+    use plant_state::{Entry, UnixMillis};
 
     use super::*;
     use crate::testing;

@@ -1,11 +1,11 @@
 //! Each silent meter is counted once, under the first cause that fits.
 
+use api_messages::admin::LineCondition;
+use plant_state::membership::Labels;
+use plant_state::registry::{Endpoint, LineSpec};
+use plant_state::{Entry, UnixMillis};
 use proptest::collection::vec;
 use proptest::prelude::*;
-use protocol::api::admin::LineCondition;
-use raft_store::state::membership::Labels;
-use raft_store::state::registry::{Endpoint, LineSpec};
-use raft_store::state::{Entry, UnixMillis};
 
 use super::*;
 use crate::testing;

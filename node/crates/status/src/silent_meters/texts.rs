@@ -1,12 +1,12 @@
 //! A cause of silent meters as people read it, and as a code for programs.
 
-use protocol::api::admin::Silence;
-use protocol::coded;
-use protocol::codes::{Coded, Message, reason};
-use protocol::exchange::LineFault::{NoMainRegister, WrongMeter};
-use protocol::meter::NodeId;
-use protocol::miss_reason::MissReason::{self, Line, Refused};
-use raft_store::state::State;
+use api_messages::admin::Silence;
+use message_codes::coded;
+use message_codes::{Coded, Message, reason};
+use meter_protocols::exchange::LineFault::{NoMainRegister, WrongMeter};
+use meter_protocols::miss_reason::MissReason::{self, Line, Refused};
+use metering_model::meter::NodeId;
+use plant_state::State;
 
 use super::{Cause, SilentGroup, advice};
 use crate::names::{line_name, meter_name};

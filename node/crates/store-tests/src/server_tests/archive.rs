@@ -1,12 +1,12 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use api_messages::peer::SpoolRecord;
+use api_messages::peer::spool_record::{Content, Kind};
 use base::clock::cluster_now;
 use base::config;
 use billing::Counter;
-use protocol::api::peer::SpoolRecord;
-use protocol::api::peer::spool_record::{Content, Kind};
-use protocol::meter::Quality;
+use metering_model::meter::Quality;
 use tempfile::TempDir;
 
 use super::read::marked;
@@ -35,7 +35,7 @@ impl Plant {
         let mut writer = db.migrated().await;
         let dir = tempfile::tempdir().unwrap();
         let first = cluster_now().0 / DAY * DAY - 10 * DAY;
-        let date = |number: u64| PlantZone::utc().day_of(raft_store::state::UnixMillis(first + number * DAY));
+        let date = |number: u64| PlantZone::utc().day_of(plant_state::UnixMillis(first + number * DAY));
         let day = |n| format!("PARTITION {} VALUES LESS THAN ('{}'), ", date(n).strftime("p%Y%m%d"), date(n + 1));
         let days = (0..6).map(day).collect::<String>() + "PARTITION p_future VALUES LESS THAN (MAXVALUE)";
         db.sql(&format!("ALTER TABLE reading PARTITION BY RANGE COLUMNS (slot) ({days})")).await;
@@ -268,7 +268,7 @@ async fn retention_deletes_nothing_that_waits_for_the_archive() {
         (Duration::from_millis(9 * DAY), Duration::from_millis(8 * DAY));
     let answers = plant.answers().await.unwrap();
     let mut session = plant.rolled_up().await;
-    let next_year = raft_store::state::UnixMillis(cluster_now().0 + 365 * DAY);
+    let next_year = plant_state::UnixMillis(cluster_now().0 + 365 * DAY);
     for retention in [Retention::Readings, Retention::Frames] {
         assert_eq!(retention.held(&mut session, &config::Ledger::default(), next_year, &[]).await, Ok(None));
     }

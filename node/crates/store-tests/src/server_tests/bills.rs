@@ -1,6 +1,6 @@
 use billing::{Counter, Days};
 use jiff::civil::{Date, date};
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 
 use super::registry_tables::meter;
 use super::{NINE, QUARTER, WriteAll as _, reading};

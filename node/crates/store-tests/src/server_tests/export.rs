@@ -1,8 +1,8 @@
 use std::time::Duration;
 
+use api_messages::peer::SpoolRecord;
+use api_messages::peer::spool_record::Content;
 use base::config;
-use protocol::api::peer::SpoolRecord;
-use protocol::api::peer::spool_record::Content;
 
 use super::{NINE, QUARTER, WriteAll as _, miss, reading};
 use reading_store::testing::TestDatabase;

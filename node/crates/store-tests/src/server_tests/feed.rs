@@ -1,9 +1,9 @@
 use std::collections::BTreeSet;
 
+use api_messages::peer::SpoolRecord;
+use api_messages::peer::spool_record::Kind;
 use base::clock::cluster_now;
-use protocol::api::peer::SpoolRecord;
-use protocol::api::peer::spool_record::Kind;
-use protocol::meter::Quality;
+use metering_model::meter::Quality;
 use reading_store::feed::{self, FeedGap, FeedPosition};
 use reading_store::testing::TestDatabase;
 use reading_store::{RecordWriter, Session, SessionPurpose, SlotKey, TelegramStore};

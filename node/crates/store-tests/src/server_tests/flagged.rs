@@ -1,9 +1,9 @@
+use api_messages::peer::SpoolRecord;
+use metering_model::meter::Quality;
+use plant_state::UnixMillis;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree as _;
 use proptest::test_runner::TestRunner;
-use protocol::api::peer::SpoolRecord;
-use protocol::meter::Quality;
-use raft_store::state::UnixMillis;
 use sql::connection::millis;
 
 use super::ledger_query::maintenance;

@@ -1,6 +1,6 @@
+use api_messages::peer::spool_record::Content;
 use base::clock::cluster_now;
 use base::config;
-use protocol::api::peer::spool_record::Content;
 
 use super::{NINE, QUARTER, WriteAll as _, miss, reading};
 use ledger::{DutyRow, GeneratedSlots, Ledger, LedgerError, ScheduleRow, SlotRow, SweepLimits};

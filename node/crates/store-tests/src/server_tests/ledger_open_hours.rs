@@ -1,6 +1,6 @@
+use api_messages::peer::SpoolRecord;
 use base::clock::cluster_now;
 use ledger::{DutyRow, LedgerQuery, Packing, SlotFilter, SlotRow, count_outdated_quarters};
-use protocol::api::peer::SpoolRecord;
 use reading_store::testing::TestDatabase;
 use reading_store::{MeterCondition, PlantZone, RecordWriter, Session};
 

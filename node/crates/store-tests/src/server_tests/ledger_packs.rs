@@ -1,5 +1,5 @@
+use api_messages::peer::SpoolRecord;
 use base::clock::cluster_now;
-use protocol::api::peer::SpoolRecord;
 
 use super::ledger::{duty, plant, settings, slot};
 use super::ledger_open_hours::{DAY, HOUR, add_northern_meters, total, zone_at};
@@ -227,7 +227,7 @@ async fn counts_that_differ_from_their_slots_are_found_and_rebuilt() {
     let begins = midnight - 4 * DAY;
     let (mut writer, _) = town(&db, &zone, begins).await;
     let mut session = maintenance(&db).await;
-    let first = zone.day_of(raft_store::state::UnixMillis(begins));
+    let first = zone.day_of(plant_state::UnixMillis(begins));
     let days = billing::Days::new(first, first + jiff::Span::new().days(5)).unwrap();
     let scope = Scope { days, block: 0, zone: &zone };
     let compare = async |session: &mut Session| {

@@ -1,9 +1,9 @@
 use std::time::Duration;
 
+use api_messages::peer::SpoolRecord;
+use api_messages::peer::spool_record::Content;
 use base::clock::cluster_now;
 use base::config;
-use protocol::api::peer::SpoolRecord;
-use protocol::api::peer::spool_record::Content;
 
 use super::ledger::{duty, plant, settings, slot, sweep, until};
 use super::ledger_view::{compare_with_view, group};

@@ -3,7 +3,7 @@
 use super::WriteAll as _;
 use base::clock::cluster_now;
 use base::config;
-use protocol::meter::Quality;
+use metering_model::meter::Quality;
 
 use super::ledger_query::{maintenance, sql_time};
 use super::{QUARTER, miss, reading};

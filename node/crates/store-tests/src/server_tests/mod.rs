@@ -28,8 +28,8 @@ mod sites;
 mod snapshots;
 mod write;
 
-use protocol::api::peer::spool_record::{Content, Kind};
-use protocol::api::peer::{SpoolRecord, SpooledMiss, SpooledReading, SpooledValue};
+use api_messages::peer::spool_record::{Content, Kind};
+use api_messages::peer::{SpoolRecord, SpooledMiss, SpooledReading, SpooledValue};
 
 use reading_store::{DatabaseError, RecordWriter, WriteResult, in_key_order};
 

@@ -1,7 +1,7 @@
 use super::WriteAll as _;
-use protocol::api::peer::SpoolRecord;
-use protocol::api::peer::spool_record::Content;
-use protocol::meter::Quality;
+use api_messages::peer::SpoolRecord;
+use api_messages::peer::spool_record::Content;
+use metering_model::meter::Quality;
 
 use super::reading;
 use reading_store::testing::TestDatabase;

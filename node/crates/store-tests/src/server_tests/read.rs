@@ -1,7 +1,7 @@
+use api_messages::peer::spool_record::Content;
+use api_messages::peer::{SpoolRecord, SpooledMiss, SpooledReading};
 use base::config;
-use protocol::api::peer::spool_record::Content;
-use protocol::api::peer::{SpoolRecord, SpooledMiss, SpooledReading};
-use protocol::meter::{Quality, Quantity};
+use metering_model::meter::{Quality, Quantity};
 
 use super::ledger::duty;
 use super::{NINE, QUARTER, WriteAll as _, miss, reading};

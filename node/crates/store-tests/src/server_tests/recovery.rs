@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use base::clock::cluster_now;
 use base::config;
-use raft_store::state::UnixMillis;
-use raft_store::state::level::FeatureLevel;
-use raft_store::state::record::{Act, RecordedAct};
+use plant_state::UnixMillis;
+use plant_state::level::FeatureLevel;
+use plant_state::record::{Act, RecordedAct};
 use sql::connection::SharedConnection;
 
 use super::{NINE, reading};
@@ -80,8 +80,8 @@ async fn an_audit_row_keeps_its_codes_and_one_without_needs_no_columns_for_them(
     let Some(db) = TestDatabase::shared().await else { return };
     let mut session = db.migrated().await.session;
     let mut coded = act(2);
-    coded.act.act.what = protocol::coded!(act::MeterRemoved { meter: "\"a\" 表" });
-    coded.act.result = protocol::coded!(error::NotFound { kind: "meter", name: "a b" });
+    coded.act.act.what = message_codes::coded!(act::MeterRemoved { meter: "\"a\" 表" });
+    coded.act.result = message_codes::coded!(error::NotFound { kind: "meter", name: "a b" });
     let rows = [coded, act(1), act(0)];
     let query = reading_store::ActQuery { limit: 9, ..Default::default() };
     reading_store::write_acts(&mut session, &rows[..2]).await.unwrap();

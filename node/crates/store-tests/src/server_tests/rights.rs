@@ -1,7 +1,7 @@
 use base::clock::cluster_now;
 use base::config;
-use raft_store::state::UnixMillis;
-use raft_store::state::record::{Act, RecordedAct};
+use plant_state::UnixMillis;
+use plant_state::record::{Act, RecordedAct};
 
 use super::{NINE, WriteAll as _, miss, reading};
 use reading_store::testing::TestDatabase;
@@ -34,7 +34,7 @@ async fn the_rights_that_the_documentation_names_are_enough_for_everything() {
     make_partitions(&mut session, cluster_now()).await.unwrap();
     let mut writer = RecordWriter::connect(&config).await.unwrap();
     writer.write_all(&[reading(1, NINE, 5), miss(2, NINE, "no-answer")]).await.unwrap();
-    let jump = protocol::meter::Quality::JUMP;
+    let jump = metering_model::meter::Quality::JUMP;
     writer.write_all(&[super::read::marked(reading(1, cluster_now().0, 6), jump)]).await.unwrap();
     let search = reading_store::ReadingQuery { marks: Some(jump), limit: 9, ..Default::default() };
     assert_eq!(reading_store::Reader::new(config.clone()).list(&search).await.unwrap().len(), 1);

@@ -1,11 +1,11 @@
 use std::time::{Duration, Instant};
 
+use api_messages::peer::spool_record::{Content, Kind};
+use api_messages::peer::{SpoolRecord, SpooledMiss};
 use base::clock::cluster_now;
 use base::config;
 use jiff::civil::date;
-use protocol::api::peer::spool_record::{Content, Kind};
-use protocol::api::peer::{SpoolRecord, SpooledMiss};
-use raft_store::state::UnixMillis;
+use plant_state::UnixMillis;
 
 use super::{QUARTER, WriteAll as _, reading};
 use reading_store::testing::{TestDatabase, numbers};

@@ -1,8 +1,8 @@
 use std::time::Duration;
 
 use base::config::{self, ClusterName};
-use raft_store::state::UnixMillis;
-use raft_store::state::level::FeatureLevel;
+use plant_state::UnixMillis;
+use plant_state::level::FeatureLevel;
 use sql::schema::{MIGRATIONS, migrate_at, migrate_to};
 
 use super::ledger::duty;

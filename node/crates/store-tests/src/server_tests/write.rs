@@ -1,6 +1,6 @@
-use protocol::api::peer::spool_record::{Content, Kind};
-use protocol::api::peer::{SpoolRecord, SpooledValue};
-use protocol::meter::Quality;
+use api_messages::peer::spool_record::{Content, Kind};
+use api_messages::peer::{SpoolRecord, SpooledValue};
+use metering_model::meter::Quality;
 use sql::connection::InsertMethod;
 
 use super::{NINE, QUARTER, WriteAll as _, miss, reading};
@@ -10,7 +10,7 @@ use reading_store::{DatabaseError, LastReading, RecordWriter, WriteResult, last_
 const READINGS: &str = "SELECT meter_id, slot, kind, energy_joule FROM reading ORDER BY 1, 2, 3";
 const MISSES: &str = "SELECT meter_id, slot, kind, reason FROM missed ORDER BY 1, 2, 3";
 
-fn changed(mut record: SpoolRecord, change: impl FnOnce(&mut protocol::api::peer::SpooledReading)) -> SpoolRecord {
+fn changed(mut record: SpoolRecord, change: impl FnOnce(&mut api_messages::peer::SpooledReading)) -> SpoolRecord {
     match &mut record.content {
         Some(Content::Reading(reading)) => change(reading),
         other => panic!("{other:?}"),

@@ -13,8 +13,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use api_messages::peer::SpoolRecord;
 use base::config;
-use protocol::api::peer::SpoolRecord;
 use reading_store::UnreadableRecord;
 use tokio::sync::mpsc::OwnedPermit;
 use tokio::sync::mpsc::error::TrySendError;

@@ -13,16 +13,16 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use api_messages::peer::SpoolRecord;
+use api_messages::peer::spool_record::Content;
 use base::clock::cluster_now;
 use base::metrics::Metrics;
 use cluster::ProposeError;
-use protocol::api::peer::SpoolRecord;
-use protocol::api::peer::spool_record::Content;
-use protocol::meter::NodeId;
-use raft_store::state::database::{Checkpoint, DatabaseChange};
-use raft_store::state::level::FeatureLevel;
-use raft_store::state::membership::Membership;
-use raft_store::state::{State, UnixMillis};
+use metering_model::meter::NodeId;
+use plant_state::database::{Checkpoint, DatabaseChange};
+use plant_state::level::FeatureLevel;
+use plant_state::membership::Membership;
+use plant_state::{State, UnixMillis};
 use reading_store::{
     CLOCK_TOLERANCE_MS, CheckpointRows, Clocks, CommandRow, DatabaseError, LoadWatch, SampleRow, Session,
     StoredCheckpoint,

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use base::clock::cluster_now;
 use cluster::{Cluster, ProposeError};
-use raft_store::state::database::DatabaseChange;
-use raft_store::state::{Entry, State};
+use plant_state::database::DatabaseChange;
+use plant_state::{Entry, State};
 
 #[derive(Debug, Clone)]
 pub(super) struct DatabaseLog {

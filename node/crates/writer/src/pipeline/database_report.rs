@@ -1,11 +1,11 @@
 //! How the database is, for the console: its state in the status, and an event when it goes away or comes back.
 
+use api_messages::admin::DatabaseStatus;
+use api_messages::admin::database_status::State;
 use base::clock::cluster_now;
-use protocol::api::admin::DatabaseStatus;
-use protocol::api::admin::database_status::State;
-use protocol::coded;
-use protocol::codes::{Coded, counted};
-use raft_store::planted::Bug;
+use message_codes::coded;
+use message_codes::{Coded, counted};
+use plant_state::planted::Bug;
 use reading_store::{DatabaseError, Session, Transport};
 use status::leader_status::LeaderStatus;
 use tokio::time::Instant;

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use api_messages::peer::spool_record::Content;
+use api_messages::peer::{SpoolRecord, SpooledMiss};
 use base::change_limits::ChangeLimits;
-use protocol::MissReason;
-use protocol::api::peer::spool_record::Content;
-use protocol::api::peer::{SpoolRecord, SpooledMiss};
-use protocol::dialogue::LineFault;
-use protocol::meter::{Device, KnownDevice, MeterId};
-use raft_store::state::by_meter::ByMeter;
-use raft_store::state::registry::{Meter, Registry};
+use meter_protocols::MissReason;
+use meter_protocols::dialogue::LineFault;
+use metering_model::meter::{Device, KnownDevice, MeterId};
+use plant_state::by_meter::ByMeter;
+use plant_state::registry::{Meter, Registry};
 use reading_store::LastReading;
 use status::meter_marks::MeterMarks;
 

@@ -35,6 +35,8 @@ mod write_loop;
 
 use std::sync::Arc;
 
+use api_messages::admin::DatabaseStatus;
+use api_messages::admin::database_status::State as DatabaseState;
 use base::config::Config;
 use base::metrics::Metrics;
 use batch_queue::batch_queue;
@@ -44,8 +46,6 @@ use connection::Connection;
 use database_log::DatabaseLog;
 use database_report::DatabaseReport;
 use preparation::Preparation;
-use protocol::api::admin::DatabaseStatus;
-use protocol::api::admin::database_status::State as DatabaseState;
 pub(super) use replay::{Generation, Generations};
 use spool_puller::{SpoolPullers, WaitingRecords};
 use status::leader_status::LeaderStatus;

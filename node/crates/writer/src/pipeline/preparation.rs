@@ -7,7 +7,7 @@
 
 use base::metrics::Metrics;
 use cluster::Cluster;
-use raft_store::state::level::FeatureLevel;
+use plant_state::level::FeatureLevel;
 use reading_store::{DatabaseError, Session};
 use status::leader_status::LeaderStatus;
 

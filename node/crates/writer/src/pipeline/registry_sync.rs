@@ -6,12 +6,12 @@
 use base::clock::cluster_now;
 use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
-use protocol::coded;
-use protocol::meter::{LineId, MeterId};
-use raft_store::state::State;
-use raft_store::state::plant::Plant;
-use raft_store::state::plant::duty::Duties;
-use raft_store::state::registry::{Meter, Registry};
+use message_codes::coded;
+use metering_model::meter::{LineId, MeterId};
+use plant_state::State;
+use plant_state::plant::Plant;
+use plant_state::plant::duty::Duties;
+use plant_state::registry::{Meter, Registry};
 use reading_store::{DatabaseError, LineRow, MeterRow, PlantZone, RegistryChanges, Session};
 use roaring::RoaringTreemap;
 
@@ -195,10 +195,10 @@ fn changed<K: Ord + Copy, V: PartialEq>(before: &OrdMap<K, V>, after: &OrdMap<K,
 mod tests {
     use std::collections::BTreeSet;
 
-    use protocol::meter::Address;
-    use raft_store::state::plant::Policy;
-    use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
-    use raft_store::state::{Entry, LogPosition, Reply, UnixMillis, apply};
+    use metering_model::meter::Address;
+    use plant_state::plant::Policy;
+    use plant_state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
+    use plant_state::{Entry, LogPosition, Reply, UnixMillis, apply};
 
     use super::*;
 
@@ -265,7 +265,7 @@ mod tests {
     fn nothing_is_copied_twice_not_even_after_a_change_of_the_calendar() {
         let (mut state, mut backlog) = copied();
         let calendar =
-            raft_store::state::plant::calendar::Calendar { zone: "Asia/Shanghai".to_owned(), ..Default::default() };
+            plant_state::plant::calendar::Calendar { zone: "Asia/Shanghai".to_owned(), ..Default::default() };
         commit(&mut state, &Entry::SetCalendar { at: AT, calendar });
         assert_eq!(next(&mut backlog, &state), RegistryChanges::default(), "the calendar is in neither table");
     }

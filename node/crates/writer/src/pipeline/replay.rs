@@ -13,9 +13,9 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use protocol::api::peer::{AcknowledgeRequest, RewindReply, RewindRequest};
-use protocol::meter::NodeId;
-use raft_store::state::database::{DatabaseChange, Rollback};
+use api_messages::peer::{AcknowledgeRequest, RewindReply, RewindRequest};
+use metering_model::meter::NodeId;
+use plant_state::database::{DatabaseChange, Rollback};
 use reading_store::SpoolPosition;
 use tokio::sync::watch;
 use tonic::Status;

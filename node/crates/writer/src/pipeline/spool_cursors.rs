@@ -17,9 +17,9 @@
 use std::collections::VecDeque;
 use std::time::Duration;
 
+use api_messages::peer::SortedKey;
 use base::config::{self, Config};
-use protocol::api::peer::SortedKey;
-use raft_store::planted::Bug;
+use plant_state::planted::Bug;
 use tokio::sync::oneshot;
 use tokio::sync::oneshot::error::TryRecvError;
 use tokio::time::Instant;

@@ -10,13 +10,13 @@
 use std::collections::HashSet;
 use std::time::Duration;
 
+use api_messages::peer::SpoolRecord;
 use base::change_limits::ChangeLimits;
 use base::clock::cluster_now;
 use base::config::{self, Config};
 use base::metrics::Metrics;
 use cluster::Applied;
-use protocol::api::peer::SpoolRecord;
-use protocol::coded;
+use message_codes::coded;
 use reading_store::{
     CLOCK_TOLERANCE_MS, CheckpointRows, Clocks, DatabaseError, RecordWriter, Session, UnreadableRecord, WriteResult,
 };

@@ -9,11 +9,11 @@ use std::sync::Arc;
 
 use base::timetable::{Slot, replanned_lines};
 use ledger::{DutyRow, Ledger, LedgerError, ScheduleRow, SlotRow};
-use protocol::meter::MeterId;
-use raft_store::state::State;
-use raft_store::state::plant::calendar::Calendar;
-use raft_store::state::plant::duty::ZonedSchedule;
-use raft_store::state::plant::schedule::{Freeze, Priority, Schedule};
+use metering_model::meter::MeterId;
+use plant_state::State;
+use plant_state::plant::calendar::Calendar;
+use plant_state::plant::duty::ZonedSchedule;
+use plant_state::plant::schedule::{Freeze, Priority, Schedule};
 use roaring::RoaringTreemap;
 
 /// The open duties that the database has, kept as those of `state` but for `exceptions`. So they take no memory for each meter.

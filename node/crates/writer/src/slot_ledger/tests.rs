@@ -1,14 +1,14 @@
 #![allow(clippy::unwrap_used, clippy::panic)]
 
+use api_messages::admin::NodeReport;
 use base::config;
 use cluster::heartbeat_table::NodeSilence;
 use ledger::{DutyRow, SlotRow};
-use protocol::api::admin::NodeReport;
-use protocol::meter::{Address, NodeId};
-use raft_store::state::membership::{Labels, NewNode};
-use raft_store::state::plant::calendar::Calendar;
-use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
-use raft_store::state::{LogPosition, Reply, UnixMillis, apply};
+use metering_model::meter::{Address, NodeId};
+use plant_state::membership::{Labels, NewNode};
+use plant_state::plant::calendar::Calendar;
+use plant_state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
+use plant_state::{LogPosition, Reply, UnixMillis, apply};
 use reading_store::testing::TestDatabase;
 
 use super::*;

@@ -1,9 +1,9 @@
 //! Which alarms concern a home.
 
-use protocol::codes::{alarm, problem};
-use protocol::meter::LineId;
-use raft_store::state::alarms::Trouble;
-use raft_store::state::registry::Meter;
+use message_codes::{alarm, problem};
+use metering_model::meter::LineId;
+use plant_state::alarms::Trouble;
+use plant_state::registry::Meter;
 
 use super::building::Building;
 use crate::now::alarms::{place_of, whole_place};
@@ -41,9 +41,9 @@ fn flag_of(trouble: &Trouble) -> Option<&str> {
 #[cfg(test)]
 mod tests {
     use heat::now::Reading;
-    use protocol::meter::Quality;
-    use raft_store::state::UnixMillis;
-    use raft_store::state::alarms::Severity;
+    use metering_model::meter::Quality;
+    use plant_state::UnixMillis;
+    use plant_state::alarms::Severity;
     use status::testing;
 
     use super::*;

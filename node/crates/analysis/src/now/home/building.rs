@@ -1,13 +1,13 @@
 //! The last readings of a home, of its neighbours, and of the main meters of its building.
 
+use api_messages::admin as api;
 use billing::Place;
 use heat::now::{Reading, Tally};
 use heat_store::HeatStore;
-use protocol::api::admin as api;
-use protocol::meter::MeterId;
-use protocol::place::PlaceRef;
-use raft_store::state::State;
-use raft_store::state::registry::MeterPlaces;
+use metering_model::meter::MeterId;
+use metering_model::place::PlaceRef;
+use plant_state::State;
+use plant_state::registry::MeterPlaces;
 use reading_store::DatabaseError;
 
 use crate::now::aggregation::{Aggregator, Subtotal};

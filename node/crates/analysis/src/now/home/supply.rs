@@ -1,12 +1,12 @@
 //! The supply of the places that a home lies in.
 
+use api_messages::admin as api;
 use billing::{BUILDING, Place};
 use heat::now::{Tally, supply};
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::place::STATION;
-use raft_store::state::alarms::Trouble;
+use message_codes::Message;
+use message_codes::coded;
+use metering_model::place::STATION;
+use plant_state::alarms::Trouble;
 
 use super::place_name::level_and_name;
 use crate::now::Survey;

@@ -1,8 +1,8 @@
 //! Where a valve stands, by its last reading and the last command that may have moved it.
 
+use api_messages::admin as api;
 use heat::now::Reading;
-use protocol::api::admin as api;
-use protocol::meter::{Action, Dialect, Quality, ValveState};
+use metering_model::meter::{Action, Dialect, Quality, ValveState};
 
 use super::building::Device;
 

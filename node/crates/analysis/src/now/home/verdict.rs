@@ -1,15 +1,15 @@
 //! Puts what is known of a home into sentences, the likeliest cause of a cold home first.
 
+use api_messages::admin as api;
 use base::timetable::{Zone, is_heated};
 use billing::Days;
 use heat::Kind;
 use heat::now::{Tally, Values};
 use jiff::civil::Date;
-use protocol::api::admin as api;
-use protocol::coded;
-use protocol::codes::{Message, verdict};
-use raft_store::state::alarms::{Severity, Trouble};
-use raft_store::state::plant::calendar::Calendar;
+use message_codes::coded;
+use message_codes::{Message, verdict};
+use plant_state::alarms::{Severity, Trouble};
+use plant_state::plant::calendar::Calendar;
 
 use super::building::{Building, Device};
 use super::place_name::level_and_name;

@@ -1,8 +1,8 @@
 #![allow(clippy::indexing_slicing, reason = "a test fails by panicking")]
 
+use api_messages::admin as api;
 use proptest::prelude::RngExt as _;
 use proptest::test_runner::{RngAlgorithm, TestRng};
-use protocol::api::admin as api;
 
 use super::*;
 use crate::row::RunRow;

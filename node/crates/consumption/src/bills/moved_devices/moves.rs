@@ -4,9 +4,9 @@
 use std::collections::BTreeMap;
 
 use jiff::ToSpan as _;
-use protocol::coded;
-use protocol::codes::Message;
-use raft_store::state::UnixMillis;
+use message_codes::Message;
+use message_codes::coded;
+use plant_state::UnixMillis;
 use reading_store::PlantZone;
 use vee::serial::is_same_device;
 

@@ -9,15 +9,15 @@
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::time::Duration;
 
+use api_messages::peer::conditions_client::ConditionsClient;
+use api_messages::peer::{BusTimesReply, BusTimesRequest};
 use base::timetable::replanned_lines;
 use cluster::Cluster;
 use futures::future::join_all;
-use protocol::api::peer::conditions_client::ConditionsClient;
-use protocol::api::peer::{BusTimesReply, BusTimesRequest};
-use protocol::meter::{LineId, NodeId};
+use metering_model::meter::{LineId, NodeId};
+use plant_state::State;
+use plant_state::plant::schedule::{Rule, Times};
 use raft_store::runtime::{sleep, timeout};
-use raft_store::state::State;
-use raft_store::state::plant::schedule::{Rule, Times};
 use tokio::sync::mpsc;
 
 /// Milliseconds an hour.

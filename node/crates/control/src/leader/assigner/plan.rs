@@ -7,12 +7,12 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use protocol::coded;
-use protocol::codes::Message;
-use protocol::meter::{LineId, NodeId};
-use raft_store::state::State;
-use raft_store::state::assignment::{Move, Ownership, Phase, Revocation};
-use raft_store::state::membership::Labels;
+use message_codes::Message;
+use message_codes::coded;
+use metering_model::meter::{LineId, NodeId};
+use plant_state::State;
+use plant_state::assignment::{Move, Ownership, Phase, Revocation};
+use plant_state::membership::Labels;
 
 use super::loads::BusTime;
 

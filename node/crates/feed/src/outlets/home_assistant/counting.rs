@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use api_messages::admin::ExportRow;
 use base::change_limits::ChangeLimits;
 use base::clock::cluster_now;
 use base::config::{self, Config};
-use protocol::api::admin::ExportRow;
-use protocol::meter::{Quality, ValueUse};
+use metering_model::meter::{Quality, ValueUse};
 use reading_store::feed::home_assistant::{self as tables, MeterReadings};
 use reading_store::{CLOCK_TOLERANCE_MS, DatabaseError, Session, SessionPurpose};
 

@@ -14,13 +14,13 @@ mod totals;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use api_messages::admin::ExportRow;
 use base::config::Config;
 use counting::Counting;
+use metering_model::meter::MeterId;
 use mqtt::Message;
-use protocol::api::admin::ExportRow;
-use protocol::meter::MeterId;
-use raft_store::state::State;
-use raft_store::state::outlets::OutletSettings;
+use plant_state::State;
+use plant_state::outlets::OutletSettings;
 use tokio::time::Instant;
 use url::Url;
 

@@ -1,9 +1,9 @@
 //! A reading as Home Assistant's sensors: their configuration for MQTT discovery, and their state.
 
+use api_messages::admin::{ExportRow, Point};
 use lists::reading_export::columns::utc_text;
-use protocol::amount::Dimension;
-use protocol::api::admin::{ExportRow, Point};
-use protocol::meter::{Declaration, ExtraQuantity, POINT_ONE, Role, is_of_broken_sensor};
+use metering_model::amount::Dimension;
+use metering_model::meter::{Declaration, ExtraQuantity, POINT_ONE, Role, is_of_broken_sensor};
 use serde_json::{Map, Value, json};
 
 const REGISTER: &str = "total_increasing";

@@ -11,10 +11,10 @@
 
 use std::collections::BTreeMap;
 
+use api_messages::admin::ExportRow;
 use base::change_limits::ChangeLimits;
-use protocol::amount::Dimension;
-use protocol::api::admin::ExportRow;
-use protocol::meter::{Declaration, Quality, Role};
+use metering_model::amount::Dimension;
+use metering_model::meter::{Declaration, Quality, Role};
 use serde::{Deserialize, Serialize};
 
 /// A doubtful run that lasts this long is the register's new course.

@@ -159,7 +159,7 @@ impl Building {
         };
         let places: Vec<_> = (0..windows.len()).map(place).collect();
         let meters = windows.iter().zip(&places).enumerate().map(|(meter, (days, place))| Meter {
-            place: protocol::place::PlacePath(place.each_ref().map(String::as_str)),
+            place: metering_model::place::PlacePath(place.each_ref().map(String::as_str)),
             days,
             calibration_due: self.calibration_due,
             target_cooling: self.target_cooling,

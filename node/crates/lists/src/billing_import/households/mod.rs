@@ -4,13 +4,13 @@ mod move_outs;
 
 use std::collections::{BTreeSet, HashMap};
 
+use api_messages::admin::SetHouseholdRequest;
 use billing::{CLASS, HouseholdEntry, Households, Place};
 use jiff::civil::Date;
+use message_codes::Message;
+use message_codes::coded;
 use move_outs::MoveOut;
-use protocol::api::admin::SetHouseholdRequest;
-use protocol::coded;
-use protocol::codes::Message;
-use raft_store::state::registry::PLACES;
+use plant_state::registry::PLACES;
 
 use super::columns::HOUSEHOLDS;
 use super::harmless::Subject;

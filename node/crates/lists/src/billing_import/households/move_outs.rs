@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, HashMap};
 
 use billing::{Household, HouseholdEntry, Households, Place};
 use jiff::civil::Date;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 use crate::billing_import::Report;
 use crate::table::Row;

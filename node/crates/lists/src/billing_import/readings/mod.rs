@@ -11,8 +11,8 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use billing::{Counter, Decimal, TemperatureBasis, TemperatureSeries, Unit};
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 use register::{Register, Shown};
 use series::Found;
 use titles::Titles;

@@ -3,7 +3,7 @@
 use billing::{Counter, Unit};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use protocol::coded;
+use message_codes::coded;
 
 use super::{History, Value};
 use crate::billing_import::{Report, extremes};

@@ -1,8 +1,8 @@
 //! A column of register values. Its unit stands in the heading, behind the number, or in a column of units; else it is the request's.
 
 use billing::{Counter, Decimal};
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 use super::Defaults;
 use crate::billing_import::units::{self, FileUnit};

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use billing::{Counter, Unit};
-use protocol::coded;
+use message_codes::coded;
 
 use super::Value;
 use crate::billing_import::clock::{Clock, Shift, When, shown, zone_name};

@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 
 use billing::Counter;
-use protocol::coded;
+use message_codes::coded;
 
 use super::Defaults;
 use crate::billing_import::harmless::COOLING;

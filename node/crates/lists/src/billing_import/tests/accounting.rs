@@ -1,7 +1,7 @@
 //! Every column and every row of a file is read, or harmless, or stops the import.
 
+use api_messages::admin::ExportRow;
 use proptest::prelude::*;
-use protocol::api::admin::ExportRow;
 
 use super::*;
 use crate::language::Language;

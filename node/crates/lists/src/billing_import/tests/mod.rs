@@ -98,7 +98,7 @@ fn the_manual_has_all_headings_and_none_has_two_meanings() {
         let mut meanings = std::collections::HashMap::new();
         for Column { name, headings, fallbacks, .. } in columns {
             let row = format!("| `{name}` | {} | {} |", headings.join(", "), fallbacks.join(", ")).replace("  ", " ");
-            let is_place = raft_store::state::registry::PLACES.contains(name);
+            let is_place = plant_state::registry::PLACES.contains(name);
             assert!(is_place || manual.contains(&row), "docs/reference/billing-files.md has to contain: {row}");
             for heading in headings.iter().chain(*fallbacks).chain([name]) {
                 assert_eq!(*meanings.entry(table::key(heading)).or_insert(name), name, "{heading}");

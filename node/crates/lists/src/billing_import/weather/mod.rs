@@ -8,8 +8,8 @@ use jiff::SignedDuration;
 use jiff::civil::{Date, Time};
 use jiff::tz::TimeZone;
 use means::Sample;
-use protocol::coded;
-use protocol::codes::Message;
+use message_codes::Message;
+use message_codes::coded;
 
 use super::clock::{Clock, Shift, When, shown, zone_name};
 use super::columns::WEATHER;

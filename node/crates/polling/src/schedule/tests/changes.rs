@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use meter_protocols::MissReason;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
-use protocol::MissReason;
 
 use super::*;
 use crate::line_update::first_slot;

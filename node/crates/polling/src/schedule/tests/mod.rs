@@ -9,10 +9,10 @@ mod steps;
 use std::sync::Arc;
 
 use base::timetable::{Timetable, Zone};
-use protocol::meter::{Address, LineId, MeterId};
-use raft_store::state::UnixMillis;
-use raft_store::state::plant::calendar::Calendar;
-use raft_store::state::registry::{Meter, MeterSchedule};
+use metering_model::meter::{Address, LineId, MeterId};
+use plant_state::UnixMillis;
+use plant_state::plant::calendar::Calendar;
+use plant_state::registry::{Meter, MeterSchedule};
 
 use super::*;
 

@@ -1,6 +1,6 @@
 //! Single steps of the schedule.
 
-use protocol::MissReason;
+use meter_protocols::MissReason;
 
 use super::*;
 

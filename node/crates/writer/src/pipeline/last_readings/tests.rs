@@ -1,10 +1,10 @@
 //! Which readings count as the last ones, and which are marked beside them.
 #![allow(clippy::unwrap_used, clippy::indexing_slicing)]
 
+use api_messages::peer::{SpooledReading, SpooledValue};
 use base::config;
+use metering_model::meter::{Quality, Quantity, Shape};
 use proptest::prelude::*;
-use protocol::api::peer::{SpooledReading, SpooledValue};
-use protocol::meter::{Quality, Quantity, Shape};
 
 use super::*;
 use crate::change_marks::changes;
@@ -139,7 +139,7 @@ fn a_read_now_between_a_slot_and_its_late_reading_is_not_marked() {
 #[test]
 fn a_first_reading_and_a_missed_slot_are_not_marked() {
     assert_eq!(changes(None, &at(0, 5), &limits()), Quality(0));
-    let miss = SpoolRecord { content: Some(Content::Miss(protocol::api::peer::SpooledMiss::default())), ..at(15, 0) };
+    let miss = SpoolRecord { content: Some(Content::Miss(api_messages::peer::SpooledMiss::default())), ..at(15, 0) };
     assert_eq!(changes(LastReading::of(&at(0, 5)).as_ref(), &miss, &limits()), Quality(0));
     assert_eq!(LastReading::of(&miss), None);
 }

@@ -8,21 +8,21 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use api_messages::admin::database_status::State as DatabaseState;
+use api_messages::peer::spool_record::{Content, Kind};
+use api_messages::peer::spool_server::{self, SpoolServer};
+use api_messages::peer::{
+    AcknowledgeReply, AcknowledgeRequest, NumberedRecord, PullReply, PullRequest, RewindReply, RewindRequest,
+    SpoolRecord, SpooledReading, SpooledValue,
+};
 use base::config::{self, Config};
 use base::metrics::Metrics;
 use bytes::Bytes;
 use cluster::Applied;
 use cluster::peers::{Peer, Peers};
-use protocol::api::admin::database_status::State as DatabaseState;
-use protocol::api::peer::spool_record::{Content, Kind};
-use protocol::api::peer::spool_server::{self, SpoolServer};
-use protocol::api::peer::{
-    AcknowledgeReply, AcknowledgeRequest, NumberedRecord, PullReply, PullRequest, RewindReply, RewindRequest,
-    SpoolRecord, SpooledReading, SpooledValue,
-};
-use protocol::meter::NodeId;
-use raft_store::state::UnixMillis;
-use raft_store::state::membership::Member;
+use metering_model::meter::NodeId;
+use plant_state::UnixMillis;
+use plant_state::membership::Member;
 use reading_store::testing::TestDatabase;
 use security::tls::testing;
 use spool::Spool;

@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use base::config::Mysql;
+use metering_model::meter::{Address, LineId, MeterId};
+use plant_state::record::{Act, RecordedAct};
+use plant_state::recovery::Unverified;
+use plant_state::registry::{Endpoint, Line, LineSpec, Meter, MeterSchedule, Parity, StopBits};
 use prost::Message as _;
-use protocol::meter::{Address, LineId, MeterId};
-use raft_store::state::record::{Act, RecordedAct};
-use raft_store::state::recovery::Unverified;
-use raft_store::state::registry::{Endpoint, Line, LineSpec, Meter, MeterSchedule, Parity, StopBits};
 use reading_store::CommandRow;
 
 use super::*;

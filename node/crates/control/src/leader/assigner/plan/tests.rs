@@ -1,11 +1,11 @@
 //! What a plan may and may not change.
 
+use metering_model::meter::Address;
+use plant_state::membership::NewNode;
+use plant_state::plant::Policy;
+use plant_state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
+use plant_state::{Entry, LogPosition, UnixMillis, apply};
 use proptest::prelude::*;
-use protocol::meter::Address;
-use raft_store::state::membership::NewNode;
-use raft_store::state::plant::Policy;
-use raft_store::state::registry::{Endpoint, LineSpec, MeterSchedule, MeterSpec, Parity, StopBits};
-use raft_store::state::{Entry, LogPosition, UnixMillis, apply};
 
 use super::*;
 use crate::leader::assigner::loads::polls_an_hour;
@@ -57,7 +57,7 @@ fn meter(n: usize) -> MeterSpec {
 fn commit(state: &mut State, entry: &Entry) {
     let position = LogPosition { term: 1, index: 1 };
     let reply = apply(state, position, entry);
-    assert!(!matches!(reply, raft_store::state::Reply::Refused(_) | raft_store::state::Reply::Rows(_)), "{reply:?}");
+    assert!(!matches!(reply, plant_state::Reply::Refused(_) | plant_state::Reply::Rows(_)), "{reply:?}");
 }
 
 fn loads(state: &State) -> BTreeMap<LineId, BusTime> {
