@@ -100,7 +100,7 @@ pub fn with_option(code: &str, message: &str) -> String {
         "account-has-other-holder" | "account-in-use" => "--same-person ACCOUNT",
         "time-zone-unknown" => "--zone NAME",
         "sheets-differ" | "sheets-all-hidden" | "sheets-hidden" => "--sheet NAME reads one sheet",
-        "encoding-guessed" | "encoding-unknown" | "encoding-wrong" => "--encoding NAME reads another encoding",
+        "encoding-guessed" | "encoding-wrong" => "--encoding NAME reads another encoding",
         _ => return message.to_owned(),
     };
     format!("{message} ({option})")
