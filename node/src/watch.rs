@@ -35,7 +35,7 @@ pub fn repeat(cli: &Cli, run_once: fn(Cli, Out) -> Result<(), Failure>) -> Resul
 const fn only_shows(command: &Command) -> bool {
     match command {
         Command::Status(_) | Command::Ledger(_) | Command::Audit(_) => true,
-        Command::Node(command) => matches!(command, node::Command::List { .. }),
+        Command::Node(command) => matches!(command, node::Command::List),
         Command::Line(command) => {
             matches!(command, line::Command::List { .. } | line::Command::Show { .. } | line::Command::Unregistered)
         }

@@ -20,7 +20,7 @@ test("a line and a meter are added, changed, exchanged and removed, and the mete
   await shows(page, "dialin://CELLAR");
 
   await fill(page, "Add meter…", { name: POLLED, address: "17", household: "401" });
-  await shows(page, "is taken");
+  await shows(page, "exists already");
   await isUsable(page);
   await send(page, { name: "flat-401", address: "999" });
   await reads(page, "dialog [role=alert]", "999");

@@ -103,7 +103,7 @@ pub(super) fn machine_name() -> String {
 
 /// With the cluster of the node's data directory.
 pub(super) fn load_of_member(path: &Path) -> Result<Config, Failure> {
-    let mut config = Config::load(path)?;
+    let mut config = Config::load(path).map_err(anyhow::Error::from)?;
     config.mysql.cluster =
         base::identity::Identity::load(&config.node.data_dir).map_err(anyhow::Error::from)?.cluster();
     Ok(config)

@@ -11,7 +11,6 @@ use cluster::founding::Founding;
 use security::tls::credentials::write_secret;
 use serde::{Deserialize, Serialize};
 
-use super::config_file;
 use super::ownership::{give, make_private};
 use super::setup::{BootstrapArgs, keep_context, write_keys};
 use crate::format1::database::{Database, Tables};

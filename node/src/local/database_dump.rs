@@ -51,7 +51,7 @@ pub struct Restore {
 impl Args {
     /// A machine without a data directory belongs to no cluster: it restores before `hearth recover --from-database`.
     fn settings(&self) -> Result<Config, Failure> {
-        let mut config = Config::load(&self.config)?;
+        let mut config = Config::load(&self.config).map_err(anyhow::Error::from)?;
         config.mysql.cluster = Identity::load(&config.node.data_dir).map(|own| own.cluster()).unwrap_or_default();
         if config.mysql.endpoints.is_empty() {
             return Err(Failure::Refused(format!("{} names no database: set mysql.endpoints", self.config.display())));

@@ -21,7 +21,7 @@ use security::tls::connector::trust_fingerprint;
 use security::tls::credentials::Credentials;
 use security::token::{self, JoinToken};
 
-use super::config_file::{self, data_dir_beside, machine_name};
+use super::config_file::{data_dir_beside, machine_name};
 use super::ownership::{hand_over, make_private};
 
 const ANSWER_LIMIT: Duration = Duration::from_secs(10);

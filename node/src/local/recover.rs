@@ -18,10 +18,10 @@ use reading_store::recovery::{self, Inventory, MARKS_EVERY};
 use reading_store::{Owner, SessionPurpose};
 use serde_json::json;
 
+use super::lost_history;
 use super::ownership::{hand_over, make_private};
 use super::saved_state::{self, Approval};
 use super::setup::{BootstrapArgs, keep_context, write_keys};
-use super::{config_file, lost_history};
 
 /// Recover a cluster from this node after a permanent loss of quorum
 ///
@@ -43,7 +43,7 @@ pub struct Args {
 }
 
 pub async fn run(args: &Args, reason: &str, out: Out) -> Result<(), Failure> {
-    let config = Config::load(&args.config)?;
+    let config = Config::load(&args.config).map_err(anyhow::Error::from)?;
     if args.from_database {
         let _database = super::builtin::ensure_running(&config)?;
         return from_database(args, &config, reason, out).await;

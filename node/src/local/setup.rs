@@ -18,7 +18,7 @@ use security::tls::credentials::Credentials;
 use security::token::Token;
 
 use super::ownership::{hand_over, make_private};
-use super::{config_file, database_password, first_config};
+use super::{database_password, first_config};
 
 pub(super) const CLUSTER_NAME: &str = "hearth";
 pub(super) const ADMIN: &str = "admin";

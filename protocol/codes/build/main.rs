@@ -32,7 +32,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
             std::fs::write(out.join("codes.md"), generate::markdown(&subjects))?;
         }
         Err(fault) => {
-            format!("protocol/codes/catalogue/{fault}").lines().for_each(|line| println!("cargo::error={line}"))
+            format!("protocol/codes/catalogue/{fault}").lines().for_each(|line| println!("cargo::error={line}"));
         }
     }
     Ok(())

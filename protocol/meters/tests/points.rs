@@ -49,7 +49,7 @@ fn read(catalogue: &Catalogue, name: &str, bank: &mut Bank) -> Reading {
     let answer = ask(catalogue, name, bank, Action::ReadNow);
     let Answer::Reading(reading) = answer else { unreachable!("{answer:?}") };
     let again = stored::values(Dialect::Modbus, &reading.raw, Some(name), catalogue).unwrap();
-    assert_eq!(again.points, reading.points);
+    assert_eq!(again.decoded.reading.points, reading.points);
     reading
 }
 

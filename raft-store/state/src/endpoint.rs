@@ -142,12 +142,13 @@ impl From<&Endpoint> for Physical {
 
 /// Which lines have which channel: derived from the lines, and never stored.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub(crate) struct Channels {
+pub struct Channels {
     lines: OrdSet<(Physical, LineId)>,
 }
 
 impl Channels {
-    pub(crate) fn of<'a>(lines: impl Iterator<Item = (&'a Endpoint, LineId)>) -> Self {
+    /// Derives the channels from the endpoint of each line.
+    pub fn of<'a>(lines: impl Iterator<Item = (&'a Endpoint, LineId)>) -> Self {
         Self { lines: lines.map(|(endpoint, line)| (endpoint.into(), line)).collect() }
     }
 

@@ -49,6 +49,7 @@ pub mod command_replay;
 pub mod database;
 mod endpoint;
 mod entry;
+mod entry_names;
 pub mod expected;
 pub mod fleet;
 pub mod identity;

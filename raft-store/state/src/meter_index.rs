@@ -14,8 +14,9 @@ use super::registry::Meter;
 /// Sorts before every address.
 const FIRST_ADDRESS: Address = Address::MbusPrimary(0);
 
+/// The meters by name and by address: derived from them, and never stored.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub(crate) struct MeterIndex {
+pub struct MeterIndex {
     names: OrdSet<ByName>,
     addresses: OrdSet<ByAddress>,
 }
@@ -36,8 +37,8 @@ impl MeterIndex {
         self.add(meter);
     }
 
-    /// Of a meter whose name and address nobody has.
-    pub(crate) fn add(&mut self, meter: &Arc<Meter>) {
+    /// Adds a meter whose name and address nobody has.
+    pub fn add(&mut self, meter: &Arc<Meter>) {
         self.names.insert(ByName(Arc::clone(meter)));
         self.addresses.insert(ByAddress(Arc::clone(meter)));
     }
@@ -80,7 +81,7 @@ impl MeterIndex {
     }
 
     /// How many names and addresses it has.
-    pub(crate) fn sizes(&self) -> (usize, usize) {
+    pub fn sizes(&self) -> (usize, usize) {
         (self.names.len(), self.addresses.len())
     }
 }

@@ -16,7 +16,7 @@ pub struct MeterLabels {
 
 impl MeterLabels {
     /// Of labels in the order of their names, each name once.
-    pub(crate) fn of_sorted<'a>(labels: impl Iterator<Item = (&'a String, &'a String)>) -> Self {
+    pub fn of_sorted<'a>(labels: impl Iterator<Item = (&'a String, &'a String)>) -> Self {
         let mut packed = String::with_capacity(USUAL_BYTES);
         for text in labels.flat_map(|(name, value)| [name, value]) {
             // Writing into a String cannot fail.

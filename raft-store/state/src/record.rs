@@ -49,14 +49,15 @@ impl RecordedAct {
         [&self.act.what, &self.result]
     }
 
-    pub(crate) const fn texts_mut(&mut self) -> [&mut Message; 2] {
+    /// Returns what was done, and its result.
+    pub const fn texts_mut(&mut self) -> [&mut Message; 2] {
         [&mut self.act.what, &mut self.result]
     }
 }
 
 impl Entry {
     /// The texts that it brings into the audit log.
-    pub(crate) fn audit_texts(&self) -> Vec<&Message> {
+    pub fn audit_texts(&self) -> Vec<&Message> {
         match self {
             Self::Recorded { act, .. } => vec![&act.what],
             Self::RecordActs { acts } => acts.iter().flat_map(RecordedAct::texts).collect(),
@@ -64,7 +65,8 @@ impl Entry {
         }
     }
 
-    pub(crate) fn audit_texts_mut(&mut self) -> Vec<&mut Message> {
+    /// Returns the texts of [`Self::audit_texts`], to change them.
+    pub fn audit_texts_mut(&mut self) -> Vec<&mut Message> {
         match self {
             Self::Recorded { act, .. } => vec![&mut act.what],
             Self::RecordActs { acts } => acts.iter_mut().flat_map(RecordedAct::texts_mut).collect(),
@@ -72,7 +74,8 @@ impl Entry {
         }
     }
 
-    pub(crate) fn has_codes(&self) -> bool {
+    /// Whether one of its texts for the audit log has a code.
+    pub fn has_codes(&self) -> bool {
         self.audit_texts().iter().any(|text| !text.code.is_empty())
     }
 }

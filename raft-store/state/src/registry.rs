@@ -14,11 +14,11 @@ use metering_model::meter::{Address, LineId, MeterId};
 
 use super::address_rules::{address_fault, endpoint_fault};
 use super::by_meter::ByMeter;
-pub(crate) use super::endpoint::Channels;
+pub use super::endpoint::Channels;
 use super::endpoint::{self, Physical};
 pub use super::endpoint::{Endpoint, Parity, StopBits};
 use super::membership::Labels;
-pub(crate) use super::meter_index::MeterIndex;
+pub use super::meter_index::MeterIndex;
 pub use super::meter_labels::MeterLabels;
 pub use super::meter_places::MeterPlaces;
 use super::plant::schedule::Schedule;
@@ -39,9 +39,9 @@ pub struct Registry {
     /// Lines by name.
     pub line_names: OrdMap<String, LineId>,
     /// Meters by name and by address.
-    pub(crate) index: MeterIndex,
+    pub index: MeterIndex,
     /// Which lines have which channel.
-    pub(crate) channels: Channels,
+    pub channels: Channels,
     /// The next line id to give.
     pub next_line: u64,
     /// The next meter id to give.

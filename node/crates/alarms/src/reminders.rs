@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use base::clock::millis;
 use plant_state::alarms::{AlarmChange, Severity};
-use plant_state::level::FeatureLevel;
 use plant_state::{State, UnixMillis};
 
 /// When each such alarm was sent last. A new leader counts from its first look.
@@ -40,6 +39,7 @@ impl Reminders {
 mod tests {
     use plant_state::Entry;
     use plant_state::alarms::{EventKind, Silence, Trouble};
+    use plant_state::level::FeatureLevel;
     use status::testing;
 
     use super::*;

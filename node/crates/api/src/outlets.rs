@@ -12,7 +12,7 @@ use plant_state::{Entry, State};
 use std::sync::Arc;
 use tonic::Status;
 
-use super::errors::{cluster_error, not_found};
+use super::errors::not_found;
 use super::feed::{feed_error, start};
 use super::selection::selector;
 use super::{Admin, run_blocking};

@@ -313,7 +313,7 @@ mod tests {
             zone: "Asia/Shanghai".to_owned(),
             season: "11-15..03-15".to_owned(),
             seasons,
-            is_zone_default: false,
+            ..Default::default()
         };
         assert_eq!(calendar_from(&message).map(|calendar| calendar_message(&calendar)), Ok(message));
         let default = calendar_message(&calendar_from(&api::Calendar::default()).expect("the default"));
@@ -328,7 +328,7 @@ mod tests {
                 zone: zone.to_owned(),
                 season: season.to_owned(),
                 seasons,
-                is_zone_default: false,
+                ..Default::default()
             })
             .expect_err("refused")
         };

@@ -1,7 +1,7 @@
 //! Values on their way into statements and out of rows.
 
 use mysql_async::{Row, Value};
-use sql::connection::{NamedRow, cell};
+use sql::connection::cell;
 
 pub fn message_cell<T: prost::Message + Default>(row: &Row, name: &str) -> Option<T> {
     T::decode(cell::<Vec<u8>>(row, name)?.as_slice()).ok()

@@ -119,7 +119,7 @@ mod tests {
             zone: "Asia/Shanghai".to_owned(),
             season: "11-15..03-15".to_owned(),
             seasons: vec![own(2025, "a"), own(2026, "b")],
-            is_zone_default: false,
+            ..Default::default()
         };
         let after = changed(before.clone(), &set(None, None, &["2026=yearly", "2024=c"])).expect("valid");
         assert_eq!(after, api::Calendar { seasons: vec![own(2024, "c"), own(2025, "a")], ..before.clone() });

@@ -7,7 +7,7 @@ use client::confirm::confirm;
 use client::failure::Failure;
 use client::format::{enum_word, labels_text, utc_time};
 use client::output;
-use client::output::{Format, List, Out};
+use client::output::{List, Out};
 use client::session::Session;
 use message_codes::counted;
 

@@ -285,6 +285,7 @@ mod tests {
             schedule: "daily 00:00".to_owned(),
             selected: 12,
             following: 10,
+            ..Default::default()
         };
         let text = policies_table(&[policy]);
         assert!(text.contains("5  bills  station=S1       12           10  daily 00:00"), "{text}");

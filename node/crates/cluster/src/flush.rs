@@ -9,7 +9,7 @@ use message_codes::coded;
 use message_codes::{Message, error};
 use metering_model::meter::NodeId;
 use tokio::time::{Instant, sleep, timeout};
-use tonic::{Code, Status};
+use tonic::Status;
 
 use super::Cluster;
 

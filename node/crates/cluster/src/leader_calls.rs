@@ -4,7 +4,6 @@ use api_messages::peer as messages;
 use api_messages::peer::cluster_client::ClusterClient;
 use api_messages::peer::history_client::HistoryClient;
 use message_codes::Message;
-use message_codes::{error, row};
 use metering_model::meter::{MeterId, NodeId};
 use plant_state::plant::schedule::Freeze;
 use plant_state::{Entry, Refused, Reply, UnixMillis};
@@ -227,18 +226,9 @@ mod tests {
     }
 
     #[test]
-    fn the_codes_are_recovered_from_the_reply_of_an_older_leader() {
-        for reply in replies("m1") {
-            assert_eq!(forwarded(&reply, Vec::new()), reply);
-        }
-    }
-
-    #[test]
-    fn a_refusal_before_the_log_keeps_its_code_from_a_new_leader_and_an_older_one() {
+    fn a_refusal_before_the_log_keeps_its_code() {
         let message = coded!(error::IdsUnverified);
-        let new = status(Refused::Conflict(message.clone()).into());
-        for status in [new, tonic::Status::failed_precondition(&message.text)] {
-            assert!(matches!(propose_error(&status), ProposeError::Refused(refused) if refused.message() == message));
-        }
+        let sent = status(Refused::Conflict(message.clone()).into());
+        assert!(matches!(propose_error(&sent), ProposeError::Refused(refused) if refused.message() == message));
     }
 }

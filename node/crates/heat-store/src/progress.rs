@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use billing::{Counter, Days, Unit};
 use jiff::civil::Date;
 use reading_store::meter_sets::among;
-use sql::connection::{DatabaseError, NamedRow, Table, cell, day_cell, day_value, only, optional_day};
+use sql::connection::{DatabaseError, cell, day_cell, day_value, only, optional_day};
 use sql::schema::progress;
 
 use crate::store::HeatStore;

@@ -25,7 +25,7 @@ use status::leader_status::LeaderStatus;
 use tokio::sync::watch;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
-use tonic::{Code, Request, Response, Status};
+use tonic::{Request, Response, Status};
 
 use crate::audit_log::move_acts;
 use crate::history::{History, HistoryError, HistoryRows};

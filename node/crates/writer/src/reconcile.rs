@@ -7,8 +7,6 @@
 //!
 //! Each step may be repeated, so the next leader goes on after an interruption.
 
-use std::time::Duration;
-
 use base::clock::cluster_now;
 use cluster::{Applied, Cluster, ProposeError};
 use message_codes::coded;
@@ -22,7 +20,6 @@ use plant_state::{Entry, State, UnixMillis};
 use reading_store::recovery::{self, HighWaterMarks, StoredRow};
 use reading_store::{CLOCK_TOLERANCE_MS, Clocks, DatabaseError, Session, repair_duties};
 use status::leader_status::LeaderStatus;
-use tokio::time::timeout;
 
 /// The most rows that the audit log names as not adopted; the node's log names all.
 const SKIPPED_NAMED: usize = 20;
@@ -159,7 +156,7 @@ async fn adopt_lines(cluster: &Cluster, session: &mut Session) -> Result<Vec<Str
     let (mut after, mut skipped) = (cluster.state().state.registry.next_line, Vec::new());
     while let rows @ [.., last] = recovery::lines_after(session, after).await?.as_slice() {
         after = last.id;
-        adopt(cluster, session, Entry::AdoptLines { at: cluster_now(), lines: readable(rows, LineId) }).await?;
+        adopt(cluster, Entry::AdoptLines { at: cluster_now(), lines: readable(rows, LineId) }).await?;
         let state = cluster.state().state;
         let missing = rows.iter().filter(|row| !state.registry.lines.contains_key(&LineId(row.id)));
         skipped.extend(missing.map(|row| format!("line {}", row.name)));
@@ -174,16 +171,15 @@ async fn adopt_meters(cluster: &Cluster, session: &mut Session) -> Result<Vec<St
     loop {
         let rows = recovery::meters_after(session, after, &state.registry).await?;
         let Some(last) = rows.last() else { return Ok(skipped) };
-        adopt(cluster, session, Entry::AdoptMeters { at: cluster_now(), meters: readable(&rows, MeterId) }).await?;
+        adopt(cluster, Entry::AdoptMeters { at: cluster_now(), meters: readable(&rows, MeterId) }).await?;
         (after, state) = (last.id, cluster.state().state);
         let missing = rows.iter().filter(|row| !state.registry.meters.contains_key(&MeterId(row.id)));
         skipped.extend(missing.map(|row| format!("meter {}", row.name)));
     }
 }
 
-/// Proposes `rows` once the feature level allows them. The database may have endpoints and addresses of a higher feature level than the
-/// restored state has.
-async fn adopt(cluster: &Cluster, session: &mut Session, rows: Entry) -> Result<(), ReconcileError> {
+/// Proposes `rows`, which only the database has.
+async fn adopt(cluster: &Cluster, rows: Entry) -> Result<(), ReconcileError> {
     if Bug::RestoreReusesIds.is_planted() {
         return Ok(());
     }

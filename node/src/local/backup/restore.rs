@@ -59,7 +59,7 @@ pub async fn run(args: &Args, reason: &str, out: Out) -> Result<(), Failure> {
     if args.database_only {
         return restore_database(args, out).await;
     }
-    let present = args.config.exists().then(|| Config::load(&args.config)).transpose()?;
+    let present = args.config.exists().then(|| Config::load(&args.config)).transpose().map_err(anyhow::Error::from)?;
     let in_this_folder = Config { node: node_beside(&args.config), ..Config::default() };
     let (file, verified) = args.source.verify(Some(present.as_ref().unwrap_or(&in_this_folder)))?;
     let Verified { backup, database, .. } = &verified;

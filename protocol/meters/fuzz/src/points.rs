@@ -25,7 +25,8 @@ pub fn points(bytes: &[u8]) {
     let data = data.get(..2 * usize::from(point.kind.width())).unwrap_or_default();
     let reply = Frame { unit: 1, pdu: [&[Table::Holding.function(), data.len() as u8], data].concat() }.encode();
     let Ok(values) = stored::values(Dialect::Modbus, &reply, Some("p"), &catalogue) else { return };
-    let [value] = values.points.as_slice() else { panic!("{:?} are not one point", values.points) };
+    let points = &values.decoded.reading.points;
+    let [value] = points.as_slice() else { panic!("{points:?} are not one point") };
     let text = value.to_string();
     assert!(!text.contains([';', '\n']) && text.matches('=').count() == 1, "{text}");
     assert_eq!(value.state.is_empty(), point.description.states.is_none() || value.millionths.is_none());

@@ -14,8 +14,6 @@
 //! A pattern has one length, at most [`Pattern::LONGEST`] bytes. There is no repetition and no choice: a unit that says
 //! different things has several patterns.
 
-use std::fmt::Write as _;
-
 /// The form of a message.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Pattern {

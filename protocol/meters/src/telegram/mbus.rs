@@ -165,7 +165,7 @@ fn value(value: &Value) -> Json {
         Value::Number(amount) => Json::Number(amount.exact()),
         Value::Time(point) => Json::text(point.to_string()),
         Value::Text(text) => Json::text(text.to_string()),
-        Value::Bytes(octets) => Json::text(data_encoding::HEXUPPER.encode(octets)),
+        Value::Bytes(octets) => Json::text(data_encoding::HEXUPPER.encode(&Vec::from_iter(octets.iter()))),
         Value::Invalid | Value::Nothing => Json::Null,
     }
 }

@@ -172,7 +172,7 @@ mod tests {
             named in places(),
             suffix in proptest::sample::select(vec!["", "*"]),
         ) {
-            let rename = Rename { from: plant[0].top(depth), to: target.top(depth) };
+            let rename = Rename { from: plant.first().expect("a place").top(depth), to: target.top(depth) };
             let known = known(&rename, &plant);
             let is_rename = rename.from.depth() == depth && rename.to.depth() == depth && known.at_target.is_empty();
             let selector: Selector = named.levels().map(|(label, name)| (label.to_owned(), format!("{name}{suffix}"))).collect();

@@ -20,7 +20,7 @@ use imbl::{OrdMap, OrdSet};
 use message_codes::coded;
 use metering_model::meter::{Action, CommandId, Epoch, LineId, MeterId, NodeId};
 pub use replacements::Replacements;
-pub(crate) use replacements::open_valves;
+pub use replacements::open_valves;
 
 use super::batch::Batch;
 use super::{Refused, Reply, UnixMillis};

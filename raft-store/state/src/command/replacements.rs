@@ -22,7 +22,7 @@ pub struct Replacements {
 }
 
 /// Returns the open valve commands among `commands`, as [`Commands::open_valves`] lists them.
-pub(crate) fn open_valves<'a>(commands: impl Iterator<Item = &'a Command>) -> OrdSet<(MeterId, CommandId)> {
+pub fn open_valves<'a>(commands: impl Iterator<Item = &'a Command>) -> OrdSet<(MeterId, CommandId)> {
     let open = commands.filter(|command| command.is_open() && command.request.action.moves_valve());
     open.map(|command| (command.request.meter, command.id)).collect()
 }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use billing::{Days, Household, Place};
-use heat::{DaySummary, Finding, Kind, Period, WINDOW_DAYS};
+use heat::{DaySummary, Finding, Period, WINDOW_DAYS};
 use heat_store::{Member, Places, Requests, StoredFinding};
 use jiff::ToSpan as _;
 use jiff::civil::Date;

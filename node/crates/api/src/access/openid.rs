@@ -4,7 +4,7 @@
 use api_messages::admin as api;
 use message_codes::Message;
 use message_codes::coded;
-use plant_state::access::{AccessChange, Secret};
+use plant_state::access::AccessChange;
 use plant_state::{State, UnixMillis};
 use security::openid::{
     AuthorizationResponse, BrowserLogin, DeviceAnswer, DeviceLogin, OpenId, OpenIdError, Person, is_from_provider,
@@ -90,8 +90,14 @@ impl Admin {
         let state = self.read().await?.state;
         let name = state.access.identities.user_for(&person.identity, &person.name);
         if !is_up_to_date(&state, &name, &person) {
-            let Person { identity, role, area, .. } = person.clone();
-            self.change_access(AccessChange::SetOpenIdUser { name: name.clone(), identity, role, area }).await?;
+            let Person { identity, role, area, .. } = &person;
+            self.change_access(AccessChange::SetOpenIdUser {
+                name: name.clone(),
+                identity: identity.clone(),
+                role: *role,
+                area: area.clone(),
+            })
+            .await?;
         }
         let (token, details) = self.make_token(&name, "login", true, Some(self.login_end())).await?;
         let state = self.state();

@@ -87,7 +87,6 @@ mod tests {
     use plant_state::alarms::{End, Severity};
     use plant_state::registry::MeterSpec;
     use plant_state::{Entry, UnixMillis};
-    use status::silent_meters::SilenceCause;
     use status::testing;
 
     use super::*;
@@ -117,9 +116,10 @@ mod tests {
         };
         let meters = vec![placed("m1"), placed("m2")];
         testing::applied(&mut state, vec![Entry::ImportMeters { at: UnixMillis(9), meters }]);
-        let [line, reason, code] = ["l1", "no-answer", "meters-silent"].map(str::to_owned);
-        let why = Arc::new(SilenceCause { line, reason, code, subject: String::new() });
-        let affected = Affected(Arc::new(vec![ListedMeter { why, ..ListedMeter::sample(&state, "m2", 0, "") }]));
+        let mut silent = ListedMeter::sample(&state, "m2", 0, "");
+        let why = Arc::get_mut(&mut silent.why).expect("it is not shared");
+        [why.line, why.reason, why.code] = ["l1", "no-answer", "meters-silent"].map(str::to_owned);
+        let affected = Affected(Arc::new(vec![silent]));
         let is_about =
             |name: &&str| affected.has_one(&state.registry, alarm, |meter| *meter.name == **name) == Some(true);
         ["m1", "m2", "m3"].into_iter().filter(is_about).collect()

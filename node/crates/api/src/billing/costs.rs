@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use api_messages::admin as api;
-use billing::{Cost, CostKind, Place, PlaceKey};
+use billing::{Cost, Place, PlaceKey};
 use billing_store::BillingStore;
 use jiff::civil::Date;
 use message_codes::Message;

@@ -200,9 +200,6 @@ impl Admin {
     pub(super) async fn change_household(&self, request: api::SetHouseholdRequest) -> Result<api::Household, Status> {
         let entry = HouseholdEntry::parse(&request).map_err(Message::invalid_argument)?;
         let (place, path, from) = (entry.place.clone(), entry.place.path(), day_or_beginning(entry.from));
-        if let Some(fault) = self.facts_fault(&entry) {
-            return Err(fault.failed_precondition());
-        }
         let facts = entry.facts.iter().map(|(name, value)| (name.as_str(), Some(value.as_str())));
         let values = listed(
             [

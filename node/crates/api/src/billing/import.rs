@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use api_messages::admin as api;
 use base::clock::cluster_now;
-use billing::{Cost, Counter, HouseholdEntry, Households, Place};
+use billing::{Cost, HouseholdEntry, Households, Place};
 use billing_store::{Change, ImportedReading};
 use jiff::Timestamp;
 use jiff::civil::Date;

@@ -126,10 +126,7 @@ fn the_import_file_can_be_imported_and_has_only_new_meters_that_can_be_read() {
     let path = dir.path().join("meters.csv");
     let meters = merge(&all(), &RegisteredMeters::new(&[registered("old", "17")], "L1"));
     let rows = import_rows(&meters, "L1", |name| name == "L1-87654321");
-    found::write_import_file(&path, &rows, Some(60)).expect("written");
-    let with_interval = std::fs::read_to_string(&path).expect("read");
-    assert!(with_interval.contains(",interval_s\n") && with_interval.ends_with(",60\n"), "{with_interval}");
-    found::write_import_file(&path, &rows, None).expect("written");
+    found::write_import_file(&path, &rows).expect("written");
     let read = std::fs::read_to_string(&path).expect("it is there");
     assert_eq!(
         read.lines().next(),

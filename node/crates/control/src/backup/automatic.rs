@@ -152,7 +152,7 @@ impl Task {
 
     /// Returns the time of this node's newest backup, unless that lacks a database that it should have.
     fn newest_at(&self, found: &Found) -> Option<u64> {
-        let needs_database = file::includes_database(&self.config, &self.cluster.state().state);
+        let needs_database = file::includes_database(&self.config);
         found.newest.as_ref().filter(|(_, head)| head.has_database || !needs_database).map(|(name, _)| name.at)
     }
 
@@ -207,7 +207,7 @@ impl Task {
     async fn attempt(&mut self, key: &Key, found: &Found) {
         self.report.is_busy = true;
         self.publish(found);
-        if file::includes_database(&self.config, &self.cluster.state().state) {
+        if file::includes_database(&self.config) {
             self.cluster.try_flush().await;
         }
         // A node that replays its log passes through older states, with an older key.

@@ -1,7 +1,7 @@
 #![allow(clippy::indexing_slicing, reason = "a test fails by panicking")]
 
 use metering_model::labels::PLACES;
-use metering_model::place::{PlacePath, PlaceRef};
+use metering_model::place::{PlacePath, PlaceRef, STATION};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 

@@ -28,7 +28,7 @@ use metering_model::meter::{Epoch, LineId, MeterId, NodeId};
 use plant_state::UnixMillis;
 use plant_state::assignment::Phase;
 use prost::Message as _;
-use tonic::{Code, Request, Response, Status};
+use tonic::{Request, Response, Status};
 
 /// Lines remembered, at most. The meters of further lines are read again.
 const LINES_KEPT: usize = 500_000;
@@ -248,7 +248,7 @@ mod tests {
         before.save(dir.path());
         let path = dir.path().join("handover");
         let mut bytes = std::fs::read(&path).unwrap();
-        let hex: String = data_encoding::HEXLOWER.encode(bytes);
+        let hex: String = data_encoding::HEXLOWER.encode(&bytes);
         assert_eq!(hex, GOLDEN);
         assert_eq!(Handovers::load(dir.path()).take(LineId(1), Epoch(5)), Some(handover(1, 4, &[7, 300]).progress));
         for at in 0..bytes.len() {

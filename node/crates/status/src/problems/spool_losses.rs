@@ -1,6 +1,6 @@
 //! Records that spools have lost (docs/operate/troubleshooting.md#a-damaged-spool).
 
-use api_messages::admin::{Node, Problem, StatusReply};
+use api_messages::admin::Problem;
 use message_codes::coded;
 use message_codes::counted;
 use plant_state::spools::SpoolLoss;

@@ -6,9 +6,7 @@ use super::registry_tables::meter;
 use super::{NINE, QUARTER, WriteAll as _, reading};
 use billing_store::BillingStore;
 use reading_store::testing::TestDatabase;
-use reading_store::{
-    PlantZone, Reader, RegistryChanges, Session, SessionPurpose, connect, migrate_for, roll_up, update_registry,
-};
+use reading_store::{PlantZone, Reader, RegistryChanges, Session, roll_up, update_registry};
 
 async fn move_to(session: &mut Session, household: &str, today: Date) {
     let mut row = meter(1, "m1", 900);

@@ -1,7 +1,7 @@
 // The statements of a home, whoever lived there. Each leads to its explanation.
 import type { StatementOfRun } from "../../../api/generated/delivery_pb";
 import { at } from "../../../browser/places";
-import { named } from "../../../codes/bills";
+import { knownHeat, named } from "../../../codes/bills";
 import { RUN_STATES } from "../../../codes/generated/words";
 import { period } from "../../../format/days";
 import { decimal, total } from "../../../format/number";
@@ -45,7 +45,7 @@ function row({ run, statement }: StatementOfRun) {
       </td>
       <td class="grows">{statement.name || statement.account || w.vacant}</td>
       <td class="num nowrap">
-        {total(statement.heatKwh, "kWh")}
+        {total(knownHeat(statement), "kWh")}
         <span class="u">kWh</span>
       </td>
       <td class="num nowrap b">
