@@ -250,6 +250,7 @@ impl Holders {
             let is_doubted = if stay.names.is_empty() {
                 // Without any name or address, a customer's homes are entered one by one, and a day is corrected by entering it again.
                 let is_corrected = before.is_empty() && self.was_entered_for(&stay.place);
+                let is_corrected = is_corrected || (all_names.is_empty() && own.iter().any(|old| stay.leads_to(old)));
                 let is_move = stay.from.is_some() || self.contact.has_address();
                 is_arrival && (!all_names.is_empty() || is_in_use && is_move && !is_corrected)
             } else {

@@ -16,6 +16,8 @@ pub async fn watch_holders(plant: Plant, leader_status: LeaderStatus, stop: Canc
     if !plant.config.mysql.endpoints.is_empty() {
         stop.run_until_cancelled(search_after_changes(&plant, &leader_status)).await;
     }
+    // A task of the leader must not end by itself.
+    stop.cancelled().await;
     leader_status.set_mixed_accounts(Vec::new());
 }
 
