@@ -64,6 +64,8 @@ async fn every_call_is_open_to_the_roles_that_its_rule_names_and_to_nobody_else(
     consoles.push((Caller::Viewer, user(&nodes[0], "clerk", "clerk").await.1));
     for (path, needed) in callers() {
         let is_billing = ["Billing", "Delivery"].iter().any(|service| path.contains(&format!(".{service}/")));
+        // A rename also changes meters, rules and the areas of users.
+        let is_billing = is_billing && !path.ends_with("/RenamePlace");
         for (number, (role, console)) in consoles.iter().enumerate() {
             let role = if number == clerk && is_billing { &Caller::Engineer } else { role };
             let is_let_in = needed != Caller::Node && *role as i32 >= needed as i32;

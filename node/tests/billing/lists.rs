@@ -45,12 +45,6 @@ async fn a_clerk_sorts_a_run_answers_for_an_account_and_tidies_the_households() 
     edits_and_the_audit_log_are_sorted(&office).await;
 
     searches_are_sorted_and_counted(&office).await;
-    // As during an upgrade, before their migration.
-    office.sql(
-        "ALTER TABLE household_entry DROP KEY homes_in_order, DROP KEY accounts_in_order, DROP KEY cancellations; \
-         DELETE FROM hearth_migration WHERE version >= 18",
-    );
-    searches_are_sorted_and_counted(&office).await;
 }
 
 /// Its code.

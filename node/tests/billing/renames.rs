@@ -111,7 +111,7 @@ async fn a_rename_that_would_merge_places_or_change_what_is_selected_changes_not
     );
     admin.run("alarm rule set both --for building=3 --quantity flow --above 999");
     admin.is_refused(RENAME, "alarm rule both is for building=3");
-    admin.run("alarm rule remove both --yes");
+    admin.run("alarm rule remove both");
     office.user("oak", "--role engineer --area community=Oak").is_refused(RENAME, "area");
     office.user("clerk", "--role clerk").is_refused(RENAME, "engineer");
 

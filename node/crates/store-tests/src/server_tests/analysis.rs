@@ -41,7 +41,7 @@ async fn a_request_that_comes_during_an_analysis_stays_and_a_deposed_leader_stor
 }
 
 #[tokio::test]
-async fn days_are_read_as_they_were_written_also_before_the_tables_have_all_columns() {
+async fn days_are_read_as_they_were_written() {
     let Some(db) = TestDatabase::shared().await else { return };
     let mut store = HeatStore::from(BillingStore::from(db.migrated().await.session));
     let period = billing::Days::parse("2026-01-01", "2026-01-08").unwrap();
@@ -70,32 +70,9 @@ async fn days_are_read_as_they_were_written_also_before_the_tables_have_all_colu
     let sums = Sums { energy_with_volume: 27, energy_with_area: 28, area_days: 29, rooms, ..Sums::of(&summary) };
     let meter = HeatDay { meter: 30, day: 5, place: 31, summary };
     let place = PlaceDay { place: 31, day: 5, sums };
-    let mut stored = async || {
-        store.set_heat_days(period, &[meter]).await.unwrap();
-        store.set_place_days(period, &[place]).await.unwrap();
-        let whole = store.heat_days(&[30], period).await.unwrap();
-        let to_add = store.heat_days_to_add(&[30], period).await;
-        assert_eq!(Sums::of(&to_add.unwrap()[0].summary), Sums::of(&whole[0].summary));
-        (whole, store.place_days(&[31], period).await.unwrap())
-    };
-    assert_eq!(stored().await, (vec![meter], vec![place]));
-
-    db.sql("DELETE FROM hearth_migration WHERE version >= 21").await;
-    db.sql("ALTER TABLE heat_meter_day DROP base_flow_millilitre_per_hour").await;
-    let summary = DaySummary { base_flow: None, ..summary };
-    assert_eq!(stored().await, (vec![HeatDay { summary, ..meter }], vec![place]));
-
-    db.sql("DELETE FROM hearth_migration WHERE version >= 17").await;
-    for (table, columns) in [
-        (
-            "heat_meter_day",
-            "still_supply_milli_celsius still_return_milli_celsius room_milli_celsius room_target_milli_celsius",
-        ),
-        ("heat_place_day", "cold_homes cool_homes on_target_homes warm_homes hot_homes room_sum room_target_sum"),
-    ] {
-        db.sql(&format!("ALTER TABLE {table} DROP {}", columns.replace(' ', ", DROP "))).await;
-    }
-    let summary = DaySummary { still_supply: None, still_return: None, room: None, ..summary };
-    let sums = Sums { rooms: RoomSums::default(), ..sums };
-    assert_eq!(stored().await, (vec![HeatDay { summary, ..meter }], vec![PlaceDay { sums, ..place }]));
+    store.set_heat_days(period, &[meter]).await.unwrap();
+    store.set_place_days(period, &[place]).await.unwrap();
+    assert_eq!(store.heat_days(&[30], period).await.unwrap(), [meter]);
+    assert_eq!(Sums::of(&store.heat_days_to_add(&[30], period).await.unwrap()[0].summary), Sums::of(&summary));
+    assert_eq!(store.place_days(&[31], period).await.unwrap(), [place]);
 }

@@ -67,6 +67,7 @@ async fn migrating_twice_or_from_two_nodes_at_once_makes_the_tables_once() {
             "home assistant|0",
             "broken sensors|0",
             "account holders|0",
+            "place renames|0",
         ]
     );
     let tables = db.sql("SELECT table_name FROM information_schema.tables WHERE table_schema = DATABASE()").await;
@@ -192,6 +193,7 @@ async fn a_later_migration_adds_to_tables_that_are_in_use_and_the_release_before
             "home assistant|0",
             "broken sensors|0",
             "account holders|0",
+            "place renames|0",
             "later|0"
         ]
     );
