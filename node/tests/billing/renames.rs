@@ -56,7 +56,7 @@ async fn bills_go_on_under_the_new_name_as_they_would_have_under_the_old_one() {
     admin.run("account advance B --day 2025-10-05 --amount 7 --currency EUR");
     admin.run("billing draft --month 2025-11");
     let november = admin.list("billing statements 2", "statements", CHARGED);
-    admin.run("billing draft --corrects 1");
+    admin.run("billing correct 1");
     let corrected = admin.list("billing statements 3", "statements", "account changed difference");
     admin.run("billing discard 3 --yes");
 
@@ -73,14 +73,14 @@ async fn bills_go_on_under_the_new_name_as_they_would_have_under_the_old_one() {
     assert_eq!(admin.list("cost list", "costs", "path"), ["Elm / 3a"]);
     assert_eq!(admin.list("issuer list", "issuers", "selector"), ["community=Elm,building=3a"]);
     assert_eq!(office.sql("SELECT COUNT(*) FROM meter_history"), "0", "no meter has moved");
-    admin.says("home show Ada", &["Elm / 3a / 1", "1-000001"]);
+    admin.says("home show community=Elm building=3a household=1", &["Elm / 3a / 1", "1-000001"]);
     admin.says("audit", &["rename community=Elm,building=3 to community=Elm,building=3a"]);
 
     admin.is_refused("billing issue 2 --yes", "was calculated before \"Elm / 3\" was renamed");
     admin.run("billing draft 2");
     assert_eq!(admin.list("billing statements 2", "statements", CHARGED), november);
     assert_eq!(admin.list("billing statements 2", "statements", "path")[0], "Elm / 3a / 1");
-    admin.run("billing draft --corrects 1");
+    admin.run("billing correct 1");
     assert_eq!(admin.list("billing statements 4", "statements", "account changed difference"), corrected);
     admin.run("billing discard 4 --yes");
     admin.run("billing draft --month 2025-10 --for community=Elm");
@@ -136,7 +136,7 @@ async fn areas_rules_and_schedules_follow_and_a_restored_database_repeats_the_re
     admin.run(&format!("schedule set often 'every 1h' --for {selector} --yes"));
     // A flat that was entered by mistake and removed leaves its number free.
     admin.run(&format!("household set {THREE} household=12 --account X"));
-    admin.run(&format!("household remove {THREE} household=12 --yes"));
+    admin.run(&format!("household set {THREE} household=12 --cancel"));
     let dump = office.dump("before.dump");
 
     admin.run(RENAME);
@@ -163,7 +163,7 @@ async fn areas_rules_and_schedules_follow_and_a_restored_database_repeats_the_re
         forms.get(1).map(|csv| csv.lines().map(str::to_owned).collect::<std::collections::BTreeSet<_>>())
     };
     assert_eq!(sorted(&issued(admin)), sorted(&october));
-    admin.run("billing draft --corrects 1");
+    admin.run("billing correct 1");
     assert_eq!(admin.list("billing statements 2", "statements", "account changed"), ["B|false", "A|false"]);
 }
 
