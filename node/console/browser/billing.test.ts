@@ -166,7 +166,7 @@ test("a building's costs are entered and shared, and a failed meter gets the mea
   await reads(page, "tbody", "<i>Gas");
   await press(page, "Add a cost…");
   await send(page, { ...cost, amount: "5" });
-  await reads(page, "dialog [role=alert]", "has a cost with this name");
+  await reads(page, "dialog [role=alert]", "exists already");
   await isUsable(page);
   await press(page, "Cancel", "dialog");
 

@@ -253,7 +253,11 @@ describe("two users", () => {
 
   test("a form is refused after a colleague's save, and has her values when it is opened again", async () => {
     const pages = [await visitor.logIn("/billing?tab=tariffs"), await logIn("/billing?tab=tariffs", 1440)] as const;
-    const change = (page: Page) => press(page, "Change…", "tbody tr:last-child");
+    const change = async (page: Page) => {
+      // The costs below the tariffs may be loaded first.
+      await reads(page, "tbody", "New prices…");
+      await press(page, "Change…", "tbody tr:last-child");
+    };
     for (const page of pages) await change(page);
     await answer(pages[0], { fixed: "3" });
     await send(pages[1], { heatPrice: "0.2" });

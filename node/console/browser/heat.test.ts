@@ -52,7 +52,7 @@ test("a building's homes are coloured by a figure, and the plant's unit counts o
   await press(page, "1 year");
   await reads(page, ".heat-months", "Energy per month");
 
-  await page.goto(`${visitor.demo.address}/heat?meter=line-001-m001`);
+  await page.goto(`${visitor.demo.address}/meters/line-001-m001?show=heat`);
   await reads(page, ".vals", "GJ");
   await reads(page, ".figures", "GJ");
 });
@@ -84,6 +84,6 @@ test("a user with an area sees only its heat and its findings", async () => {
   visitor.demo.addUser("caretaker", "viewer", "building=Birch Court");
   const page = await visitor.logIn("/findings", "caretaker");
   await reads(page, "main", "Nothing to fix");
-  await page.goto(`${visitor.demo.address}/heat?${BUILDING}`);
+  await page.goto(`${visitor.demo.address}/plant?show=heat&${BUILDING}`);
   await reads(page, ".heat-report", "No heat figures in this period.");
 });

@@ -127,12 +127,13 @@ fn json_keys(path: &str, value: &Value, facts: &mut BTreeSet<String>) {
 #[test]
 fn every_setting_keeps_its_name_and_default() {
     /// Defaults that were changed on purpose, as CHANGELOG.md says. The settings keep their names.
-    const CHANGED: [&str; 5] = [
+    const CHANGED: [&str; 6] = [
         "[ledger] keep =",
         "[mysql] audit_retention =",
         "[mysql] missed_retention =",
         "[mysql] retention =",
         "[mysql] tls =",
+        "[node] max_feature_level =",
     ];
     let compared = |template: &str| -> BTreeSet<String> {
         let name_if_changed = |fact: String| match CHANGED.into_iter().find(|name| fact.starts_with(name)) {
