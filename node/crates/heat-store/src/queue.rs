@@ -20,7 +20,7 @@ pub struct Requests {
 
 impl HeatStore {
     pub async fn waiting_requests(&mut self) -> Result<u64, DatabaseError> {
-        // Nodes of 0.3.0 request a further step.
+        // The table can hold requests of 0.3.0 for a further step.
         self.number("SELECT COUNT(*) FROM heat_request WHERE step <= ?", vec![Step::Findings.number().into()]).await
     }
 

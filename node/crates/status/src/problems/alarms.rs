@@ -36,7 +36,7 @@ fn partly_refused(AlarmChannel { name, refused, .. }: &AlarmChannel) -> Option<P
 pub fn other_settings(reply: &StatusReply) -> Option<Problem> {
     let settings = |node: &Node| report(node).alarm_settings;
     let leader = reply.nodes.iter().find(|node| node.id == reply.leader).map(settings)?;
-    // A node of an older release does not say.
+    // A node that has not reported yet has no fingerprint.
     let is_other = |node: &&Node| !leader.is_empty() && !settings(node).is_empty() && settings(node) != leader;
     let others: Vec<String> = reply.nodes.iter().filter(is_other).map(node_text).collect();
     let others = others.join(", ");
