@@ -166,6 +166,17 @@ struct Watched {
     watch: i32,
     /// Process id -> number of the period of holding.
     held: BTreeMap<i32, u64>,
+    /// Whether `held` may lack a process that has just opened the terminal: the kernel tells of an open before the descriptor is
+    /// in /proc.
+    may_lack_holder: bool,
+}
+
+/// The watches of the terminals that were opened, and of those that were closed.
+#[derive(Debug, Default)]
+struct Changes {
+    is_any: bool,
+    opened: BTreeSet<i32>,
+    closed: BTreeSet<i32>,
 }
 
 impl Holders {
@@ -182,8 +193,14 @@ impl Holders {
         let watch = inotify::add_watch(&self.inotify, path, flags);
         let watch = watch.with_context(|| format!("inotify on {}", path.display()))?;
         let mut state = self.state();
-        let terminal = Watched { line: line.to_owned(), path: path.to_owned(), slave, watch, held: BTreeMap::new() };
-        state.terminals.push(terminal);
+        state.terminals.push(Watched {
+            line: line.to_owned(),
+            path: path.to_owned(),
+            slave,
+            watch,
+            held: BTreeMap::new(),
+            may_lack_holder: false,
+        });
         Ok(state.terminals.len() - 1)
     }
 
@@ -223,11 +240,12 @@ impl Holders {
     /// Who could have sent the bytes that have just come on a terminal.
     pub fn speaker(&self, terminal: usize) -> Speaker {
         let mut state = self.state();
+        let may_lack_holder = state.terminals.get(terminal).is_some_and(|watched| watched.may_lack_holder);
+        state.is_outdated |= may_lack_holder || state.running_holders(terminal).is_empty();
         self.refresh(&mut state);
-        // The kernel tells of an open before the descriptor is in /proc, so the look that followed may have been too early.
-        if state.running_holders(terminal).is_empty() {
-            state.is_outdated = true;
-            self.refresh(&mut state);
+        // Whoever has sent a byte has its descriptor by now.
+        if let Some(watched) = state.terminals.get_mut(terminal) {
+            watched.may_lack_holder = false;
         }
         Speaker::Pty { holders: state.running_holders(terminal) }
     }
@@ -251,28 +269,31 @@ impl Holders {
     }
 
     fn refresh(&self, state: &mut State) {
-        let (changed, closed) = self.changes();
-        if !std::mem::take(&mut state.is_outdated) && !changed {
+        let changes = self.changes();
+        if !std::mem::take(&mut state.is_outdated) && !changes.is_any {
             return;
         }
         let found = look(&state.paths());
         for (terminal, pids) in state.terminals.iter_mut().zip(found) {
-            terminal.update(&pids, closed.contains(&terminal.watch), &self.shared);
+            terminal.update(&pids, changes.closed.contains(&terminal.watch), &self.shared);
+            terminal.may_lack_holder |= changes.opened.contains(&terminal.watch);
         }
     }
 
-    /// Whether any terminal was opened or closed, and the watches of those that were closed.
-    fn changes(&self) -> (bool, BTreeSet<i32>) {
+    fn changes(&self) -> Changes {
         let mut room = [MaybeUninit::uninit(); EVENT_ROOM];
         let mut reader = inotify::Reader::new(self.inotify.get_ref(), &mut room);
-        let (mut changed, mut closed) = (false, BTreeSet::new());
+        let mut changes = Changes::default();
         while let Ok(event) = reader.next() {
-            changed = true;
+            changes.is_any = true;
+            if event.events().contains(inotify::ReadFlags::OPEN) {
+                changes.opened.insert(event.wd());
+            }
             if event.events().intersects(inotify::ReadFlags::CLOSE_WRITE | inotify::ReadFlags::CLOSE_NOWRITE) {
-                closed.insert(event.wd());
+                changes.closed.insert(event.wd());
             }
         }
-        (changed, closed)
+        changes
     }
 }
 
