@@ -249,7 +249,8 @@ describe("two users", () => {
   const ALDER = "region=north,station=Harbour,community=Quay Road,building=Alder House";
   const TABLE = `/billing?${new URLSearchParams({ tab: "households", edit: "flats", place: ALDER })}`;
   const row = (number: number) => `.flats-table tbody:nth-of-type(${number})`;
-  const cells = (page: Page, name: string) => page.$$eval(`.flats-table [name=${name}]`, (fields) => fields.slice(0, 3).map((field) => (field as HTMLInputElement).value));
+  const cells = (page: Page, name: string) =>
+    page.$$eval(`.flats-table [name=${name}]`, (fields) => fields.slice(0, 3).map((field) => (field as HTMLInputElement).value));
 
   test("a form is refused after a colleague's save, and has her values when it is opened again", async () => {
     const pages = [await visitor.logIn("/billing?tab=tariffs"), await logIn("/billing?tab=tariffs", 1440)] as const;

@@ -179,60 +179,69 @@ function BuildingForm({ place, stored, onSaved }: { place: Labels; stored: GetBu
   const verdict = errors.length > 0 ? w.notSaved(errors.length) : warnings.length > 0 ? w.warned : undefined;
   return (
     <>
-    <form class="flats-form" ref={element} onSubmit={submit}>
-      <div class="flats-fields">
-        {!place.building &&
-          BUILDING_LEVELS.toReversed().map((level) => (
-            <Input
-              key={level}
-              label={level === "building" ? w.building : w.optional(levelName(level))}
-              name={level}
-              required={level === "building"}
-              value={form.place[level] ?? ""}
-              onValue={(text) => change({ place: { ...form.place, [level]: text } })}
-            />
-          ))}
-        <Input label={w.optional(w.mainMeter)} name="mainMeter" suggestions={free} value={form.mainMeter} onValue={(mainMeter) => change({ mainMeter })} />
-        <ValueInput label={w.optional(w.from)} kind="day" name="from" value={form.from} onValue={(from) => change({ from })} />
-      </div>
-      <p class="small dim ask">{w.howTo}</p>
-      <FlatTable rows={form.rows} columns={columns} errors={errors} warnings={warnings} meters={meters} onRow={changeRow} onRenumber={renumber} onPaste={pasteAt} />
-      <datalist id={meters}>
-        {free.map((name) => (
-          <option key={name} value={name} />
-        ))}
-      </datalist>
-      {free.length > 0 && (
-        <p class="small dim ask flats-free">{w.free(free.length, free.slice(0, FREE_SHOWN).join(", ") + (free.length > FREE_SHOWN ? " …" : ""))}</p>
-      )}
-      <div class="flats-foot">
-        <div role="alert">
-          {[failure, verdict, ...ofBuilding, ...notes].filter(Boolean).map((text) => (
-            <p key={text} class={`note said ${failure || errors.length > 0 ? "miss" : "late"}`}>
-              {text}
-            </p>
-          ))}
+      <form class="flats-form" ref={element} onSubmit={submit}>
+        <div class="flats-fields">
+          {!place.building &&
+            BUILDING_LEVELS.toReversed().map((level) => (
+              <Input
+                key={level}
+                label={level === "building" ? w.building : w.optional(levelName(level))}
+                name={level}
+                required={level === "building"}
+                value={form.place[level] ?? ""}
+                onValue={(text) => change({ place: { ...form.place, [level]: text } })}
+              />
+            ))}
+          <Input label={w.optional(w.mainMeter)} name="mainMeter" suggestions={free} value={form.mainMeter} onValue={(mainMeter) => change({ mainMeter })} />
+          <ValueInput label={w.optional(w.from)} kind="day" name="from" value={form.from} onValue={(from) => change({ from })} />
         </div>
-        <SamePerson errors={errors} confirmed={samePersonAccounts} onConfirmed={confirm} />
-        <div class="row wrap">
-          <button type="submit" class="btn main" disabled={isBusy} aria-disabled={refusal ? "true" : undefined} title={refusal}>
-            {w.save}
-          </button>
-          {!hasUnits && (
-            <button type="button" class="btn" onClick={() => setWantsUnits(true)}>
-              {w.withUnits}
+        <p class="small dim ask">{w.howTo}</p>
+        <FlatTable
+          rows={form.rows}
+          columns={columns}
+          errors={errors}
+          warnings={warnings}
+          meters={meters}
+          onRow={changeRow}
+          onRenumber={renumber}
+          onPaste={pasteAt}
+        />
+        <datalist id={meters}>
+          {free.map((name) => (
+            <option key={name} value={name} />
+          ))}
+        </datalist>
+        {free.length > 0 && (
+          <p class="small dim ask flats-free">{w.free(free.length, free.slice(0, FREE_SHOWN).join(", ") + (free.length > FREE_SHOWN ? " …" : ""))}</p>
+        )}
+        <div class="flats-foot">
+          <div role="alert">
+            {[failure, verdict, ...ofBuilding, ...notes].filter(Boolean).map((text) => (
+              <p key={text} class={`note said ${failure || errors.length > 0 ? "miss" : "late"}`}>
+                {text}
+              </p>
+            ))}
+          </div>
+          <SamePerson errors={errors} confirmed={samePersonAccounts} onConfirmed={confirm} />
+          <div class="row wrap">
+            <button type="submit" class="btn main" disabled={isBusy} aria-disabled={refusal ? "true" : undefined} title={refusal}>
+              {w.save}
             </button>
-          )}
+            {!hasUnits && (
+              <button type="button" class="btn" onClick={() => setWantsUnits(true)}>
+                {w.withUnits}
+              </button>
+            )}
+          </div>
         </div>
-      </div>
-    </form>
-    {renumbered && (
-      <RenamePlace
-        place={trimmed({ ...form.place, unit: renumbered.unit, household: renumbered.household })}
-        onRenamed={(place) => renamed(renumbered, place)}
-        onClose={() => renumber(undefined)}
-      />
-    )}
+      </form>
+      {renumbered && (
+        <RenamePlace
+          place={trimmed({ ...form.place, unit: renumbered.unit, household: renumbered.household })}
+          onRenamed={(place) => renamed(renumbered, place)}
+          onClose={() => renumber(undefined)}
+        />
+      )}
     </>
   );
 }

@@ -79,7 +79,13 @@ function FlatRow({ row, index, columns, meters, onRow, onRenumber, onPaste, ...a
               onPaste={(event) => paste(event, column)}
             />
             {row.isStored && column === "household" && !whyNot(Billing.method.renamePlace) && (
-              <button type="button" class="btn bare renumber" aria-label={w.renumber(row.household)} title={w.renumber(row.household)} onClick={() => onRenumber(row)}>
+              <button
+                type="button"
+                class="btn bare renumber"
+                aria-label={w.renumber(row.household)}
+                title={w.renumber(row.household)}
+                onClick={() => onRenumber(row)}
+              >
                 ✎
               </button>
             )}

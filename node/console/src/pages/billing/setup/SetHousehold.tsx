@@ -70,19 +70,21 @@ export function SetHousehold({ household, from, onClose }: Props) {
   const [strayAdvances, setStrayAdvances] = useState<readonly Advance[]>([]);
   const etag = useRef(household?.etag ?? ABSENT);
   // The cluster looks at the area first, so a refusal of the holder comes after the area was accepted.
-  const save = ({ samePerson = false, area = samePerson }: Confirmed) => async (reason: string) => {
-    const place = household?.place ?? trimmed(picked);
-    if (Object.keys(place).length === 0) throw new Error(w.pickPlace);
-    if (Object.keys({ ...typed, ...facts }).length === 0) throw new Error(w.nothingChanged);
-    // The picker has said so if no meter is there.
-    const removeAdvances = strayAdvances.length > 0;
-    const request = { place, newBuilding: true, from: day, facts, ...typed, area: typed.area?.trim(), removeAdvances, samePerson, checkArea: !area };
-    const saved = await api.billing.setHousehold(request, ifMatch(etag.current, reason));
-    etag.current = saved.etag;
-    if (removeAdvances || saved.strayAdvances.length === 0) return undefined;
-    setStrayAdvances(saved.strayAdvances);
-    return STAY;
-  };
+  const save =
+    ({ samePerson = false, area = samePerson }: Confirmed) =>
+    async (reason: string) => {
+      const place = household?.place ?? trimmed(picked);
+      if (Object.keys(place).length === 0) throw new Error(w.pickPlace);
+      if (Object.keys({ ...typed, ...facts }).length === 0) throw new Error(w.nothingChanged);
+      // The picker has said so if no meter is there.
+      const removeAdvances = strayAdvances.length > 0;
+      const request = { place, newBuilding: true, from: day, facts, ...typed, area: typed.area?.trim(), removeAdvances, samePerson, checkArea: !area };
+      const saved = await api.billing.setHousehold(request, ifMatch(etag.current, reason));
+      etag.current = saved.etag;
+      if (removeAdvances || saved.strayAdvances.length === 0) return undefined;
+      setStrayAdvances(saved.strayAdvances);
+      return STAY;
+    };
   if (strayAdvances.length > 0) {
     const listed = strayAdvances.map(({ account, day, amount, currency }): Fact => [`${account}, ${dayText(day)}`, `${price(amount)} ${currency}`]);
     return <Ask title={stray.title} sub={stray.text} facts={listed} leave={stray.keep} act={stray.remove} onAct={save({ area: true })} onClose={onClose} />;
@@ -103,7 +105,12 @@ export function SetHousehold({ household, from, onClose }: Props) {
       onAct={save({})}
       anyway={[
         { after: "flat-area-unusual", consent: () => unusual.consent, act: holder.save, onAct: save({ area: true }) },
-        ...HOLDER_REFUSALS.map((after) => ({ after, consent: ({ account = "" }) => holder.consent(account), act: holder.save, onAct: save({ samePerson: true }) })),
+        ...HOLDER_REFUSALS.map((after) => ({
+          after,
+          consent: ({ account = "" }) => holder.consent(account),
+          act: holder.save,
+          onAct: save({ samePerson: true }),
+        })),
       ]}
       onClose={onClose}
     >
