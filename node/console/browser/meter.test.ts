@@ -91,7 +91,10 @@ describe("with the rule of a second person", () => {
     await reads(li, ".held-command", `Close valve, ${meter}: awaits approval`);
     await isInView(li, ".held-command");
     await li.waitForSelector('.held-command button[aria-disabled][title="Another user has to approve it."]');
-    expect(await textOf(li)).not.toMatch(/moving|closing|queued|expires/i);
+    expect(await textOf(li)).not.toMatch(/moving|closing|expires/i);
+    // The steps that are shown are those of the opening, which has ended.
+    expect(await textOf(li, ".steps")).toContain("Read back: open");
+    expect(await li.$(".steps .doing")).toBeNull();
     await isUsable(li);
 
     const wang = await onPhone("/today", "wang");
