@@ -167,20 +167,20 @@ dialect = "mbus"
 source = "invented"
 standard = true
 column = [{ quantity = "energy", record = "energy", tariff = 2 }]
+
+[[golden]]
+action = "read-now"
+telegrams = [["1040014116", "E5"], ["107B017C16", "6816166808017245585703B40534049E00000084200601000000AC16"]]
+values = { energy = 3600000 }
 "#;
 
 #[tokio::test]
 async fn stored_telegrams_are_decoded_again_after_a_preview_and_the_audit_log_says_so() {
     let dir = tempfile::tempdir().unwrap();
     let Some(mut plant) = Plant::start(dir.path(), "").await else { return };
-    std::fs::create_dir(dir.path().join("profiles")).unwrap();
-    std::fs::write(dir.path().join("profiles/ours.toml"), WRONG_PROFILE).unwrap();
-    let settings = dir.path().join("node-1/config.toml");
-    let with_profiles = format!("[node]\nprofiles = \"{}\"\n", dir.path().join("profiles").display());
-    std::fs::write(&settings, std::fs::read_to_string(&settings).unwrap().replace("[node]\n", &with_profiles)).unwrap();
-    assert!(plant.cluster.stop_all().await.is_empty());
-    plant.cluster.start_all().unwrap();
-    plant.cluster.until_all_vote(ROWS_WITHIN).await.unwrap();
+    let profile = dir.path().join("ours.toml");
+    std::fs::write(&profile, WRONG_PROFILE).unwrap();
+    plant.json(&["profile", "add", profile.to_str().unwrap()]);
     let meters = [
         ("combined", "tcp", r#"dialect = "mbus", address = "1", mbus = { cooling = "tariff" }"#),
         ("misread", "tcp", r#"dialect = "mbus", address = "1", profile = "ours""#),

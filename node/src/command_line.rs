@@ -174,7 +174,7 @@ pub enum Command {
     /// Prepare a node for a measurement
     #[command(hide = true)]
     Bench(bench::Args),
-    /// List, show and check meter profiles; needs no cluster
+    /// List, check, add and remove meter profiles
     #[command(subcommand)]
     Profile(profile::Command),
 }

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!   start                                              stop
-//!   1  check settings, profiles, identity              1  tell the leader, so that it gives this node no lines
+//!   1  check settings and identity                     1  tell the leader, so that it gives this node no lines
 //!   2  bind the ports, open the spool                  2  polling: end the exchanges, release the lines
 //!   3  consensus                                       3  wait until the leader has emptied the spool, 5 s at most
 //!   4  services for consoles and other nodes           4  duties of the leader; then another node takes the leadership
@@ -34,7 +34,7 @@ use base::config::{Config, DialIn};
 use base::identity::{Identity, IdentityError};
 use base::metrics::Metrics;
 use base::open_files::{self, OpenFileLimit};
-use base::profiles::{self, ProfilesError};
+use base::profiles::{self, ProfilesError, ProfilesInForce};
 use cluster::capacity::MeasuredReadTimes;
 use cluster::certificate_renewal::{self, keep_certificate};
 use cluster::consensus::{Consensus, StartError};
@@ -45,10 +45,9 @@ use cluster::peers::Peers;
 use cluster::raft_transport::RaftTransport;
 use cluster::upgrade::OlderNode;
 use cluster::{Cluster, FencingReason, Leadership};
-use control::backup;
 use control::leader::Leader;
+use control::{backup, profile_folder};
 use intake::Intake;
-use meter_protocols::profile::Catalogue;
 use metering_model::meter::NodeId;
 use plant_state::membership::NewNode;
 use polling::Polling;
@@ -177,7 +176,7 @@ struct Shared {
     spool: Spool,
     intake: Intake,
     flushes: FlushService,
-    profiles: Catalogue,
+    profiles: ProfilesInForce,
     traces: Traces,
     scan_requests: ScanRequests,
     conditions: Conditions,
@@ -231,7 +230,6 @@ impl Node {
     async fn start(mut config: Config, urgent: Handle) -> Result<Self, DaemonError> {
         let address = config.node.listen;
         reading_store::check(&config.mysql)?;
-        let profiles = profiles::load(config.node.profiles.as_deref())?;
         let openid = OpenId::new(&config.access.openid).map_err(DaemonError::OpenId)?;
         let identity = Identity::load(&config.node.data_dir)?;
         let credentials = Credentials::load(&config.node.data_dir)?;
@@ -258,6 +256,7 @@ impl Node {
 
         let cluster = start_consensus(&config, &identity, &credentials, &urgent, metrics.clone()).await?;
         certificate_renewal::renew(&cluster, &credentials, &cluster.state().state.access.authorities)?;
+        let profiles = profiles_in_force(&config, &cluster)?;
         let read_times = MeasuredReadTimes::default();
         let (node, applied) = (cluster.node(), cluster.applied());
         let shared = Shared {
@@ -353,6 +352,11 @@ impl Node {
         ];
         background
             .extend(shared.public_certificate.clone().map(|it| spawn_until(&stop, it.follow_files(metrics.clone()))));
+        let offer = profile_folder::offer(cluster.clone(), shared.profiles.clone(), config.node.name.clone());
+        background.push(spawn_until(&stop, offer));
+        if let Some(folder) = config.node.profiles.clone() {
+            background.push(spawn_until(&stop, profile_folder::watch(cluster.clone(), folder, metrics.clone())));
+        }
         let dialin_ports = dialin_ports.into_iter().map(|port| port.in_cluster(cluster.clone()));
         background.extend(dialin_ports.map(|port| tokio::spawn(port.run(stop.clone()))));
         let (name, address, labels) = (config.node.name.clone(), config.advertise(), config.node.labels.clone());
@@ -451,7 +455,7 @@ fn polling(shared: Shared) -> Polling {
         cluster: shared.cluster,
         spool: shared.spool,
         intake: shared.intake,
-        catalogue: shared.profiles,
+        profiles: shared.profiles,
         config: shared.config,
         metrics: shared.metrics,
         traces: shared.traces,
@@ -484,6 +488,13 @@ async fn start_consensus(
     // Ends with the consensus.
     urgent.spawn(async move { published.publish_leadership(publisher).await });
     Ok(Cluster::new(node, Arc::clone(config), consensus, machine, leadership, peers, metrics))
+}
+
+/// Reads the node's folder only if the cluster has yet to take it over. Afterwards it may be missing or invalid.
+fn profiles_in_force(config: &Config, cluster: &Cluster) -> Result<ProfilesInForce, ProfilesError> {
+    let is_awaited = cluster.state().state.profiles.awaits(cluster.node());
+    let folder = profiles::load(config.node.profiles.as_deref().filter(|_| is_awaited))?;
+    Ok(ProfilesInForce::new(cluster.node(), folder))
 }
 
 /// Warns if fewer lines can be open at once than this node may have to hold.

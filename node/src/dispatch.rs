@@ -104,6 +104,6 @@ pub fn run_once(cli: Cli, out: Out) -> Result<(), Failure> {
         Command::Man(args) => completion::write_manual(&args, Cli::command()),
         Command::Bench(args) => Ok(bench::run(&args)?),
         Command::Decode(args) => decode::run(&args, cli.global.output),
-        Command::Profile(command) => profile::run(&command, cli.global.output),
+        Command::Profile(command) => profile::run(&command, global, out),
     }
 }

@@ -136,7 +136,7 @@ async fn a_damaged_backup_is_an_alarm_and_is_replaced_and_so_are_backups_that_ar
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn backups_are_encrypted_during_an_upgrade_and_then_get_the_lasting_key_the_settings_and_the_profiles() {
+async fn backups_are_encrypted_during_an_upgrade_and_then_get_the_lasting_key_and_the_settings() {
     const HELD: &str = "max_feature_level = 8\n";
     const PROFILE: &str = "name = 'own'\ndialect = 'mbus'\nsource = 's'\ncolumn = []\n";
     let scratch = tempfile::tempdir().expect("a scratch directory");
@@ -165,8 +165,7 @@ async fn backups_are_encrypted_during_an_upgrade_and_then_get_the_lasting_key_th
     typed(dir, &node, "backup key save lasting").expect("saved");
     assert!(opens("lasting") && !opens("provisional"));
     typed(dir, &node, "backup verify n1/data/backups --key-file lasting --settings-to out").expect("intact");
-    assert_eq!(std::fs::read_to_string(dir.join("out/profiles/own.toml")).expect("a file"), PROFILE);
     let unpacked = base::config::Config::load(&dir.join("out/hearth.toml")).expect("valid");
     assert_eq!(unpacked.spool.replay_window.as_secs(), 3 * 86_400);
-    assert_eq!(unpacked.node.profiles, Some(dir.join("out/profiles")));
+    assert_eq!(unpacked.node.profiles, None);
 }

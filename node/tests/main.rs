@@ -42,6 +42,7 @@ mod openid;
 mod optical;
 mod places;
 mod profiles;
+mod profiles_in_cluster;
 mod radio;
 mod read;
 mod readmes;

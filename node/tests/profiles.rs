@@ -206,7 +206,9 @@ async fn checks_as_the_command_line_does_and_installs_nothing(node: &Node, dir: 
     let refusal = reply.refusal.expect("misspelt");
     let ending = format!("line {}: {}", refusal.row, refusal.message);
     assert!(told["error"].as_str().expect("text").ends_with(&ending), "{told}: {ending}");
-    let kept = MetersClient::new(node.channel()).get_profile(GetProfileRequest { name: "waterstar".to_owned() }).await;
+    let kept = MetersClient::new(node.channel())
+        .get_profile(GetProfileRequest { name: "waterstar".to_owned(), version: 0 })
+        .await;
     assert_eq!(kept.expect("known").into_inner().text, waterstar());
 }
 

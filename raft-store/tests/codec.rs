@@ -924,6 +924,7 @@ fn entries_of_level_9_and_states_of_version_13_stay_readable_and_are_written_the
     use metering_model::place::{Place, Rename};
     use plant_state::access::{AccessChange, Role, Secret};
     use plant_state::expected::Expected;
+    use plant_state::profiles::ProfileChange;
     use plant_state::recovery_key::RecoveryKeyChange;
 
     let mut state = State { level: FeatureLevel::V9, ..state_with_fleet() };
@@ -932,6 +933,9 @@ fn entries_of_level_9_and_states_of_version_13_stay_readable_and_are_written_the
         Entry::ChangeAccess { at: AT, change }
     };
     let key = |change| Entry::ChangeRecoveryKey { change };
+    state.profiles.awaited = vec![NodeId(1), NodeId(2), NodeId(9)];
+    let profiles = |change| Entry::ChangeProfiles { at: AT, change };
+    let offer = |node, text: &str| profiles(ProfileChange::Offer { node, texts: vec![("a".into(), text.into())] });
     let outcome = Outcome::Replaced(CommandId(43));
     let if_unchanged = |expected| Entry::IfUnchanged { expected, entry: Box::new(Entry::ForgetActs { upto: 0 }) };
     let rename = Rename { from: Place::of([("station", "old")]), to: Place::of([("region", "R"), ("station", "new")]) };
@@ -958,6 +962,11 @@ fn entries_of_level_9_and_states_of_version_13_stay_readable_and_are_written_the
         ("if-unchanged fleet rules", if_unchanged(Expected::fleet_rules(&state))),
         ("if-unchanged valve rules", if_unchanged(Expected::valve_rules(&state))),
         ("rename-place", Entry::RenamePlace { at: AT, rename: Box::new(rename), selectors, journal: None }),
+        ("change-profiles offer", offer(NodeId(1), "one")),
+        ("change-profiles other offer", offer(NodeId(2), "two")),
+        ("change-profiles add", profiles(ProfileChange::Add { name: "b".into(), text: "b".into(), by: "li".into() })),
+        ("change-profiles remove", profiles(ProfileChange::Remove { name: "b".into(), has_builtin: true })),
+        ("if-unchanged profile", if_unchanged(Expected::Profile("a".to_owned(), Some(1)))),
     ] {
         assert_frozen(&format!("entry {name}"), &entry, codec::encode_entry, codec::decode_entry);
         assert_eq!(entry.level(), FeatureLevel::V9, "{name}");
@@ -985,6 +994,7 @@ fn entries_of_level_9_and_states_of_version_13_stay_readable_and_are_written_the
     let replacements = &state.commands.replacements;
     assert!(!replacements.running.is_empty() && !replacements.counts.is_empty(), "{replacements:?}");
     assert!(state.is_zone_named && state.recovery_key.as_ref().is_some_and(|key| key.is_confirmed));
+    assert_eq!((state.profiles.all.len(), state.profiles.conflicts().count()), (2, 1));
     assert_eq!(codec::encode_state(&state).unwrap()[6], 13);
     assert_frozen("state of version 13", &state, codec::encode_state, codec::decode_state);
     assert_frozen("snapshot of version 13", &image(state), codec::encode_snapshot, codec::decode_snapshot);

@@ -3,7 +3,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
-import { click, downloaded, fill, fitsPhone, isLoaded, isUsable, press, reads, shows, visits, WORKBOOK } from "./visitor";
+import { click, downloaded, fill, fitsPhone, isLoaded, isUsable, press, reads, send, shows, visits, WORKBOOK } from "./visitor";
 
 const visitor = visits();
 
@@ -167,7 +167,7 @@ test("readings are saved as CSV and as Parquet", async () => {
   await fitsPhone(page);
 });
 
-test("a profile is opened, corrected, tried on a telegram and saved, and its text stays text", async () => {
+test("a profile is opened, corrected, tried on a telegram and downloaded, and its text stays text", async () => {
   const manual = readFileSync(new URL("../../../docs/guide/profiles.md", import.meta.url), "utf8");
   const profile = /```toml\n(.*?)```/s.exec(manual)![1]!;
   const page = await visitor.logIn("/profiles");
@@ -191,6 +191,49 @@ test("a profile is opened, corrected, tried on a telegram and saved, and its tex
   expect(await downloaded(page, "Download TOML", "main")).toBe(profile);
   await fitsPhone(page);
   await isUsable(page);
+});
+
+test("a profile is saved after a preview, refused after a colleague's save, put back and removed", async () => {
+  const builtIn = visitor.demo.hearth("profile", "show", "mbus-generic");
+  const commented = `# a colleague's version\n${builtIn}`;
+  const page = await visitor.logIn("/profiles");
+  await reads(page, "select", "mbus-generic");
+  await fill(page, "main", { known: "mbus-generic" });
+  await page.waitForFunction(() => document.querySelector("textarea")?.value);
+  await press(page, "Save…");
+  await reads(page, "dialog", "Put version 1 of mbus-generic in force?");
+  await reads(page, "dialog", "Replacesthe built-in profile");
+  await isUsable(page);
+  visitor.demo.hearth("profile", "add", visitor.demo.file("colleague.toml", commented), "--yes");
+  await send(page);
+  await reads(page, "dialog [role=alert]", "mbus-generic");
+  await press(page, "Cancel", "dialog");
+
+  await fill(page, "main", { known: "mbus-generic" });
+  await page.waitForFunction(() => document.querySelector("textarea")?.value.startsWith("# a colleague"));
+  await fill(page, "main", { profile: builtIn });
+  await press(page, "Save…");
+  await reads(page, "dialog", "ReplacesVersion 1");
+  await send(page, { reason: "as the maker says" });
+  await reads(page, "dialog", "Decode stored telegrams again");
+  await press(page, "Preview", "dialog");
+  await reads(page, "dialog", "Readings that change0");
+  await press(page, "Cancel", "dialog");
+  await reads(page, ".profiles-result", "Version 2 of mbus-generic is in force on every node.");
+  expect(visitor.demo.hearth("audit")).toContain("as the maker says");
+
+  await click(page, ".profiles-own summary");
+  await press(page, "Put in force…", ".profiles-own");
+  await send(page);
+  await press(page, "Cancel", "dialog:has([name=first])");
+  await reads(page, ".profiles-own summary", "Version 1");
+  await fitsPhone(page);
+  await isUsable(page);
+  await press(page, "Remove…", ".profiles-own");
+  await reads(page, "dialog", "The built-in profile of this name counts again.");
+  await send(page);
+  await reads(page, ".profiles-own summary", "removed");
+  expect(visitor.demo.hearth("profile", "show", "mbus-generic")).toBe(builtIn);
 });
 
 test("every page is in one of five groups, on a desk and on a phone", async () => {

@@ -177,7 +177,7 @@ fn add_node_services(routes: Routes, identity: &Identity, shared: &Shared) -> Ro
     let Shared { config, cluster, spool, profiles, traces, scan_requests, conditions, handovers, .. } = shared.clone();
     let (node, limit) = (identity.node_id(), message_limit(shared));
     let spool = SpoolServer::new(SpoolService::new(spool, &config.spool));
-    let scans = ScanService::new(node, scan_requests, config.survey.probes, profiles);
+    let scans = ScanService::new(cluster.clone(), scan_requests, config.survey.probes, profiles);
     let handovers = HandoverServer::new(HandoverService::new(handovers)).max_decoding_message_size(limit);
     let journal = JournalService { cluster: cluster.clone(), files: JournalFiles::of(&config) };
     let missing_freezes = MissingFreezeService::new(cluster, shared.leader_status.clone(), &config);

@@ -112,7 +112,8 @@ pub(super) fn load_of_member(path: &Path) -> Result<Config, Failure> {
 fn check(file: &Path, out: Out) -> Result<(), Failure> {
     let config = Config::load(file).map_err(anyhow::Error::from)?;
     reading_store::check(&config.mysql).map_err(anyhow::Error::from)?;
-    profiles::load(config.node.profiles.as_deref()).map_err(anyhow::Error::from)?;
+    // The folder may be deleted once the cluster has taken it over.
+    profiles::load(config.node.profiles.as_deref().filter(|folder| folder.exists())).map_err(anyhow::Error::from)?;
     OpenId::new(&config.access.openid).map_err(anyhow::Error::from)?;
     let changed = changed_settings(&config);
     let unusual = unusual(file, &config);

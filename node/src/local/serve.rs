@@ -26,7 +26,7 @@ pub struct Args {
     /// Configuration file of the node
     #[arg(long, value_name = "FILE", default_value = "hearth.toml")]
     config: PathBuf,
-    /// Directory of custom meter profiles, instead of `node.profiles`; must be the same on all nodes
+    /// Directory of meter profiles for the cluster to take over once, instead of `node.profiles`
     #[arg(long, value_name = "DIR")]
     profiles: Option<PathBuf>,
     /// Stop when standard input is closed: for programs that start nodes, and end without stopping them

@@ -2,7 +2,7 @@
 
 mod certificate;
 mod feed;
-mod followers;
+pub mod followers;
 mod grafana;
 mod home_assistant;
 mod http;

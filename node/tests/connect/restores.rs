@@ -31,19 +31,13 @@ impl Plant {
         let settings = format!("[mysql]\n{database}\n[alarms]\nretry_max = '1s'\n");
         let node = cluster(dir, 1, &settings).await.remove(0);
         let admin = Clerk::admin(dir, &node);
-        std::fs::create_dir(dir.join("profiles")).expect("a folder");
-        admin.write("profiles/double.toml", include_str!("../../../chaos/src/suite/double.toml"));
+        admin.write("double.toml", include_str!("../../../chaos/src/suite/double.toml"));
         let mut plant = Self { admin, node, token: String::new(), hour: now() / HOUR * HOUR };
-        plant.node.kill();
-        plant.start_node();
+        plant.until_done("profile add double.toml").await;
         plant.until_done("line add town push:// 'schedule=every 1h'").await;
         plant.token = pick(&plant.admin.json("radio token create town roof"), "token");
         plant.until_done("meter add M town 1 dialect=wmbus").await;
         plant
-    }
-
-    fn start_node(&mut self) {
-        self.node.start_with(&["--profiles", self.admin.path("profiles").to_str().expect("text")]);
     }
 
     /// Repeats the command while the cluster or its database is not ready for it.
@@ -100,7 +94,7 @@ impl Plant {
         self.node.kill();
         let said = self.node.restore(&self.admin.path(backup));
         assert!(said.contains("hearth reading redecode"), "{said}");
-        self.start_node();
+        self.node.start();
         self.problem("cluster-restored", "").await;
     }
 
@@ -204,7 +198,7 @@ async fn a_built_in_database_names_a_lost_redecode_and_its_plant_tells_every_out
 
     assert!(plant.node.stop().success());
     plant.on_its_machine("backup restore plant.backup --database-only --yes");
-    plant.start_node();
+    plant.node.start();
     plant.accept_lost_redecode().await;
     plant.expect(&mut followers, &[(50, 950), (10, 990)]).await;
     plant.redecode(50);

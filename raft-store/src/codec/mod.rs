@@ -17,6 +17,7 @@ mod v12_alarm_rules;
 mod v12_command_replay;
 mod v12_spools;
 mod v13_edits;
+mod v13_profiles;
 mod v13_recovery_key;
 mod v13_replacements;
 mod v13_state;

@@ -21,6 +21,7 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Expected = expec
     Outlet(name: String, settings: Option<OutletSettings>),
     FleetRules(rules: Option<FleetRules>),
     ValveRules(demands: Demands),
+    Profile(name: String, version: Option<u32>),
 });
 
 /// The labels of both paths, from the top.

@@ -4,6 +4,7 @@ use bincode::{Decode, Encode};
 
 use super::CodecError;
 use super::layout::HasLayout;
+use super::v13_profiles::Profiles;
 use super::v13_recovery_key::RecoveryKey;
 use super::v13_replacements::Replacements;
 use plant_state::State;
@@ -14,6 +15,7 @@ pub(super) struct Version13 {
     replacements: Replacements,
     is_zone_named: bool,
     recovery_key: Option<RecoveryKey>,
+    profiles: Profiles,
 }
 
 impl Version13 {
@@ -23,6 +25,7 @@ impl Version13 {
             replacements: state.commands.replacements.to_layout(),
             is_zone_named: state.is_zone_named,
             recovery_key: state.recovery_key.to_layout(),
+            profiles: state.profiles.to_layout(),
         }
     }
 
@@ -31,6 +34,7 @@ impl Version13 {
         state.commands.replacements = HasLayout::from_layout(self.replacements)?;
         state.is_zone_named = self.is_zone_named;
         state.recovery_key = HasLayout::from_layout(self.recovery_key)?;
+        state.profiles = HasLayout::from_layout(self.profiles)?;
         Ok(())
     }
 }

@@ -17,6 +17,7 @@ use super::v9_radio::RadioChange;
 use super::v11_outlets::OutletChange;
 use super::v12_alarm_rules::AlarmRule;
 use super::v13_edits::{Expected, Rename};
+use super::v13_profiles::ProfileChange;
 use super::v13_recovery_key::RecoveryKeyChange;
 use super::{CodecError, Kind, from_bytes};
 use plant_state::plant::schedule::Schedule;
@@ -78,6 +79,7 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Entry = state::E
     ChangeRecoveryKey { change: RecoveryKeyChange },
     IfUnchanged { expected: Expected, entry: WithinEntry },
     RenamePlace { at: u64, rename: Rename, selectors: List<(String, String)>, journal: Option<InventoryChange> },
+    ChangeProfiles { at: u64, change: ProfileChange },
 });
 
 layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Reply = state::Reply {

@@ -60,6 +60,7 @@ impl HasLayout for state::State {
             command_replay: _,
             is_zone_named: _,
             recovery_key: _,
+            profiles: _,
         } = self;
         State {
             membership: membership.to_layout(),

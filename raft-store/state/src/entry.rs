@@ -23,6 +23,7 @@ use super::membership::NewNode;
 use super::outlets::OutletChange;
 use super::plant::calendar::Calendar;
 use super::plant::{Policy, Selector};
+use super::profiles::ProfileChange;
 use super::radio::RadioChange;
 use super::record::{Act, RecordedAct};
 use super::recovery::RecoveryChange;
@@ -441,6 +442,13 @@ pub enum Entry {
         selectors: Vec<(Selector, Selector)>,
         /// The journal's entry for the same rename in the database; `None` without a database.
         journal: Option<InventoryChange>,
+    },
+    /// Adds or removes a meter profile, or takes over the folder of a node.
+    ChangeProfiles {
+        /// When.
+        at: UnixMillis,
+        /// The change.
+        change: ProfileChange,
     },
 }
 

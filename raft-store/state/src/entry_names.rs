@@ -47,6 +47,7 @@ impl fmt::Display for Entry {
             Self::SetCalendar { .. } => "set-calendar",
             Self::ChooseCalendar { .. } => "choose-calendar",
             Self::ChangeRecoveryKey { .. } => "change-recovery-key",
+            Self::ChangeProfiles { .. } => "change-profiles",
             Self::ChangeRadio { .. } => "change-radio",
             Self::SetAlarmRule { .. } => "set-alarm-rule",
             Self::ExpirePaused { .. } => "expire-paused",

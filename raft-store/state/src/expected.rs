@@ -26,6 +26,8 @@ pub enum Expected {
     FleetRules(Option<FleetRules>),
     /// The rules for closing valves that were set for the cluster.
     ValveRules(Demands),
+    /// The number of the version in force of the profile with this name.
+    Profile(String, Option<u32>),
 }
 
 impl Expected {
@@ -64,6 +66,11 @@ impl Expected {
         Self::ValveRules(state.valve_rules.of_cluster(&state.membership))
     }
 
+    /// Returns the profile `name` of `state`.
+    pub fn profile(state: &State, name: &str) -> Self {
+        Self::Profile(name.to_owned(), state.profiles.all.get(name).and_then(|profile| profile.in_force))
+    }
+
     /// Returns the kind of the object and its name, which is empty where there is only one.
     pub fn subject(&self) -> (&'static str, &str) {
         match self {
@@ -74,6 +81,7 @@ impl Expected {
             Self::Outlet(name, _) => ("outlet", name),
             Self::FleetRules(_) => ("fleet rules", ""),
             Self::ValveRules(_) => ("valve rules", ""),
+            Self::Profile(name, _) => ("profile", name),
         }
     }
 
@@ -86,6 +94,7 @@ impl Expected {
                 | Self::User(_, None)
                 | Self::Outlet(_, None)
                 | Self::FleetRules(None)
+                | Self::Profile(_, None)
         )
     }
 
@@ -99,6 +108,7 @@ impl Expected {
             Self::Outlet(name, _) => Self::outlet(state, name),
             Self::FleetRules(_) => Self::fleet_rules(state),
             Self::ValveRules(_) => Self::valve_rules(state),
+            Self::Profile(name, _) => Self::profile(state, name),
         };
         present == *self
     }

@@ -5,6 +5,7 @@
 //!                  |
 //!                  +-- membership   the nodes
 //!                  +-- registry     lines and meters
+//!                  +-- profiles     how the plant's own meter models are decoded
 //!                  +-- plant        calendar, schedules, and since when each meter is due
 //!                  +-- assignment   which node owns which line
 //!                  +-- commands     what is still to be done to meters
@@ -68,6 +69,7 @@ pub mod place_rename;
 pub mod plant;
 pub mod planted;
 pub mod presence;
+pub mod profiles;
 pub mod radio;
 pub mod record;
 pub mod recovery;
@@ -100,6 +102,7 @@ use metering_model::meter::{Action, CommandId, Epoch, LineId, MeterId, NodeId};
 use outlets::Outlets;
 use plant::Plant;
 use presence::{Presence, UnitReport};
+use profiles::Profiles;
 use radio::Radio;
 use record::{Act, Record, RecordedAct};
 use recovery::Recovery;
@@ -190,6 +193,8 @@ pub struct State {
     pub is_zone_named: bool,
     /// The key that encrypts the backups; `None` until a node has made one.
     pub recovery_key: Option<RecoveryKey>,
+    /// How the plant's own meter models are decoded.
+    pub profiles: Profiles,
 }
 
 /// Carries out one entry.
@@ -290,6 +295,7 @@ pub fn apply(state: &mut State, position: LogPosition, entry: &Entry) -> Reply {
         Entry::SetValveRules { node, demands } => state.set_valve_rules(*node, *demands),
         Entry::ChangeInventory { change, .. } => state.change_inventory(change).into(),
         Entry::ChangeRecoveryKey { change } => state.change_recovery_key(change).into(),
+        Entry::ChangeProfiles { at, change } => state.change_profiles(*at, change).into(),
         Entry::ChangeRadio { change } => state.radio.change(change, &state.registry).into(),
         Entry::SetAlarmRule { name, rule } => state.alarm_rules.set(name, rule.as_ref()).into(),
         Entry::IfUnchanged { expected, entry } if expected.holds(state) => apply(state, position, entry),
@@ -526,6 +532,7 @@ impl State {
         self.presence.check(&self.registry, |node| self.membership.members.contains_key(&node))?;
         self.plant.check(&self.registry)?;
         self.radio.check(&self.registry)?;
+        self.profiles.check()?;
         if !self.registry.lines.keys().eq(self.assignment.lines.keys()) {
             return Err("the registered lines and the assigned lines differ".to_owned());
         }

@@ -11,6 +11,7 @@ mod level;
 mod membership;
 mod plant;
 mod presence;
+mod profiles;
 mod radio;
 mod record;
 mod recovery;

@@ -7,6 +7,7 @@ import { Delivery } from "./generated/delivery_pb";
 import { Heat } from "./generated/heat_pb";
 import { Homes } from "./generated/homes_pb";
 import { Needs } from "./generated/needs_pb";
+import { Profiles } from "./generated/profiles_pb";
 import { Radio } from "./generated/radio_pb";
 import { toNumbers } from "./numbers";
 
@@ -46,6 +47,7 @@ export const api = {
   needs: createClient(Needs, transport),
   outlets: createClient(messages.Outlets, transport),
   plant: createClient(messages.Plant, transport),
+  profiles: createClient(Profiles, transport),
   radio: createClient(Radio, transport),
   readings: createClient(messages.Readings, transport),
   reports: createClient(messages.Reports, transport),

@@ -142,6 +142,7 @@ const TERMS: Glossary = {
   error: ["故障时的值", "Wert im Fehlerfall"],
   "BCD low byte first": ["BCD，低字节在前", "BCD, niedriges Byte zuerst"],
   "BCD high byte first": ["BCD，高字节在前", "BCD, hohes Byte zuerst"],
+  profile: ["型号配置", "Profil"],
   "coded as the profile says": ["按型号配置编码", "kodiert laut Profil"],
   "8 bit integer": ["8 位整数", "8-Bit-Ganzzahl"],
   "16 bit integer": ["16 位整数", "16-Bit-Ganzzahl"],

@@ -1,5 +1,5 @@
 // Decodes stored telegrams again after a profile was corrected: first what would change, then the change.
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { api, because } from "../api/client";
 import { Readings } from "../api/generated/admin_pb";
 import { plantZone } from "../format/clock";
@@ -20,6 +20,11 @@ const w = words({
     "For meters whose model or profile was corrected. Nothing changes until you have seen the preview.",
     "用于型号或配置已更正的热表。确认预览之前不会更改任何数据。",
     "Für Zähler, deren Modell oder Profil korrigiert wurde. Geändert wird erst nach der Vorschau.",
+  ],
+  ofProfile: (name: string) => [
+    `The change is in force for new readings. Shall the stored readings of the meters of ${name} follow it? Nothing changes until you have seen the preview.`,
+    `更改已对新读数生效。是否同时重新解析 ${name} 相关热表已保存的读数？确认预览之前不会更改任何数据。`,
+    `Die Änderung gilt für neue Ablesungen. Sollen ihr die gespeicherten Ablesungen der Zähler von ${name} folgen? Geändert wird erst nach der Vorschau.`,
   ],
   meters: ["Meters", "热表", "Zähler"],
   first: ["First day", "开始日期", "Erster Tag"],
@@ -58,7 +63,23 @@ export function Redecode(props: Props) {
   );
 }
 
-function Form({ meter, place = "", signal, onClose }: Props & { signal: AbortSignal; onClose: () => void }) {
+/** The same dialog for the meters of a profile, which opens at once. */
+export function RedecodeProfile({ name, warning, onClose }: { name: string; warning?: string; onClose: () => void }) {
+  const [stop] = useState(() => new AbortController());
+  useEffect(() => () => stop.abort(), []);
+  return <Form ofProfile={name} warning={warning} signal={stop.signal} onClose={onClose} />;
+}
+
+interface FormProps {
+  meter?: string;
+  place?: string;
+  ofProfile?: string;
+  warning?: string;
+  signal: AbortSignal;
+  onClose: () => void;
+}
+
+function Form({ meter, place = "", ofProfile, warning, signal, onClose }: FormProps) {
   const [form, field] = useForm({ selector: place, first: "", last: "" });
   const [tried, setTried] = useState<{ form: typeof form; counts: Counts }>();
   const [left, setLeft] = useState(0);
@@ -66,7 +87,7 @@ function Form({ meter, place = "", signal, onClose }: Props & { signal: AbortSig
   const changes = counts ? counts.changed + counts.recovered : 0;
   const act = async (reason: string) => {
     const day = (day: string) => moments({ first: day, last: day }, plantZone.value);
-    const request = { meter, selector: form.selector.trim(), from: day(form.first)?.from, to: day(form.last)?.to, apply: changes > 0 };
+    const request = { meter, ofProfile, selector: form.selector.trim(), from: day(form.first)?.from, to: day(form.last)?.to, apply: changes > 0 };
     const sums: Counts = { changed: 0, recovered: 0, unchanged: 0, skipped: 0 };
     let isComplete = false;
     for await (const one of api.readings.redecode(request, { ...because(reason), signal })) {
@@ -79,8 +100,17 @@ function Form({ meter, place = "", signal, onClose }: Props & { signal: AbortSig
     return request.apply ? undefined : STAY;
   };
   return (
-    <Ask title={w.title} sub={w.text} leave={w.cancel} act={changes ? w.apply(changes) : w.check} isRisky={changes > 0} onAct={act} onClose={onClose}>
-      {!meter && <PlacePicker label={w.meters} class="ask" {...field("selector")} />}
+    <Ask
+      title={w.title}
+      sub={ofProfile ? w.ofProfile(ofProfile) : w.text}
+      leave={w.cancel}
+      act={changes ? w.apply(changes) : w.check}
+      isRisky={changes > 0}
+      onAct={act}
+      onClose={onClose}
+    >
+      {warning && <p class="warn ask">{warning}</p>}
+      {!meter && !ofProfile && <PlacePicker label={w.meters} class="ask" {...field("selector")} />}
       <div class="fields ask">
         <ValueInput label={w.first} hint={w.unlimited} kind="day" {...field("first")} />
         <ValueInput label={w.last} hint={w.unlimited} kind="day" min={form.first} {...field("last")} />

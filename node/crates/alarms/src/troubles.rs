@@ -32,7 +32,7 @@ fn identifying(code: &str) -> &'static [&'static str] {
         "radio-gateway-silent" | "radio-messages-unreadable" | "radio-gateway-clock-off" => &["line", "gateway"],
         "building-silent" => plant_state::registry::BUILDING_LABELS,
         "meters-silent" => &["reason"],
-        "model-undecodable" => &["profile"],
+        "model-undecodable" | "profile-conflict" => &["profile"],
         "lines-without-node" => &["requires"],
         "meters-report-error" => &["error", "line"],
         "readings-doubtful" => &["mark", "line"],
@@ -50,7 +50,8 @@ fn identifying(code: &str) -> &'static [&'static str] {
 }
 
 /// Problems that are no news: they say what somebody is doing, or how the cluster was set up.
-const NO_ALARM: [&str; 7] = [
+const NO_ALARM: [&str; 8] = [
+    "profile-file-ignored",
     "feature-level-held",
     "node-draining",
     "one-voter",

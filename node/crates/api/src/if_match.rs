@@ -17,9 +17,11 @@ use tonic::{Code, Status};
 use crate::Admin;
 
 /// The calls that compare `hearth-if-match`. Any other refuses it, so that nobody relies on it in vain.
-const CALLS: [&str; 17] = [
+const CALLS: [&str; 19] = [
     "Lines/Import",
     "Meters/Import",
+    "Profiles/Add",
+    "Profiles/Remove",
     "Plant/SetCalendar",
     "Plant/SetPolicy",
     "Alarms/SetRule",

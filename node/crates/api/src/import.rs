@@ -86,7 +86,7 @@ impl Admin {
         options: &ImportOptions,
     ) -> Result<Result<(Plan<R>, Vec<Rename>), Vec<RowError>>, Status> {
         let (state, rows, options) = (state.clone(), Arc::clone(rows), options.clone());
-        let catalogue = self.catalogue.clone();
+        let catalogue = self.catalogue();
         run_blocking(move || {
             let plan = Plan::new(&state, &rows, &options, &catalogue);
             let renamed = plan.as_ref().map(|plan| plan.renamed_buildings(&state)).unwrap_or_default();

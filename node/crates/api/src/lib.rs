@@ -92,6 +92,7 @@ use area::{Areas, refuse_outside, sees_whole_line};
 use base::clock::cluster_now;
 use base::config::Config;
 use base::metrics::Metrics;
+use base::profiles::ProfilesInForce;
 use client_stream::{ClientStream, StreamSender};
 use errors::{cluster_error, node_stopping};
 use for_caller::ForCaller;
@@ -143,7 +144,7 @@ pub struct Admin {
     reader: Reader,
     ledger: LedgerQuery,
     feed: Feed,
-    catalogue: Catalogue,
+    profiles: ProfilesInForce,
     config: Arc<Config>,
     metrics: Metrics,
     stop: CancellationToken,
@@ -167,7 +168,7 @@ impl Admin {
     pub fn new(
         cluster: Cluster,
         leader_status: LeaderStatus,
-        catalogue: Catalogue,
+        profiles: ProfilesInForce,
         config: Arc<Config>,
         metrics: Metrics,
         status: StatusSource,
@@ -183,7 +184,7 @@ impl Admin {
             leader_status,
             reader: Reader::new(config.mysql.clone()).expecting(expected.clone()),
             ledger: LedgerQuery::new(&config.mysql, &config.ledger).expecting(expected),
-            catalogue,
+            profiles,
             metrics,
             stop,
             logins: Logins::default(),
@@ -223,6 +224,7 @@ impl Admin {
             api::homes_server::HomesServer<_>, api::access_server::AccessServer<_>, api::backups_server::BackupsServer<_>,
             api::alarms_server::AlarmsServer<_>, api::database_server::DatabaseServer<_>, api::fleet_server::FleetServer<_>,
             api::audit_server::AuditServer<_>, api::outlets_server::OutletsServer<_>, api::needs_server::NeedsServer<_>,
+            api::profiles_server::ProfilesServer<_>,
         }
     }
 
@@ -244,6 +246,11 @@ impl Admin {
     /// What the caller sees of this node's copy of the state.
     fn state(&self) -> Arc<State> {
         self.visible(self.cluster.state()).state
+    }
+
+    /// The profiles of this node's copy of the state.
+    fn catalogue(&self) -> Catalogue {
+        self.profiles.of(&self.cluster.state().state)
     }
 
     fn visible(&self, applied: Applied) -> Applied {

@@ -40,20 +40,8 @@ impl Meters for Admin {
         set_enabled(api::SetMeterEnabledRequest) -> api::Meter = set_meter_enabled;
         list_silent(api::ListSilentRequest) -> api::ListSilentReply = list_silent;
         list_places(api::ListPlacesRequest) -> api::ListPlacesReply = list_places;
-    }
-
-    async fn list_profiles(
-        &self,
-        _: Request<api::ListProfilesRequest>,
-    ) -> Result<Response<api::ListProfilesReply>, Status> {
-        Ok(Response::new(profiles::list(&self.catalogue)))
-    }
-
-    async fn get_profile(
-        &self,
-        request: Request<api::GetProfileRequest>,
-    ) -> Result<Response<api::GetProfileReply>, Status> {
-        profiles::get(&self.catalogue, &request.get_ref().name).map(Response::new)
+        list_profiles(api::ListProfilesRequest) -> api::ListProfilesReply = list_profiles;
+        get_profile(api::GetProfileRequest) -> api::GetProfileReply = get_profile;
     }
 
     async fn check_profile(

@@ -51,7 +51,7 @@ impl Readings for Admin {
     }
 
     async fn explain(&self, request: Request<api::ExplainRequest>) -> Result<Response<api::ExplainReply>, Status> {
-        explain(&request.into_inner(), &self.catalogue).map(Response::new)
+        explain(&request.into_inner(), &self.catalogue()).map(Response::new)
     }
 
     async fn watch(&self, request: Request<api::WatchReadingsRequest>) -> Result<Response<Self::WatchStream>, Status> {

@@ -123,6 +123,10 @@ fn describe(state: &State, entry: &Entry) -> Audited<Message> {
             None => return Audited::NotForUsers,
         },
         Entry::ChangeRecoveryKey { change: RecoveryKeyChange::Confirm } => coded!(act::RecoveryKeyConfirmed),
+        Entry::ChangeProfiles { change, .. } => match super::profiles::act(state, change) {
+            Some(act) => act,
+            None => return Audited::NotForUsers,
+        },
         Entry::ChangeFleet { changes, .. } => super::fleet::act(state, changes),
         Entry::SetValveRules { demands, .. } => control::valve_rules::act(*demands),
         Entry::ChangeInventory { change: InventoryChange::AcceptLoss(_), .. } => {

@@ -37,7 +37,7 @@ impl Admin {
         let (from, to) = span(request.from, request.to)?;
         let meters = self.redecoded_meters(&state, &request).await?;
         let redecode = Redecode {
-            catalogue: self.catalogue.clone(),
+            catalogue: self.catalogue(),
             radio: state.radio.clone(),
             limits: ChangeLimits::from(&self.config.sanity),
             span: SlotSpan { from, to },
@@ -60,19 +60,27 @@ impl Admin {
     }
 
     /// A removed meter has no profile any more, and is left out.
-    async fn redecoded_meters(&self, state: &State, request: &api::RedecodeRequest) -> Result<Vec<Arc<Meter>>, Status> {
+    async fn redecoded_meters(
+        &self,
+        state: &Arc<State>,
+        request: &api::RedecodeRequest,
+    ) -> Result<Vec<Arc<Meter>>, Status> {
         let registered = &state.registry.meters;
         let meters: Vec<Arc<Meter>> =
             match self.asked_meters(state, &AskedMeters::new(&request.meter, &request.selector)).await? {
                 Some(ids) => ids.into_iter().filter_map(|id| registered.get(&MeterId(id))).cloned().collect(),
                 None => registered.values().cloned().collect(),
             };
+        let meters = match request.of_profile.as_str() {
+            "" => meters,
+            name => self.meters_of_profile(state, name, meters).await?,
+        };
         if meters.is_empty() {
             return Err(coded!(error::NoRegisteredMeter).not_found());
         }
-        let dialect = self.catalogue.dialect_of(&request.profile);
+        let dialect = self.catalogue().dialect_of(&request.profile);
         match meters.iter().find(|meter| !request.profile.is_empty() && Some(meter.address.dialect()) != dialect) {
-            Some(unfit) => Err(self.catalogue.unknown(&request.profile, unfit.address.dialect()).invalid_argument()),
+            Some(unfit) => Err(self.catalogue().unknown(&request.profile, unfit.address.dialect()).invalid_argument()),
             None => Ok(meters),
         }
     }
@@ -112,6 +120,7 @@ fn act(request: &api::RedecodeRequest) -> Message {
     let terms = [
         ("of meter", request.meter.clone()),
         ("for", request.selector.clone()),
+        ("of profile", request.of_profile.clone()),
         ("from", time(request.from)),
         ("to", time(request.to)),
         ("by profile", request.profile.clone()),

@@ -156,7 +156,7 @@ settings! {
         /// Names and values that lines can require of the node that holds them, for example `{ site = "north" }`. Nodes with the same `zone`
         /// may fail together: those that vote are spread over zones. With `votes = "no"` a node only reads meters.
         labels: BTreeMap<String, String> = BTreeMap::new(),
-        /// A folder with meter profiles of your own. It has to be the same on every node.
+        /// A folder of meter profiles that the cluster takes over once, when it is created or upgraded from 0.5.0. Afterwards use `hearth profile add`.
         profiles: Option<PathBuf> = None,
         /// Keeps the cluster from rising above this feature level, so that an upgrade can still be rolled back.
         max_feature_level: Option<u32> = None,

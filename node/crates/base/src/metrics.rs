@@ -50,6 +50,7 @@ impl Default for Metrics {
 struct Values {
     backup_at: Gauge,
     backup_error: Mutex<String>,
+    ignored_profile_file: Mutex<String>,
     backups: Mutex<BackupReport>,
     has_backups_on_own_disk: AtomicBool,
     disk_free_bytes: Mutex<Option<u64>>,
@@ -128,6 +129,11 @@ impl Metrics {
 
     fn public_certificate(&self) -> Option<PublicCertificate> {
         self.values.public_certificate.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    /// `file` is in `node.profiles`, has no effect, and differs from the cluster's profiles. Empty: there is no such file.
+    pub fn profile_file_ignored(&self, file: String) {
+        *self.values.ignored_profile_file.lock().unwrap_or_else(PoisonError::into_inner) = file;
     }
 
     pub fn self_checked(&self, disk_free_bytes: Option<u64>, disk_daily_bytes: u64, log_stalled: Duration) {
@@ -337,6 +343,7 @@ impl Metrics {
             backup_at: value(&n.backup_at),
             backup_error: n.backup_error.lock().unwrap_or_else(PoisonError::into_inner).clone(),
             backups: Some(self.backup_report()),
+            ignored_profile_file: n.ignored_profile_file.lock().unwrap_or_else(PoisonError::into_inner).clone(),
             has_backups_on_own_disk: n.has_backups_on_own_disk.load(Ordering::Relaxed),
             disk_free_bytes: *n.disk_free_bytes.lock().unwrap_or_else(PoisonError::into_inner),
             disk_daily_bytes: value(&n.disk_daily_bytes),

@@ -1,13 +1,18 @@
-//! The profiles of meter models that this node knows: the built-in ones, and the `.toml` files of one folder (setting
-//! `node.profiles`, or `--profiles DIR`). A file that is not understood stops the start.
+//! Reads meter profiles from files: the folder `node.profiles`, or the folder or file that `--profiles` names.
+
+mod in_force;
 
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
-use meter_protocols::profile::{Catalogue, MOST_FILES, MOST_TEXT, ProfileFault};
+use api_messages::admin::MeterProfile;
+pub use in_force::{ProfilesInForce, catalogue_of};
+use meter_protocols::profile::{Catalogue, MOST_FILES, MOST_TEXT, ProfileFault, Summary};
 
 /// A longer file is no profile: no encoding takes more than four bytes for a byte of UTF-8.
 pub const FILE_BYTES_MAX: usize = 4 * (MOST_TEXT + 1);
+/// The profiles of a folder go to the cluster in one entry of its log.
+const FOLDER_BYTES_MAX: usize = 7 << 20;
 
 #[derive(Debug, thiserror::Error)]
 pub enum ProfilesError {
@@ -15,6 +20,10 @@ pub enum ProfilesError {
     Unreadable { path: PathBuf, source: std::io::Error },
     #[error("profiles {path}: more than {MOST_FILES} files: remove some")]
     TooMany { path: PathBuf },
+    #[error(
+        "profiles {path}: more than {FOLDER_BYTES_MAX} bytes: move some away, and add them with `hearth profile add`"
+    )]
+    TooLarge { path: PathBuf },
     #[error(transparent)]
     Fault(#[from] ProfileFault),
 }
@@ -25,6 +34,9 @@ pub fn load(folder: Option<&Path>) -> Result<Catalogue, ProfilesError> {
     let mut texts = Vec::new();
     for path in files(folder)? {
         texts.push((path.display().to_string(), read(&path)?));
+    }
+    if texts.iter().map(|(_, text)| text.len()).sum::<usize>() > FOLDER_BYTES_MAX {
+        return Err(ProfilesError::TooLarge { path: folder.to_owned() });
     }
     let catalogue = Catalogue::with(texts.iter().map(|(path, text)| (path.as_str(), text.as_str())))?;
     tracing::info!(folder = %folder.display(), profiles = texts.len(), "profiles read");
@@ -41,8 +53,11 @@ pub fn read(path: &Path) -> Result<String, ProfilesError> {
     text.map_err(|source| ProfilesError::Unreadable { path: path.to_owned(), source })
 }
 
-/// The profile files in `folder`, by name.
+/// The profile files in `folder`, by name. A file stands for itself.
 pub fn files(folder: &Path) -> Result<Vec<PathBuf>, ProfilesError> {
+    if folder.is_file() {
+        return Ok(vec![folder.to_owned()]);
+    }
     let unreadable = |source| ProfilesError::Unreadable { path: folder.to_owned(), source };
     let mut files = Vec::new();
     for entry in std::fs::read_dir(folder).map_err(unreadable)? {
@@ -56,6 +71,23 @@ pub fn files(folder: &Path) -> Result<Vec<PathBuf>, ProfilesError> {
     }
     files.sort();
     Ok(files)
+}
+
+/// Returns what is listed of a profile. Its origin is its file, unless it is built in.
+pub fn listed(summary: Summary<'_>) -> MeterProfile {
+    MeterProfile {
+        name: summary.name.to_owned(),
+        dialect: summary.dialect.to_owned(),
+        description: format!("{} {}", summary.maker, summary.model).trim().to_owned(),
+        maker: summary.maker.to_owned(),
+        model: summary.model.to_owned(),
+        source: summary.source.to_owned(),
+        recognised_by: summary.recognised_by.unwrap_or_default(),
+        generic: summary.is_generic,
+        golden: summary.golden.try_into().unwrap_or(u32::MAX),
+        origin: summary.path.unwrap_or("built-in").to_owned(),
+        version: 0,
+    }
 }
 
 #[cfg(test)]
@@ -108,5 +140,7 @@ mod tests {
         assert!(error(dir.path()).contains("bad.toml"));
         std::fs::write(dir.path().join("bad.toml"), "#".repeat(MOST_TEXT + 1)).expect("written");
         assert!(error(dir.path()).contains("at most 65536"));
+        (0..MOST_FILES).for_each(|nth| std::fs::write(dir.path().join(format!("{nth}.toml")), "").expect("written"));
+        assert!(error(dir.path()).contains("more than 1024 files"));
     }
 }

@@ -16,7 +16,7 @@ use super::reading_text::content;
 /// Meters whose values are shown before and after.
 const EXAMPLES: usize = 10;
 
-#[derive(Debug, clap::Args)]
+#[derive(Debug, Default, clap::Args)]
 pub struct Args {
     /// Only readings of this meter
     #[arg(default_value = "", hide_default_value = true)]
@@ -24,6 +24,9 @@ pub struct Args {
     /// Only readings of meters that match this selector, such as station=S1,building=12*
     #[arg(long = "for", value_name = "SELECTOR", default_value = "", hide_default_value = true)]
     selector: String,
+    /// Only readings of meters that name this profile of the cluster, or that it detects
+    #[arg(long, value_name = "NAME", default_value = "", hide_default_value = true)]
+    of_profile: String,
     /// Only readings since this time: 2026-01-31, 2026-01-31T06:00:00Z, or a time ago such as 2h; in UTC
     #[arg(long, value_parser = parse_utc_ms)]
     from: Option<u64>,
@@ -41,11 +44,25 @@ pub struct Args {
     yes: bool,
 }
 
+impl Args {
+    /// For all readings of the meters of a profile.
+    pub(crate) fn of_profile(name: &str) -> Self {
+        Self { of_profile: name.to_owned(), ..Self::default() }
+    }
+}
+
 pub async fn run(args: Args, session: &Session, out: Out) -> Result<(), Failure> {
     out.refuse_csv("a preview")?;
-    let Args { meter, selector, from, to, profile, dry_run, yes } = args;
-    let request =
-        api::RedecodeRequest { meter, selector, from: from.unwrap_or(0), to: to.unwrap_or(0), profile, apply: false };
+    let Args { meter, selector, of_profile, from, to, profile, dry_run, yes } = args;
+    let request = api::RedecodeRequest {
+        meter,
+        selector,
+        from: from.unwrap_or(0),
+        to: to.unwrap_or(0),
+        profile,
+        of_profile,
+        apply: false,
+    };
     let preview = Report::of(session, request.clone()).await?;
     let rows = preview.sum(|meter| meter.changed + meter.recovered);
     if dry_run || rows == 0 {

@@ -27,8 +27,7 @@ const fn decide(yes: bool, terminal: bool) -> Decision {
 
 /// Returns only if the change may be made. It reads `subject` will `effect`, or would where it is not made.
 pub fn confirm(subject: &str, effect: &str, yes: bool) -> Result<(), Failure> {
-    let terminal = std::io::stdin().is_terminal() && std::io::stderr().is_terminal();
-    match decide(yes, terminal) {
+    match decide(yes, can_ask()) {
         Decision::Go => {
             eprintln!("{subject} will {effect}");
             Ok(())
@@ -36,6 +35,11 @@ pub fn confirm(subject: &str, effect: &str, yes: bool) -> Result<(), Failure> {
         Decision::Ask => ask(&format!("{subject} would {effect}. Go on")),
         Decision::Refuse => Err(refusal(subject, effect)),
     }
+}
+
+/// Whether a person is there to answer a question.
+pub fn can_ask() -> bool {
+    std::io::stdin().is_terminal() && std::io::stderr().is_terminal()
 }
 
 fn refusal(subject: &str, effect: &str) -> Failure {

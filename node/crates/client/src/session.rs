@@ -18,6 +18,7 @@ use api_messages::admin::lines_client::LinesClient;
 use api_messages::admin::meters_client::MetersClient;
 use api_messages::admin::outlets_client::OutletsClient;
 use api_messages::admin::plant_client::PlantClient;
+use api_messages::admin::profiles_client::ProfilesClient;
 use api_messages::admin::radio_client::RadioClient;
 use api_messages::admin::readings_client::ReadingsClient;
 use api_messages::admin::reports_client::ReportsClient;
@@ -137,6 +138,10 @@ impl Session {
 
     pub fn homes(&self) -> HomesClient<ApiChannel> {
         HomesClient::new(self.api_channel()).max_decoding_message_size(ANSWER_BYTES_MAX)
+    }
+
+    pub fn profiles(&self) -> ProfilesClient<ApiChannel> {
+        ProfilesClient::new(self.channel.clone())
     }
 
     pub fn radio(&self) -> RadioClient<ApiChannel> {

@@ -112,6 +112,7 @@ fn node(id: u64, name: &str, role: api::NodeRole, health: api::NodeHealth, lines
         disk_free_bytes: Some(23),
         disk_daily_bytes: 25,
         lacks_archive: false,
+        ignored_profile_file: String::new(),
         log_stalled_ms: 24,
     };
     api::Node {
@@ -462,6 +463,7 @@ fn full_node() -> api::Node {
         disk_free_bytes: Some(23),
         disk_daily_bytes: 25,
         lacks_archive: false,
+        ignored_profile_file: String::new(),
         log_stalled_ms: 24,
     };
     api::Node {

@@ -64,6 +64,7 @@ pub(super) async fn admit(
     let token = known_token(state, &token)?;
     refuse_builtin_database(&cluster.config)?;
     refuse_older(state, &name, feature_level)?;
+    refuse_unsettled_profiles(state)?;
     let invalid = |error: TlsError| Status::invalid_argument(error.to_string());
     let request = CertificateRequest::parse(&certificate_request).map_err(invalid)?;
     // Who repeats a join gets the same number, but only with the same key pair.
@@ -105,6 +106,17 @@ pub(super) async fn admit(
 /// For every way by which a cluster gets another node.
 pub fn refuse_builtin_database(config: &Config) -> Result<(), Status> {
     if config.mysql.uses_builtin() { Err(coded!(error::DatabaseBuiltIn).failed_precondition()) } else { Ok(()) }
+}
+
+/// A new node decodes by the cluster's profiles, so these have to be known.
+fn refuse_unsettled_profiles(state: &State) -> Result<(), Status> {
+    if state.level >= FeatureLevel::V9 && !state.profiles.is_taken_over {
+        return Err(Status::unavailable("the cluster is just taking over its profiles: ask again"));
+    }
+    match state.profiles.conflicts().next() {
+        Some((profile, _)) => Err(coded!(error::JoinDuringProfileConflict { profile }).failed_precondition()),
+        None => Ok(()),
+    }
 }
 
 fn refuse_older(state: &State, name: &str, reported: u32) -> Result<(), Status> {

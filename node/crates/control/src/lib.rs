@@ -5,6 +5,7 @@ pub mod backup;
 pub mod derived;
 pub mod journal;
 pub mod leader;
+pub mod profile_folder;
 pub mod spool_losses;
 pub mod valve_rules;
 mod voting;

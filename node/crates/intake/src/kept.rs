@@ -58,7 +58,7 @@ fn record(
     let decryptor =
         Decryptor { radio: &state.radio, source: meter.line, formats: &known.formats, trusts_receiver: was_decrypted };
     let decrypted = decryptor.decrypt(&content);
-    let values = decrypted.values(&Reader { meter, catalogue: &context.catalogue, rules }, heard_at);
+    let values = decrypted.values(&Reader { meter, catalogue: &context.profiles.of(state), rules }, heard_at);
     known.learn(&decrypted, values.as_ref().err().and_then(|unread| unread.reason), meter.address, &context.learned);
     let values = values.ok()??;
     let now = cluster_now();

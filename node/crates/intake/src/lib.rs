@@ -40,6 +40,7 @@ use api_messages::peer::spool_record::Content;
 use base::clock::{cluster_clock, cluster_now};
 use base::config::Config;
 use base::metrics::Metrics;
+use base::profiles::ProfilesInForce;
 use cluster::Applied;
 use counts::{Discarded, Outcome};
 use formats::LearnedFormats;
@@ -49,7 +50,6 @@ use gateways::Unreadable;
 use heard::HeardTable;
 pub use kept::KeptTelegram;
 use meter_protocols::heard::{Heard, Refusal};
-use meter_protocols::profile::Catalogue;
 use metering_model::meter::{LineId, NodeId};
 use plant_state::State;
 use plant_state::planted::Bug;
@@ -120,6 +120,8 @@ pub enum DeliveryError {
     NoSource,
     #[error("this node does not know the cluster's time yet: retry later, or deliver to another node")]
     NoTime,
+    #[error("this node has just joined, and is still catching up: retry later, or deliver to another node")]
+    NotCaughtUp,
     #[error("{0}; retry later, or deliver to another node")]
     Spool(#[from] SpoolError),
     #[error("the spool is half full, and takes no backlog until the database has caught up: retry later")]
@@ -145,7 +147,7 @@ pub struct Intake {
 #[derive(Debug)]
 struct Context {
     node: NodeId,
-    catalogue: Catalogue,
+    profiles: ProfilesInForce,
     config: Arc<Config>,
     learned: LearnedFormats,
 }
@@ -176,11 +178,11 @@ impl Intake {
         node: NodeId,
         applied: watch::Receiver<Applied>,
         spool: Spool,
-        catalogue: Catalogue,
+        profiles: ProfilesInForce,
         config: Arc<Config>,
         metrics: Metrics,
     ) -> Self {
-        let context = Arc::new(Context { node, catalogue, config, learned: LearnedFormats::default() });
+        let context = Arc::new(Context { node, profiles, config, learned: LearnedFormats::default() });
         Self { context, applied, spool, metrics, sources: Arc::default(), closed: CancellationToken::new() }
     }
 
@@ -209,6 +211,10 @@ impl Intake {
         };
         cluster_clock().ok_or_else(|| rejected(parts as u64, DeliveryError::NoTime))?;
         let state = self.state();
+        // A node that has just joined passes through older states, with their profiles and keys.
+        if !state.membership.members.contains_key(&self.context.node) {
+            return Err(rejected(parts as u64, DeliveryError::NotCaughtUp));
+        }
         let arrived_at = cluster_now().0;
         let source = self.source(&state, state.registry.source_of(line).ok_or(DeliveryError::NoSource)?.id);
         let can_wait = delivery.time_source != TimeSource::Live;

@@ -53,6 +53,7 @@ use std::time::Duration;
 use base::clock::{cluster_time_known, millis};
 use base::config::Config;
 use base::metrics::Metrics;
+use base::profiles::ProfilesInForce;
 use cluster::capacity::MeasuredReadTimes;
 use cluster::lease::NodeLease;
 use cluster::{Applied, Cluster};
@@ -93,7 +94,7 @@ struct LineContext {
     proposer: Proposer,
     spool: Spool,
     intake: Intake,
-    catalogue: Catalogue,
+    profiles: ProfilesInForce,
     config: Arc<Config>,
     metrics: Metrics,
     open_channels: OpenChannels,
@@ -109,6 +110,13 @@ struct LineContext {
     handovers: Handovers,
 }
 
+impl LineContext {
+    /// The profiles that are in force now.
+    fn catalogue(&self) -> Catalogue {
+        self.profiles.of(&self.applied.borrow().state)
+    }
+}
+
 /// The polling of this node's lines, not started yet.
 #[derive(Debug)]
 pub struct Polling {
@@ -117,7 +125,7 @@ pub struct Polling {
     pub cluster: Cluster,
     pub spool: Spool,
     pub intake: Intake,
-    pub catalogue: Catalogue,
+    pub profiles: ProfilesInForce,
     pub config: Arc<Config>,
     pub metrics: Metrics,
     pub traces: Traces,
@@ -149,7 +157,7 @@ impl Polling {
         let wanted_freezes = WantedFreezes::default();
         let missing_freezes = MissingFreezePoller {
             cluster: self.cluster.clone(),
-            catalogue: self.catalogue.clone(),
+            profiles: self.profiles.clone(),
             wanted: wanted_freezes.clone(),
             settings: self.config.backfill.within(self.config.mysql.readings_stay()),
         };
@@ -177,7 +185,7 @@ impl Polling {
             proposer,
             spool: self.spool,
             intake: self.intake,
-            catalogue: self.catalogue,
+            profiles: self.profiles,
             config: self.config,
             metrics: self.metrics,
             open_channels,

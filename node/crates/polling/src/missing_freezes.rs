@@ -16,6 +16,7 @@ use std::time::Duration;
 
 use base::clock::cluster_now;
 use base::config::Backfill;
+use base::profiles::ProfilesInForce;
 use cluster::{Cluster, MissingFreeze, MissingFreezeError};
 use meter_protocols::profile::Catalogue;
 use metering_model::meter::{Kept, LineId, MeterId, NodeId};
@@ -59,7 +60,7 @@ impl WantedFreezes {
 #[derive(Debug)]
 pub(super) struct MissingFreezePoller {
     pub(super) cluster: Cluster,
-    pub(super) catalogue: Catalogue,
+    pub(super) profiles: ProfilesInForce,
     pub(super) wanted: WantedFreezes,
     pub(super) settings: Backfill,
 }
@@ -84,7 +85,8 @@ impl MissingFreezePoller {
     }
 
     async fn ask(&self) -> Result<BTreeMap<LineId, Vec<MissingFreeze>>, MissingFreezeError> {
-        let meters = meters_with_history(&self.cluster.applied().borrow().state, self.cluster.node(), &self.catalogue);
+        let state = self.cluster.state().state;
+        let meters = meters_with_history(&state, self.cluster.node(), &self.profiles.of(&state));
         let ids: Vec<MeterId> = meters.keys().copied().collect();
         let since = UnixMillis(cluster_now().0.saturating_sub(millis(self.settings.reach())));
         let mut found = BTreeMap::<LineId, Vec<MissingFreeze>>::new();

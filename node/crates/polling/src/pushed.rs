@@ -73,7 +73,7 @@ impl PushReceiver {
         let meter = meter
             .filter(|meter| meter.enabled)
             .ok_or_else(|| format!("no enabled meter of the line has the address {sender}"))?;
-        let reader = Reader { meter, catalogue: &self.context.catalogue, rules: &self.validation };
+        let reader = Reader { meter, catalogue: &self.context.profiles.of(state), rules: &self.validation };
         let values = reader.values(&Plain::Other(&Content::Cjt188(push.pushed.frame.clone())), push.at);
         let reading = values.map_err(|unread| unread.detail)?.ok_or("it has no values")?.decoded.reading;
         let scheduled = ScheduledMeter::of(state, meter, &mut self.timetables);

@@ -3,6 +3,8 @@
 //! A corrected row keeps what it first had in `extra`, as `decoded_before`. Its day is requested for a rollup in the same
 //! transaction.
 
+use std::collections::BTreeMap;
+
 use api_messages::peer::spool_record::Content;
 use api_messages::peer::{SpoolRecord, SpooledMiss, SpooledReading, SpooledValue};
 use base::clock::cluster_now;
@@ -16,12 +18,15 @@ use sql::connection::{DatabaseError, as_ms, cell, millis};
 
 use super::rollup::{RollupSpan, days_over, request};
 use super::write::{QUANTITIES, RecordWriter, update_last_readings};
+use crate::meter_sets::list;
 use crate::plant_zone::PlantZone;
 use crate::slot_key::SlotKey;
 use crate::{extra, feed, flagged};
 
 /// Rows of a page, and so of a transaction.
 const PAGE_ROWS: usize = 1_000;
+/// How far back a meter's newest missed slot is looked for: a meter may be read once a month.
+const NEWEST_MISSED_MS: u64 = 35 * feed::DAY_MS;
 const BACKFILLED: u32 = Quality::BACKFILLED.0;
 
 /// Slots from one moment on and before another, Unix ms. `None`: open.
@@ -76,15 +81,33 @@ impl TelegramStore {
         }
         let order = format!("ORDER BY slot, kind LIMIT {PAGE_ROWS}");
         let mut rows = self.readings(&format!("{condition} {order}"), values.clone()).await?;
-        let common = common_columns("at");
-        let reasons = [LineFault::NoMainRegister, LineFault::MeterError].map(LineFault::name).join("', '");
-        let sql = format!(
-            "SELECT {common}, reason, detail FROM missed WHERE {condition} AND reason IN ('{reasons}') {order}"
-        );
+        let sql = format!("{} FROM missed WHERE {condition} AND {} {order}", select_missed(), is_recoverable());
         rows.extend(self.records(&sql, values, missed_record).await?);
         rows.sort_by_key(|row| (row.record.slot, row.record.kind));
         rows.truncate(PAGE_ROWS);
         Ok(rows)
+    }
+
+    /// The newest row of each of `meters` that has one, of the same kinds as in a [page](Self::page).
+    pub async fn newest(&mut self, meters: &[u64]) -> Result<BTreeMap<u64, StoredRecord>, DatabaseError> {
+        let meters = list(meters);
+        let sql = format!(
+            "{} FROM (SELECT meter_id AS m, slot AS s, kind AS k FROM reading_latest WHERE meter_id IN ({meters})) newest \
+             STRAIGHT_JOIN reading FORCE INDEX (PRIMARY) ON meter_id = m AND slot = s AND kind = k",
+            select_readings()
+        );
+        let mut rows = self.records(&sql, Vec::new(), reading_record).await?;
+        let since = self.writer.session.moment(cluster_now().0.saturating_sub(NEWEST_MISSED_MS))?;
+        let is_recoverable = is_recoverable();
+        let sql = format!(
+            "{} FROM (SELECT meter_id AS m, MAX(slot) AS s FROM missed FORCE INDEX (PRIMARY) \
+             WHERE meter_id IN ({meters}) AND slot >= ? AND {is_recoverable} GROUP BY meter_id) newest \
+             STRAIGHT_JOIN missed FORCE INDEX (PRIMARY) ON meter_id = m AND slot = s WHERE {is_recoverable}",
+            select_missed()
+        );
+        rows.extend(self.records(&sql, vec![since], missed_record).await?);
+        rows.sort_by_key(|row| row.record.slot);
+        Ok(rows.into_iter().map(|row| (row.record.meter, row)).collect())
     }
 
     /// The last polled reading before `slot`.
@@ -175,12 +198,7 @@ impl TelegramStore {
     }
 
     async fn readings(&mut self, condition: &str, values: Vec<Value>) -> Result<Vec<StoredRecord>, DatabaseError> {
-        let sql = format!(
-            "SELECT {}, identity, DATE_FORMAT(meter_time, '%Y-%m-%dT%H:%i:%s') AS time_text, valve, quality, shape, extra, {} \
-             FROM reading WHERE {condition}",
-            common_columns("read_at"),
-            QUANTITIES.join(", ")
-        );
+        let sql = format!("{} FROM reading WHERE {condition}", select_readings());
         self.records(&sql, values, reading_record).await
     }
 
@@ -193,6 +211,24 @@ impl TelegramStore {
         let rows = self.writer.session.query(sql, values).await?;
         rows.iter().map(record).collect::<Option<_>>().ok_or_else(|| self.writer.session.unexpected("table", "reading"))
     }
+}
+
+fn select_readings() -> String {
+    format!(
+        "SELECT {}, identity, DATE_FORMAT(meter_time, '%Y-%m-%dT%H:%i:%s') AS time_text, valve, quality, shape, extra, {}",
+        common_columns("read_at"),
+        QUANTITIES.join(", ")
+    )
+}
+
+fn select_missed() -> String {
+    format!("SELECT {}, reason, detail", common_columns("at"))
+}
+
+/// The condition for missed slots whose telegram may give a reading by another profile.
+fn is_recoverable() -> String {
+    let reasons = [LineFault::NoMainRegister, LineFault::MeterError].map(LineFault::name).join("', '");
+    format!("reason IN ('{reasons}')")
 }
 
 fn common_columns(at: &str) -> String {

@@ -1,7 +1,7 @@
-//! Lines and meters as people call them.
+//! Lines, meters and nodes as people call them.
 
 use base::timetable::Zone;
-use metering_model::meter::{LineId, MeterId};
+use metering_model::meter::{LineId, MeterId, NodeId};
 use plant_state::{State, UnixMillis};
 
 /// A meter that was removed is shown as #ID.
@@ -12,6 +12,11 @@ pub fn meter_name(state: &State, meter: MeterId) -> String {
 /// A line that was removed is shown as #ID.
 pub fn line_name(state: &State, line: LineId) -> String {
     state.registry.lines.get(&line).map_or_else(|| format!("#{line}"), |line| line.spec.name.clone())
+}
+
+/// A node that was removed is shown as #ID.
+pub fn member_name(state: &State, node: NodeId) -> String {
+    state.membership.members.get(&node).map_or_else(|| format!("#{node}"), |member| member.name.clone())
 }
 
 /// `2026-11-23 09:00:00 UTC`

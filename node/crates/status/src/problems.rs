@@ -14,6 +14,7 @@ mod mail;
 mod meter_clocks;
 mod nodes;
 mod outlets;
+mod profiles;
 mod radio;
 mod restores;
 mod spool_losses;
@@ -66,6 +67,7 @@ pub fn find(view: &ClusterView<'_>, reply: &StatusReply) -> Vec<Problem> {
     problems.extend(unowned_lines(view, reply));
     problems.extend(silent_meters(view, reply));
     problems.extend(radio::find(view));
+    problems.extend(profiles::find(view, reply));
     problems.extend(overloaded_lines(view));
     problems.extend(cluster_time(view));
     problems.extend(meter_clocks::find(view, reply));

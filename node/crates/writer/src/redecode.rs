@@ -65,7 +65,7 @@ impl Redecode {
             );
             return Ok(outcome);
         }
-        let formats = self.formats(meter);
+        let formats = formats(&self.radio, meter);
         let mut last = match self.span.from {
             Some(from) => store.reading_before(id, from).await?.and_then(|row| LastReading::of(&row.record)),
             None => None,
@@ -74,10 +74,8 @@ impl Redecode {
         while let Some(cursor) = page.last().map(|row| row.record.clone()) {
             let mut corrections = Vec::new();
             for row in page {
-                let keys = self.keys(meter, telegram(&row.record));
-                // What was stored has passed the checks of its line.
-                let access = Access { keys: &keys, formats: &formats, trusts_receiver: true };
-                let decoded = decode(&row.record, meter, profile, &self.catalogue, &access);
+                let keys = keys(&self.radio, meter, telegram(&row.record));
+                let decoded = decode(&row.record, meter, profile, &self.catalogue, &access(&keys, &formats));
                 let record = match &decoded {
                     Ok((reading, _)) => SpoolRecord { content: Some(Content::Reading(reading.clone())), ..row.record },
                     Err(_) => row.record.clone(),
@@ -98,26 +96,6 @@ impl Redecode {
             self.write(store, correction.as_slice()).await?;
         }
         Ok(outcome)
-    }
-
-    fn formats(&self, meter: &Meter) -> Formats {
-        let mut formats = Formats::with_limit(FORMATS_MAX);
-        if matches!(meter.address, Address::MbusSecondary { .. }) {
-            for bytes in self.radio.formats.values() {
-                formats.insert(Format::from_bytes(bytes.clone()));
-            }
-        }
-        formats
-    }
-
-    /// Returns the keys of the meter, and of whoever else the telegram names.
-    fn keys(&self, meter: &Meter, raw: &[u8]) -> Vec<Key> {
-        let content = pushed::content(meter.address.dialect(), raw);
-        let mut keys = content.map_or_else(Vec::new, |content| self.radio.keys_for(meter.line, &content));
-        if let Address::MbusSecondary { id, manufacturer, .. } = meter.address {
-            keys.extend(self.radio.keys_of(meter.line, id, manufacturer));
-        }
-        keys.into_iter().map(|stored| stored.key).collect()
     }
 
     /// Sets the change marks of `after` by the `last` reading, which it then becomes. Returns the correction, or `None` if the row has all
@@ -170,6 +148,56 @@ impl Outcome {
     }
 }
 
+/// Decodes the telegram of `row` by `catalogue`, without the flags that compare it with other rows. Returns the row with the new
+/// reading if that differs in what users see, or why there is no reading.
+pub fn decode_alone(
+    row: &StoredRecord,
+    meter: &Meter,
+    catalogue: &Catalogue,
+    radio: &Radio,
+) -> Result<Option<SpoolRecord>, String> {
+    let keys = keys(radio, meter, telegram(&row.record));
+    let formats = formats(radio, meter);
+    let (reading, _) = decode(&row.record, meter, meter.profile.as_deref(), catalogue, &access(&keys, &formats))?;
+    let after = SpoolRecord { content: Some(Content::Reading(reading)), ..row.record.clone() };
+    let correction = Correction { before: row.clone(), after };
+    Ok(difference(&correction).map(|_| correction.after))
+}
+
+/// Returns the profile that `catalogue` detects in the telegram of `row`, whether or not that finds the main register.
+pub fn detected_profile(row: &StoredRecord, meter: &Meter, catalogue: &Catalogue, radio: &Radio) -> Option<String> {
+    let raw = telegram(&row.record);
+    let keys = keys(radio, meter, raw);
+    let formats = formats(radio, meter);
+    let values = pushed::of_stored(meter.address.dialect(), raw, None, catalogue, &access(&keys, &formats));
+    Some(values.ok()?.decoded.reading.profile)
+}
+
+/// What was stored has passed the checks of its line.
+const fn access<'a>(keys: &'a [Key], formats: &'a Formats) -> Access<'a> {
+    Access { keys, formats, trusts_receiver: true }
+}
+
+fn formats(radio: &Radio, meter: &Meter) -> Formats {
+    let mut formats = Formats::with_limit(FORMATS_MAX);
+    if matches!(meter.address, Address::MbusSecondary { .. }) {
+        for bytes in radio.formats.values() {
+            formats.insert(Format::from_bytes(bytes.clone()));
+        }
+    }
+    formats
+}
+
+/// Returns the keys of the meter, and of whoever else the telegram names.
+fn keys(radio: &Radio, meter: &Meter, raw: &[u8]) -> Vec<Key> {
+    let content = pushed::content(meter.address.dialect(), raw);
+    let mut keys = content.map_or_else(Vec::new, |content| radio.keys_for(meter.line, &content));
+    if let Address::MbusSecondary { id, manufacturer, .. } = meter.address {
+        keys.extend(radio.keys_of(meter.line, id, manufacturer));
+    }
+    keys.into_iter().map(|stored| stored.key).collect()
+}
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Difference {
     Flags,
@@ -192,7 +220,7 @@ fn difference(correction: &Correction) -> Option<Difference> {
 }
 
 /// Returns the raw telegram of `record`, which is empty if it is no longer kept.
-fn telegram(record: &SpoolRecord) -> &[u8] {
+pub fn telegram(record: &SpoolRecord) -> &[u8] {
     match &record.content {
         Some(Content::Reading(reading)) => &reading.raw,
         Some(Content::Miss(miss)) => &miss.raw,

@@ -68,7 +68,7 @@ fn verify(args: &Verify, global: &Global, out: Out) -> Result<(), Failure> {
     }
     let settings = verified.settings.context("this backup has no settings: use one of release 0.6.0 or later")?;
     make_private(dir)?;
-    settings.write(&dir.join("hearth.toml"), &dir.join("profiles"))?;
+    settings.write(&dir.join("hearth.toml"))?;
     eprintln!("the settings are written to {}", dir.display());
     Ok(())
 }

@@ -83,10 +83,8 @@ pub async fn run(args: &Args, reason: &str, out: Out) -> Result<(), Failure> {
     }
     load_database(&file, plan, &config).await?;
     make_private(&config.node.data_dir)?;
-    match (new_settings, &verified.settings) {
-        (Some(text), saved) => settings::write_new(&config, &text, saved.as_ref())?,
-        (None, Some(saved)) => settings::restore_profiles(&config, saved)?,
-        (None, None) => {}
+    if let Some(text) = new_settings {
+        settings::write_new(&config, &text, verified.settings.as_ref())?;
     }
     let mut backup = verified.backup;
     let redo = lost_history::assume(&config, &mut backup.state, backup.created_at).await;

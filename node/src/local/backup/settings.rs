@@ -1,4 +1,4 @@
-//! The configuration file and the profiles of a restored node.
+//! The configuration file of a restored node.
 
 use std::net::{SocketAddr, TcpListener};
 use std::path::Path;
@@ -16,8 +16,6 @@ use crate::local::{first_config, up};
 const OF_PLANT: [&str; 2] = ["labels", "names"];
 /// The settings of `[mysql]` that are about a server, beside those that begin with `tls`.
 const OF_SERVER: [&str; 2] = ["endpoints", "password_file"];
-/// In the data directory.
-const PROFILES: &str = "profiles";
 
 /// Returns the settings of `hearth up`, as they would be read from `file`, and their text. They keep the former address if only this
 /// machine reached it, and it is free: logins and bookmarks name it.
@@ -34,7 +32,7 @@ pub fn write_new(config: &Config, text: &str, saved: Option<&SavedSettings>) -> 
     let Some(adapted) = saved.map(|saved| adapted(saved, config)).transpose()?.flatten() else {
         return first_config::replace(&config.file, text).map(drop);
     };
-    for file in adapted.write(&config.file, &config.node.data_dir.join(PROFILES))? {
+    for file in adapted.write(&config.file)? {
         hand_over(&file)?;
     }
     eprintln!(
@@ -52,7 +50,7 @@ fn adapted(saved: &SavedSettings, config: &Config) -> anyhow::Result<Option<Save
     node.retain(|key, _| OF_PLANT.contains(&key));
     let mut mysql = common.remove("mysql").as_ref().and_then(Value::as_table).cloned().unwrap_or_default();
     mysql.retain(|key, _| key != "builtin" && !key.starts_with("tls") && !OF_SERVER.contains(&key));
-    if node.is_empty() && mysql.is_empty() && saved.profiles.is_empty() && common.values().all(is_empty_section) {
+    if node.is_empty() && mysql.is_empty() && common.values().all(is_empty_section) {
         return Ok(None);
     }
     node.insert("name".to_owned(), config.node.name.clone().into());
@@ -64,19 +62,4 @@ fn adapted(saved: &SavedSettings, config: &Config) -> anyhow::Result<Option<Save
 
 fn is_empty_section(value: &Value) -> bool {
     value.as_table().is_some_and(|section| section.values().all(is_empty_section))
-}
-
-/// Gives a node with a configuration file of its own the saved profiles, unless it has a folder of them.
-pub fn restore_profiles(config: &Config, saved: &SavedSettings) -> anyhow::Result<()> {
-    match &config.node.profiles {
-        _ if saved.profiles.is_empty() => {}
-        Some(dir) if dir.exists() => {}
-        Some(dir) => saved.write_profiles(dir)?,
-        None => {
-            let dir = config.node.data_dir.join(PROFILES);
-            saved.write_profiles(&dir)?;
-            eprintln!("warning: the plant has meter profiles of its own: set node.profiles = {dir:?}");
-        }
-    }
-    Ok(())
 }

@@ -33,7 +33,7 @@ use metering_model::meter::{Address, Dialect, Kept};
 /// The profile of an M-Bus meter behind an optical head.
 pub const MBUS_OPTICAL: &str = "mbus-optical";
 
-/// The most profiles of a user.
+/// The most profiles in a folder, and in a cluster.
 pub const MOST_FILES: usize = 1024;
 
 static BUILTIN: LazyLock<Catalogue> = LazyLock::new(|| {
@@ -109,10 +109,7 @@ impl Catalogue {
     pub fn with<'a>(files: impl IntoIterator<Item = (&'a str, &'a str)>) -> Result<Self, ProfileFault> {
         let mut entries = BUILTIN.0.entries.clone();
         let (mut of_lorawan, mut replaced, mut paths) = (BTreeMap::new(), Vec::new(), BTreeMap::new());
-        for (nth, (path, text)) in files.into_iter().enumerate() {
-            if nth >= MOST_FILES {
-                return Err(ProfileFault::new(path, None, format!("more than {MOST_FILES} profiles: remove some")));
-            }
+        for (path, text) in files {
             let (name, replaces) = if lorawan::is_one(text) {
                 let entry = LorawanEntry { path: Some(path.to_owned()), ..lorawan::read(path, text)? };
                 let name = entry.profile.name().to_owned();
@@ -156,6 +153,11 @@ impl Catalogue {
             _ => None,
         });
         Self(Arc::new(Shelves { entries, lorawan, replaced, mbus, cjt188 }))
+    }
+
+    /// Whether `other` is a clone of this catalogue.
+    pub fn ptr_eq(&self, other: &Self) -> bool {
+        Arc::ptr_eq(&self.0, &other.0)
     }
 
     /// All profiles of wired meters, by name.

@@ -130,7 +130,4 @@ fn a_profile_has_its_bounds() {
     assert!(refused(&format!("{USERS}{telegrams}")).contains("65 golden telegrams"));
     let columns = "{ quantity = 'energy', record = 'energy' }, ".repeat(33);
     assert!(refused(&USERS.replace("[]", &format!("[{columns}]"))).contains("33 columns"));
-    let many: Vec<_> = (0..=MOST_FILES).map(|nth| USERS.replace("users", &format!("users-{nth}"))).collect();
-    let many = Catalogue::with(many.iter().map(|text| ("many", text.as_str()))).expect_err("refused").to_string();
-    assert!(many.contains("more than 1024"), "{many}");
 }

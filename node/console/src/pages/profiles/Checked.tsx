@@ -27,7 +27,6 @@ export function Checked({ reply, onLine }: { reply: CheckProfileReply; onLine: (
       <h2 class="h2">{ok ? w.passes(name) : w.fails(name)}</h2>
       <Facts of={[[w.recognisedBy, reply.recognisedBy || (reply.generic ? w.everyOther : w.nameOnly)], ...golden.map(testFact)]} />
       {!ok && golden.length === 0 && <p class="bad">{w.untested}</p>}
-      {ok && <p class="small dim">{w.install}</p>}
       {tried && <Tried tried={tried} dialect={reply.dialect} />}
     </>
   );

@@ -6,8 +6,10 @@ import { noted } from "../../api/session";
 import { uploaded } from "../../parts/tableFiles";
 
 interface Draft {
-  /** The node's profile that the text is an unchanged copy of. */
+  /** The profile in force that the text is an unchanged copy of. */
   known: string;
+  /** The profile that the text was taken from, with its tag at that time. */
+  opened?: { name: string; etag: string };
   text: string;
   telegram: string;
   reply?: CheckProfileReply;
@@ -36,15 +38,25 @@ async function ask(call: () => Promise<Partial<Draft>>): Promise<void> {
 
 const checked = (file: Uint8Array) => api.meters.checkProfile({ file, telegram: draft.value.telegram.slice(0, SENT_BYTES) });
 
-export function startFrom(name: string): void {
-  edit({ known: name });
-  if (name) void ask(async () => ({ text: (await api.meters.getProfile({ name })).text }));
+/** Without a `version`, it is the one in force. */
+export function startFrom(name: string, version = 0): void {
+  edit({ known: version ? "" : name });
+  if (!name) return;
+  void ask(async () => {
+    const { text, etag } = await api.meters.getProfile({ name, version });
+    return { text, opened: { name, etag } };
+  });
+}
+
+/** After a change of the profile `name` on this page, a further save of the text is no longer compared with the tag from before. */
+export function noteChanged(name: string): void {
+  if (draft.value.opened?.name === name) draft.value = { ...draft.value, opened: undefined };
 }
 
 export function open(file: File): void {
   void ask(async () => {
     const reply = await checked(await uploaded(file, SENT_BYTES));
-    return reply.text ? { reply, text: reply.text, known: "" } : { reply };
+    return reply.text ? { reply, text: reply.text, known: "", opened: undefined } : { reply };
   });
 }
 

@@ -129,7 +129,7 @@ impl Admin {
         selector: Option<Selector>,
     ) -> Result<BTreeSet<PointDescription>, Status> {
         let state = Arc::clone(state);
-        let catalogue = self.catalogue.clone();
+        let catalogue = self.catalogue();
         run_blocking(move || Ok(subjects::points(&state.registry, selector.as_ref(), &catalogue))).await
     }
 

@@ -121,7 +121,7 @@ impl Admin {
         work: impl FnOnce(&Known<'_>) -> Result<T, Status> + Send + 'static,
     ) -> Result<T, Status> {
         let state = self.read().await?.state;
-        let catalogue = self.catalogue.clone();
+        let catalogue = self.catalogue();
         let today = self.today();
         let has_area = self.area().is_some();
         run_blocking(move || {

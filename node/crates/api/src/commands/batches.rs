@@ -44,7 +44,7 @@ impl Admin {
         if let Some(used) = state.commands.keys.get(&key).filter(|_| !asked.dry_run) {
             return Ok(api::SubmitBatchReply { batch: Some(find(&state, used.command.0)?), ..Default::default() });
         }
-        let (registered, request, catalogue) = (state.clone(), asked.clone(), self.catalogue.clone());
+        let (registered, request, catalogue) = (state.clone(), asked.clone(), self.catalogue());
         let plan = run_blocking(move || Plan::new(&registered, &request, &catalogue)).await;
         let what =
             || Message::uncoded(format!("{} on meters {}{}", asked.action, asked.selector, asked.meters.join(", ")));

@@ -105,6 +105,6 @@ impl Admin {
             self.refuse_unknown_values(state, asked).await?;
         }
         let _permits = self.add_connections(store, meters.len() > FEW_METERS).await;
-        Survey::take(store, state, &self.catalogue, asked, &meters, cluster_now().0).await.map_err(failed)
+        Survey::take(store, state, &self.catalogue(), asked, &meters, cluster_now().0).await.map_err(failed)
     }
 }

@@ -21,8 +21,8 @@ impl Admin {
         &self,
         request: api::DecodeRadioRequest,
     ) -> Result<api::DecodeRadioReply, Status> {
-        let admin = self.clone();
-        let telegrams = run_blocking(move || decode(&request, &admin.catalogue).map_err(Message::invalid_argument));
+        let catalogue = self.catalogue();
+        let telegrams = run_blocking(move || decode(&request, &catalogue).map_err(Message::invalid_argument));
         Ok(api::DecodeRadioReply { telegrams: telegrams.await? })
     }
 }

@@ -33,7 +33,7 @@ const WITH_HEAD: u32 = 3;
 const WRONG_CHECKSUM: &str = "its checksum does not match";
 /// The largest state, with room for the header.
 const STATE_PART_LIMIT: u64 = STATE_LIMIT as u64 + (1 << 20);
-/// In bytes; it has the profiles, and the files that the settings name.
+/// In bytes; it has the files that the settings name.
 const HEAD_LIMIT: u64 = 256 << 20;
 
 /// Each text follows the name of the file.
@@ -329,7 +329,7 @@ mod tests {
 
     #[test]
     fn version_3_adds_a_head_from_feature_level_9_on_and_every_byte_counts() {
-        let json = br#"{"has_database":false,"summary":null,"settings":{"node":"name = 'a'","common":"","files":{"key":[1]},"profiles":{}}}"#;
+        let json = br#"{"has_database":false,"summary":null,"settings":{"node":"name = 'a'","common":"","files":{"key":[1]}}}"#;
         let head: Head = serde_json::from_slice(json).expect("a head");
         let written = |level| {
             let backup = backup(State { level, ..cluster_of_three() });

@@ -22,6 +22,8 @@ pub struct Summary {
     last_key: u32,
     /// The number of the last change of billing data.
     last_change: u64,
+    /// A digest of which version of each profile is in force.
+    profiles: u64,
     /// Since when the plant has meters, as far as its backups tell; Unix ms.
     pub meters_since: u64,
 }
@@ -30,7 +32,10 @@ impl Summary {
     pub fn differs_much_from(&self, earlier: &Self) -> bool {
         let changed = self.groups.iter().zip(&earlier.groups).filter(|(now, then)| now != then).count() as u64;
         let are_many = changed >= (earlier.meters / 10).clamp(1, LARGE_GROUPS);
-        are_many || self.last_key != earlier.last_key || self.last_change != earlier.last_change
+        are_many
+            || self.profiles != earlier.profiles
+            || self.last_key != earlier.last_key
+            || self.last_change != earlier.last_change
     }
 }
 
@@ -53,9 +58,18 @@ impl Summarizer {
             groups: self.groups.clone(),
             last_key: state.radio.last_key,
             last_change: state.inventory.last_change,
+            profiles: profiles_digest(state),
             meters_since: state.membership.created_at.0,
         }
     }
+}
+
+fn profiles_digest(state: &State) -> u64 {
+    let mut digest = DefaultHasher::new();
+    for (name, profile) in &state.profiles.all {
+        (name, profile.in_force, &profile.exceptions).hash(&mut digest);
+    }
+    digest.finish()
 }
 
 fn digests(meters: &Meters) -> Vec<u64> {
@@ -89,12 +103,13 @@ mod tests {
     }
 
     #[test]
-    fn the_first_meter_a_tenth_of_the_meters_a_key_and_billing_data_are_large_changes() {
+    fn the_first_meter_a_tenth_of_the_meters_a_key_a_profile_and_billing_data_are_large_changes() {
         assert!(summary(1, 0).differs_much_from(&summary(0, 0)));
         assert!(summary(0, 0).differs_much_from(&summary(1, 0)));
         let earlier = summary(100, 0);
         let found = [(100, 0), (109, 0), (100, 9), (110, 0), (100, 10)].map(|(count, off)| summary(count, off));
         assert_eq!(found.map(|now| now.differs_much_from(&earlier)), [false, false, false, true, true]);
+        assert!(Summary { profiles: 1, ..earlier.clone() }.differs_much_from(&earlier));
         assert!(Summary { last_key: 1, ..earlier.clone() }.differs_much_from(&earlier));
         assert!(Summary { last_change: 1, ..earlier.clone() }.differs_much_from(&earlier));
     }

@@ -152,7 +152,7 @@ impl<'a> Selection<'a> {
     }
 
     fn reader(&self, meter: &'a Meter) -> Reader<'_> {
-        Reader { meter, catalogue: &self.context.catalogue, rules: &self.rules }
+        Reader { meter, catalogue: &self.catalogue, rules: &self.rules }
     }
 
     fn take_values(&mut self, matched: &Matched<'a, '_>, mut values: Values) {

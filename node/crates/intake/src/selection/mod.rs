@@ -12,6 +12,7 @@ use base::clock::millis;
 use base::timetable::{Slot, Timetable, Timetables, Zone};
 use meter_protocols::MissReason;
 use meter_protocols::heard::{Content, Paths, Refusal};
+use meter_protocols::profile::Catalogue;
 use metering_model::meter::{Address, Dialect, Epoch, LineId, MeterId};
 use plant_state::listener::Listener;
 use plant_state::registry::Meter;
@@ -56,6 +57,7 @@ pub(crate) struct Selected {
 struct Selection<'a> {
     selector: &'a mut Selector,
     context: &'a Context,
+    catalogue: Catalogue,
     state: &'a State,
     table: &'a Mutex<HeardTable>,
     source: LineId,
@@ -100,6 +102,7 @@ impl Selector {
         let selection = Selection {
             selector: self,
             context,
+            catalogue: context.profiles.of(state),
             state,
             table,
             source,

@@ -24,6 +24,7 @@ use futures::future::join_all;
 use intake::validate::ValidationRules;
 use meter_protocols::MissReason;
 use meter_protocols::exchange::Timing;
+use meter_protocols::profile::Catalogue;
 use metering_model::meter::{Epoch, LineId, MeterId};
 use plant_state::UnixMillis;
 use plant_state::registry::LineSpec;
@@ -88,6 +89,8 @@ pub(super) struct LineTask {
     updates: watch::Receiver<LineUpdate>,
     link: Link,
     meters: Arc<Vec<ScheduledMeter>>,
+    /// The profiles that were in force at the last step.
+    catalogue: Catalogue,
     schedule: Schedule,
     commands: CommandQueue,
     scan: LineScan,
@@ -145,6 +148,7 @@ impl LineTask {
             updates,
             link: Link::new(spec, Arc::clone(config), metrics.clone(), open_channels, units),
             meters: Arc::default(),
+            catalogue: context.catalogue(),
             schedule,
             commands: CommandQueue::new(held, context.proposer.clone(), config, metrics.clone()),
             scan: LineScan::new(context.scan_requests.open(line, epoch)),
@@ -234,6 +238,7 @@ impl LineTask {
             self.condition.lease_kept();
         }
         let full_for_reads = self.follow_spool_pressure();
+        self.follow_profiles();
         self.take_meters().await;
         self.close_slots().await;
         // Asked again: to store the missed slots may have taken long.
@@ -264,6 +269,15 @@ impl LineTask {
             (Err(wait), _) => return Some(wait),
         }
         None
+    }
+
+    /// A new profile may be the repair of a silent meter, which then need not wait for the end of its backoff.
+    fn follow_profiles(&mut self) {
+        let catalogue = self.context.catalogue();
+        if !catalogue.ptr_eq(&self.catalogue) {
+            self.schedule.end_back_off();
+            self.catalogue = catalogue;
+        }
     }
 
     async fn take_meters(&mut self) {

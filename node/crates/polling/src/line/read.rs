@@ -28,7 +28,7 @@ type Exchanged = Result<Answered, Interrupted>;
 impl LineTask {
     pub(super) fn target(&self, meter: MeterId) -> Option<Target> {
         let Meter { address, profile, .. } = &*self.scheduled(meter)?.meter;
-        let catalogue = self.context.catalogue.clone();
+        let catalogue = self.context.catalogue();
         let mut timing = self.timing;
         // Each request may cost such a meter one of its few read-outs.
         if self.without_data.contains(&meter) {

@@ -240,7 +240,8 @@ impl Downlinks {
         let (Address::DevEui(eui), Some(percent)) = (meter.address, percent(&command.request.action)) else {
             return Err("this meter only transmits: of meters that push, only LoRaWAN valves take commands");
         };
-        let profile = meter.profile.as_deref().and_then(|name| self.context.catalogue.lorawan(name));
+        let catalogue = self.context.profiles.of(state);
+        let profile = meter.profile.as_deref().and_then(|name| catalogue.lorawan(name));
         let (port, payload) =
             profile.and_then(|it| it.valve_downlink(percent)).ok_or("its profile has no downlink for a valve")?;
         if !self.has_broker {

@@ -3,6 +3,8 @@
 use api_messages::admin::{FoundMeter, ScanLineRequest, ScanReport};
 use api_messages::peer::SurveyRequest;
 use api_messages::peer::survey_server::Survey;
+use base::profiles::ProfilesInForce;
+use cluster::Cluster;
 use futures::StreamExt as _;
 use futures::stream::{self, BoxStream};
 use message_codes::Message;
@@ -17,16 +19,16 @@ use super::{ScanError, ScanRequests, ScanUpdate, ScanUpdates};
 
 #[derive(Debug, Clone)]
 pub struct ScanService {
-    node: NodeId,
+    cluster: Cluster,
     requests: ScanRequests,
     most_probes: u32,
-    profiles: Catalogue,
+    profiles: ProfilesInForce,
 }
 
 impl ScanService {
     /// `most_probes`: of one scan. `profiles`: suggested for the meters that are found.
-    pub const fn new(node: NodeId, requests: ScanRequests, most_probes: u32, profiles: Catalogue) -> Self {
-        Self { node, requests, most_probes, profiles }
+    pub const fn new(cluster: Cluster, requests: ScanRequests, most_probes: u32, profiles: ProfilesInForce) -> Self {
+        Self { cluster, requests, most_probes, profiles }
     }
 }
 
@@ -40,7 +42,8 @@ impl Survey for ScanService {
         let methods = wanted.methods.join(" ");
         let reports = self.requests.ask(LineId(line), Epoch(epoch), plan)?;
         tracing::info!(line = %wanted.name, %caller, %methods, "a scan begins");
-        let (node, profiles) = (self.node, self.profiles.clone());
+        let node = self.cluster.node();
+        let profiles = self.profiles.of(&self.cluster.state().state);
         let reports = stream::unfold(Some(reports), move |reports| next_messages(reports, node, profiles.clone()));
         Ok(Response::new(reports.flat_map(stream::iter).boxed()))
     }

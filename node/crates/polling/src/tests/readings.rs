@@ -9,7 +9,10 @@ use bytesize::ByteSize;
 use cluster::capacity::ReadMethod;
 use metering_model::meter::{Action, Address, LineId, MeterId, Quality};
 use plant_state::command::Outcome;
+use plant_state::level::FeatureLevel;
+use plant_state::profiles::ProfileChange;
 use plant_state::registry::Endpoint;
+use plant_state::{Entry, UnixMillis};
 use spool::SpoolLevel;
 
 use super::field::{Field, RequestKind, SimMeter, mbus_reading};
@@ -367,4 +370,29 @@ async fn with_when_full_stop_a_line_waits_at_the_limit_with_its_reading_until_th
     assert_eq!(node.spool.pressure().records, 1, "nothing is accepted");
     node.spool.acknowledge(node.spool.id(), 1).await.unwrap();
     node.record(is_reading).await;
+}
+
+#[tokio::test]
+async fn a_new_profile_is_used_on_a_running_line_and_ends_the_backoff_of_its_silent_meters() {
+    const TENFOLD: &str = "name = 'mbus-generic'\ndialect = 'mbus'\nsource = 's'\n\
+                           column = [{ quantity = 'energy', record = 'energy', scale = '10' }]";
+    let mut node = TestNode::new(|config| config.polling.silent_after = 1).with_lease();
+    let change = |change| Entry::ChangeProfiles { at: UnixMillis(1), change };
+    node.cluster.apply(&Entry::RaiseLevel { level: FeatureLevel::V9, nodes: vec![ME, OTHER] });
+    node.cluster.apply(&change(ProfileChange::Offer { node: ME, texts: Vec::new() }));
+    let field = Field::new([(1, SimMeter::new(7))]);
+    let line = node.cluster.add_line(field.serve_tcp(0), |_| {});
+    let answering = node.cluster.add_meter(line, Address::MbusPrimary(1), 1);
+    let silent = node.cluster.add_meter(line, Address::MbusPrimary(2), 1);
+    node.cluster.assign(line, ME);
+    node.start();
+    // It is skipped in one slot, then in three, and then in seven.
+    let is_skipped = |record: &SpoolRecord| record.meter == silent.0 && reason(record) == "silent-backoff";
+    let first_of_seven = node.records(5, is_skipped).await.pop().expect("five records").slot;
+
+    let add = ProfileChange::Add { name: "mbus-generic".to_owned(), text: TENFOLD.to_owned(), by: "li".to_owned() };
+    node.cluster.apply(&change(add));
+    node.record(|r| r.meter == answering.0 && value(r, ENERGY) == Some(70 * 3_600_000)).await;
+    let asked = node.record(|r| r.meter == silent.0 && r.slot > first_of_seven && !is_skipped(r)).await;
+    assert!(asked.slot < first_of_seven + 7_000, "{asked:?}");
 }

@@ -312,6 +312,7 @@ impl TestNode {
 
     pub(super) fn start(&mut self) -> JoinHandle<()> {
         tokio::spawn(self.cluster.clone().answer(self.proposals.take().expect("started once")));
+        let profiles = base::profiles::ProfilesInForce::new(ME, self.catalogue.clone());
         let context = LineContext {
             node: ME,
             applied: self.cluster.applied.subscribe(),
@@ -322,11 +323,11 @@ impl TestNode {
                 ME,
                 self.cluster.applied.subscribe(),
                 self.spool.clone(),
-                self.catalogue.clone(),
+                profiles.clone(),
                 Arc::new(self.config.clone()),
                 self.metrics.clone(),
             ),
-            catalogue: self.catalogue.clone(),
+            profiles,
             config: Arc::new(self.config.clone()),
             metrics: self.metrics.clone(),
             open_channels: OpenChannels::default(),

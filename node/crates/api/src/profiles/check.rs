@@ -1,4 +1,4 @@
-//! What `hearth profile` does, for the web console.
+//! Checks a profile as `hearth profile check` does, for the web console.
 
 use api_messages::admin as api;
 use base::encoding;
@@ -8,7 +8,7 @@ use message_codes::coded;
 use meter_protocols::check::{CheckedProfile, Difference};
 use meter_protocols::decoded::Decoded;
 use meter_protocols::exchange::LineFault;
-use meter_protocols::profile::{Catalogue, MOST_TEXT, Summary};
+use meter_protocols::profile::MOST_TEXT;
 use meter_protocols::stored;
 use meter_protocols::telegram::{front, hex, stored as preview};
 use metering_model::meter::{Dialect, ValveState};
@@ -16,24 +16,7 @@ use tonic::Status;
 
 use crate::explain::check_length;
 
-pub(super) fn list(catalogue: &Catalogue) -> api::ListProfilesReply {
-    let profile = |Summary { name, dialect, maker, model, .. }| api::MeterProfile {
-        name: name.to_owned(),
-        dialect: dialect.to_owned(),
-        description: format!("{maker} {model}").trim().to_owned(),
-    };
-    let mut profiles: Vec<_> = catalogue.summaries().map(profile).collect();
-    profiles.sort_by(|one, other| one.name.cmp(&other.name));
-    api::ListProfilesReply { profiles }
-}
-
-pub(super) fn get(catalogue: &Catalogue, name: &str) -> Result<api::GetProfileReply, Status> {
-    let found = catalogue.summaries().find(|entry| entry.name == name);
-    let found = found.ok_or_else(|| coded!(error::ProfileNotFound { profile: name }).not_found())?;
-    Ok(api::GetProfileReply { text: found.text.to_owned() })
-}
-
-pub(super) fn check(request: &api::CheckProfileRequest) -> Result<api::CheckProfileReply, Status> {
+pub(crate) fn check(request: &api::CheckProfileRequest) -> Result<api::CheckProfileReply, Status> {
     let refused = |text, refusal| Ok(api::CheckProfileReply { text, refusal: Some(refusal), ..Default::default() });
     let text = match text_of(&request.file) {
         Ok(text) => text,
@@ -60,7 +43,7 @@ pub(super) fn check(request: &api::CheckProfileRequest) -> Result<api::CheckProf
     })
 }
 
-fn text_of(file: &[u8]) -> Result<String, Message> {
+pub(super) fn text_of(file: &[u8]) -> Result<String, Message> {
     let decoded = (file.len() <= FILE_BYTES_MAX).then(|| encoding::decode(file, None)).transpose()?;
     let text = decoded.map(|decoded| decoded.text.into_owned()).filter(|text| text.len() <= MOST_TEXT);
     text.ok_or_else(|| coded!(error::ProfileTooLong { most: MOST_TEXT }))
@@ -94,7 +77,7 @@ fn try_telegram(profile: &CheckedProfile, digits: &str) -> Result<api::TriedTele
     })
 }
 
-pub(super) fn tried_message(Decoded { mut reading, unread }: Decoded, raw: Vec<u8>) -> api::TriedTelegram {
+pub(crate) fn tried_message(Decoded { mut reading, unread }: Decoded, raw: Vec<u8>) -> api::TriedTelegram {
     preview::flag_values(&mut reading);
     let value = |(quantity, value, unit): (&str, i64, &str)| api::Value {
         quantity: quantity.to_owned(),
@@ -129,12 +112,11 @@ mod tests {
 
     #[test]
     fn every_listed_profile_passes_and_none_decodes_a_stray_byte() {
-        let catalogue = Catalogue::builtin();
-        for profile in list(&catalogue).profiles {
-            let reply = checked(get(&catalogue, &profile.name).expect("listed").text, "E5");
+        for profile in meter_protocols::profile::Catalogue::builtin().summaries() {
+            let reply = checked(profile.text, "E5");
             let refusal = reply.tried.and_then(|tried| tried.refusal).expect("no reading");
             assert_eq!(refusal.code == "profile-not-wired", profile.dialect == "lorawan");
-            assert_eq!((reply.ok, reply.name, reply.dialect), (true, profile.name, profile.dialect));
+            assert_eq!((reply.ok, &*reply.name, &*reply.dialect), (true, profile.name, profile.dialect));
         }
     }
 
