@@ -227,7 +227,7 @@ conformance: needs-compiler ## the tests on telegrams of real meters, if their f
 test-mysql: needs-compiler ## the tests of the database, the writer, the ledger, billing runs, heat and a conversion on MySQL 8.4 (about 10 minutes)
 	@$(SKIP) install mysql
 	$(IN_MEMORY) HEARTH_TEST_SERVER=mysql $(TEST) --lib -- --test-threads $(FEW_THREADS) $(DATABASE_TESTS) --skip galera
-	$(IN_MEMORY) HEARTH_TEST_SERVER=mysql $(TEST) --test suite -- --test-threads $(FEW_THREADS) on_mysql alarms::rules::a_failure releases::data::format_1_is_named command_history billing::runs billing::lists billing::restore billing::sharing billing::continuity billing::doubts billing::delivery connect::feed heat::derived heat::figures heat::labels heat::names heat::now heat::rooms
+	$(IN_MEMORY) HEARTH_TEST_SERVER=mysql $(TEST) --test suite -- --test-threads $(FEW_THREADS) on_mysql alarms::rules::a_failure releases::data::format_1_is_named command_history billing::runs billing::lists billing::restore billing::sharing billing::continuity billing::doubts billing::delivery connect::feed heat::derived heat::figures heat::labels heat::names heat::now heat::rooms profiles_in_cluster::a_profile_is
 
 .PHONY: test-release
 test-release: tools needs-chaos ## before a release: pinned schedules, planted bugs, random years, upgrades, the install test, chaos and property tests on new seeds (about 3 hours; needs root; PARTS="years chaos")
