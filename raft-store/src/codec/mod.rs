@@ -23,6 +23,7 @@ mod v13_replacements;
 mod v13_state;
 mod v1_duties;
 mod v1_entry;
+mod v1_plant;
 mod v1_raft;
 mod v1_state;
 mod v3_access;

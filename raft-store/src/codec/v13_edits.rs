@@ -5,7 +5,7 @@ use metering_model::place::{self, Place};
 
 use super::CodecError;
 use super::layout::{HasLayout, List, layout_enum};
-use super::v1_entry::{Calendar, Policy};
+use super::v1_plant::{Calendar, Policy};
 use super::v3_access::Role;
 use super::v5_fleet::FleetRules;
 use super::v8_valve_rules::Demands;

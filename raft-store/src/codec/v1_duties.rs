@@ -9,7 +9,7 @@ use bincode::{Decode, Encode};
 
 use super::CodecError;
 use super::layout::{HasLayout, List, layout_struct, unique};
-use super::v1_entry::Calendar;
+use super::v1_plant::Calendar;
 use plant_state::plant::duty;
 
 /// The schedules of ended duties stand in a list of their own, each once.

@@ -1,10 +1,9 @@
 //! Version 1 of entries, replies and what they are made of. Frozen: variants may be appended, nothing else changes.
 
-use std::collections::BTreeMap;
-
 use bincode::{Decode, Encode};
 
-use super::layout::{HasLayout, List, layout_enum, layout_struct, unique};
+use super::layout::{HasLayout, List, layout_enum, layout_struct};
+use super::v1_plant::{Calendar, Policy};
 use super::v3_access::{AccessChange, Act, RecordedAct};
 use super::v4_alarms::AlarmChange;
 use super::v5_fleet::FleetChange;
@@ -20,8 +19,8 @@ use super::v13_edits::{Expected, Rename};
 use super::v13_profiles::ProfileChange;
 use super::v13_recovery_key::RecoveryKeyChange;
 use super::{CodecError, Kind, from_bytes};
+use plant_state::plant::Selector;
 use plant_state::plant::schedule::Schedule;
-use plant_state::plant::{self, Selector, calendar};
 use plant_state::registry::{Parity, StopBits};
 use plant_state::{self as state, assignment, batch, command, membership, registry};
 
@@ -227,30 +226,6 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] MeterSchedule = 
     Rules(schedule: String),
     Interval { interval_s: u32, offset_s: u32 },
 });
-
-layout_struct!(Policy = plant::Policy { name: String, rank: u32, selector: String, schedule: String });
-
-layout_struct!(MonthDay = calendar::MonthDay { month: u8, day: u8 });
-
-layout_struct!(Date = calendar::Date { year: u16, day: MonthDay });
-
-layout_struct!(Calendar = calendar::Calendar {
-    zone: String,
-    yearly: Option<(MonthDay, MonthDay)>,
-    seasons: List<(u16, (Date, Date))>,
-});
-
-impl HasLayout for BTreeMap<u16, (calendar::Date, calendar::Date)> {
-    type Layout = List<(u16, (Date, Date))>;
-
-    fn to_layout(&self) -> Self::Layout {
-        List(self.iter().map(|(year, season)| (*year, season.to_layout())).collect())
-    }
-
-    fn from_layout(layout: Self::Layout) -> Result<Self, CodecError> {
-        unique("season", HasLayout::from_layout(layout)?, u16::to_string)
-    }
-}
 
 // Schedules and selectors are stored as their words: whatever was ever written is read for ever.
 macro_rules! words {

@@ -11,7 +11,7 @@ use base::clock::Moment;
 use base::config;
 use base::disk::{self, Space};
 
-use super::store::SpoolContents;
+use super::contents::SpoolContents;
 
 /// In the file, a record takes at most this many times its bytes.
 const FILE_FACTOR: u64 = 3;

@@ -14,9 +14,10 @@ use plant_state::spools::SpoolTally;
 use tokio::sync::{mpsc, oneshot, watch};
 
 use super::acceptance_log::AcceptanceLog;
+use super::contents::SpoolContents;
 use super::error::{catch_panic, is_damage};
 use super::mark::{Mark, MarkFile};
-use super::store::{ChangeResult, CursorChange, RecordKind, SpoolContents, Store, StoreChange};
+use super::store::{ChangeResult, CursorChange, RecordKind, Store, StoreChange};
 use super::{SpoolError, recovery};
 
 /// From the beginning of one commit to that of the next, while several lines write. An exchange on a bus takes ten times as long.

@@ -15,7 +15,7 @@ use std::time::Duration;
 
 use base::config;
 
-use super::store::SpoolContents;
+use super::contents::SpoolContents;
 
 /// A level of `SpoolLevel` ends when the spool is this far below where the level began, percent of the limit.
 const RELIEF_PERCENT: u64 = 5;
