@@ -185,7 +185,7 @@ describe("on the live screen", () => {
     await tutorial.open("Today");
     await reads(page, ".now-head", tutorial.named("The network now"));
     demo.press("s");
-    await tutorial.typeUntil("station Harbour");
+    await tutorial.typeUntil("station Harbour: supply temperature below 50 °C");
     await reads(page, ".tile.is-critical", `north${tutorial.named("Critical")}`);
     await page.waitForSelector(".alarm-dot.is-critical");
     await reads(page, ".now-alarms", "Station Harbour: supply temperature below 50 °C");
