@@ -41,7 +41,7 @@ pub struct Cli {
 #[derive(Debug, Subcommand)]
 pub enum Command {
     Up(up::Args),
-    /// Write or check the configuration file of a node; needs no cluster
+    /// Show and change the settings of the cluster; write or check the file of a node
     #[command(subcommand)]
     Config(config_file::Command),
     Doctor(doctor::Args),

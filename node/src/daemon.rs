@@ -30,7 +30,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use base::config::{Config, DialIn};
+use base::config::Config;
 use base::identity::{Identity, IdentityError};
 use base::metrics::Metrics;
 use base::open_files::{self, OpenFileLimit};
@@ -46,13 +46,13 @@ use cluster::raft_transport::RaftTransport;
 use cluster::upgrade::OlderNode;
 use cluster::{Cluster, FencingReason, Leadership};
 use control::leader::Leader;
-use control::{backup, profile_folder};
+use control::{backup, profile_folder, settings};
 use intake::Intake;
 use metering_model::meter::NodeId;
 use plant_state::membership::NewNode;
 use polling::Polling;
 use polling::condition::Conditions;
-use polling::dialin::{ConnectedUnits, DialInPort, PresenceReporter};
+use polling::dialin::{ConnectedUnits, DialInPorts, PresenceReporter};
 use polling::handover::Handovers;
 use polling::scan::ScanRequests;
 use polling::trace::Traces;
@@ -87,8 +87,6 @@ pub enum DaemonError {
     Identity(#[from] IdentityError),
     #[error("{setting} = {address}: {source}: choose a free port, or stop what holds this one")]
     Port { setting: &'static str, address: SocketAddr, source: std::io::Error },
-    #[error("dialin.listen = {address}: {source}: choose a free port, or stop what holds this one")]
-    DialIn { address: SocketAddr, source: std::io::Error },
     #[error(transparent)]
     Spool(#[from] SpoolError),
     #[error(transparent)]
@@ -167,6 +165,7 @@ pub async fn run(config: Config, urgent: Handle, stop: CancellationToken) -> Res
 /// What the parts of a node share.
 #[derive(Clone)]
 struct Shared {
+    /// As they were at the start. Only the settings of the machine hold until the end.
     config: Arc<Config>,
     credentials: Credentials,
     public_certificate: Option<PublicCertificate>,
@@ -185,7 +184,6 @@ struct Shared {
     status: StatusSource,
     handovers: Handovers,
     open_files: OpenFileLimit,
-    openid: Option<OpenId>,
 }
 
 /// A part that runs until it is told to stop.
@@ -230,7 +228,7 @@ impl Node {
     async fn start(mut config: Config, urgent: Handle) -> Result<Self, DaemonError> {
         let address = config.node.listen;
         reading_store::check(&config.mysql)?;
-        let openid = OpenId::new(&config.access.openid).map_err(DaemonError::OpenId)?;
+        OpenId::new(&config.access.openid).map_err(DaemonError::OpenId)?;
         let identity = Identity::load(&config.node.data_dir)?;
         let credentials = Credentials::load(&config.node.data_dir)?;
         config.mysql.cluster = identity.cluster();
@@ -251,7 +249,6 @@ impl Node {
         let open_files = OpenFileLimit::raise(!config.dialin.is_empty());
         metrics.open_files_allowed(open_files.files, open_files.lines_at_once());
         let connected_units = ConnectedUnits::new(config.units.clone(), metrics.clone());
-        let dialin_ports = bind_dialin_ports(&config, &connected_units, open_files).await?;
         let spool = Spool::open(&config.node.data_dir, &config.spool, metrics.clone())?;
 
         let cluster = start_consensus(&config, &identity, &credentials, &urgent, metrics.clone()).await?;
@@ -260,7 +257,14 @@ impl Node {
         let read_times = MeasuredReadTimes::default();
         let (node, applied) = (cluster.node(), cluster.applied());
         let shared = Shared {
-            intake: Intake::new(node, applied, spool.clone(), profiles.clone(), Arc::clone(&config), metrics.clone()),
+            intake: Intake::new(
+                node,
+                applied,
+                spool.clone(),
+                profiles.clone(),
+                cluster.settings().clone(),
+                metrics.clone(),
+            ),
             leader_status: LeaderStatus::new(&config),
             flushes: FlushService::new(cluster.clone()),
             spool,
@@ -269,11 +273,10 @@ impl Node {
             scan_requests: ScanRequests::new(&config.survey),
             conditions: Conditions::new(metrics.clone()),
             connected_units,
-            status: StatusSource::new(cluster.clone(), Arc::clone(&config), metrics.clone(), read_times.clone()),
+            status: StatusSource::new(cluster.clone(), metrics.clone(), read_times.clone()),
             read_times,
             handovers: Handovers::load(&config.node.data_dir),
             open_files,
-            openid,
             credentials,
             public_certificate,
             cluster,
@@ -288,16 +291,10 @@ impl Node {
         }
         tracing::info!(node = identity.node, cluster = %identity.cluster_id, %address, "node started");
         log_open_file_limit(open_files, &shared.cluster);
-        Ok(Self::run_parts(shared, server, identity, dialin_ports, &urgent))
+        Ok(Self::run_parts(shared, server, identity, &urgent))
     }
 
-    fn run_parts(
-        shared: Shared,
-        server: RunningPart,
-        identity: Identity,
-        dialin_ports: Vec<DialInPort>,
-        urgent: &Handle,
-    ) -> Self {
+    fn run_parts(shared: Shared, server: RunningPart, identity: Identity, urgent: &Handle) -> Self {
         let Shared { config, credentials, metrics, cluster, connected_units, status, .. } = shared.clone();
         let stop = CancellationToken::new();
         let heartbeats = HeartbeatSender::new(
@@ -315,22 +312,15 @@ impl Node {
             }
         };
         // Also where no unit can call: what the state says of units at this node's earlier start is out of date.
-        let presence = PresenceReporter::new(cluster.clone(), connected_units, Arc::clone(&config));
+        let presence = PresenceReporter::new(cluster.clone(), connected_units.clone(), Arc::clone(&config));
         let mut background = vec![
             urgent.spawn(keep_leadership_lease(cluster.clone(), stop.clone())),
             urgent.spawn(heartbeats),
             tokio::spawn(cluster.clone().follow_members(stop.clone())),
-            spawn_until(
-                &stop,
-                once_upgraded(cluster.clone(), backup::recovery_key::run(cluster.clone(), Arc::clone(&config))),
-            ),
-            spawn_until(
-                &stop,
-                once_upgraded(
-                    cluster.clone(),
-                    backup::automatic::run(cluster.clone(), Arc::clone(&config), metrics.clone()),
-                ),
-            ),
+            spawn_until(&stop, settings::offer(cluster.clone(), Arc::clone(&config))),
+            spawn_until(&stop, settings::follow(cluster.clone(), metrics.clone())),
+            spawn_until(&stop, settings::watch_file(cluster.clone(), metrics.clone())),
+            spawn_until(&stop, once_upgraded(cluster.clone(), back_up(cluster.clone(), metrics.clone()))),
             spawn_until(
                 &stop,
                 once_upgraded(cluster.clone(), control::valve_rules::replicate(cluster.clone(), Arc::clone(&config))),
@@ -344,7 +334,7 @@ impl Node {
                 once_upgraded(cluster.clone(), control::journal::run(cluster.clone(), Arc::clone(&config))),
             ),
             spawn_until(&stop, self_check::run(cluster.clone(), Arc::clone(&config), metrics.clone())),
-            spawn_until(&stop, quorum_alarm::run(cluster.clone(), Arc::clone(&config), metrics.clone())),
+            spawn_until(&stop, watch_quorum(cluster.clone(), metrics.clone())),
             tokio::spawn(cluster.refusals().clone().record(cluster.clone(), stop.clone())),
             tokio::spawn(keep_certificate(cluster.clone(), credentials, stop.clone())),
             spawn_until(&stop, once_upgraded(cluster.clone(), shared.intake.clone().share_formats(cluster.clone()))),
@@ -357,14 +347,13 @@ impl Node {
         if let Some(folder) = config.node.profiles.clone() {
             background.push(spawn_until(&stop, profile_folder::watch(cluster.clone(), folder, metrics.clone())));
         }
-        let dialin_ports = dialin_ports.into_iter().map(|port| port.in_cluster(cluster.clone()));
-        background.extend(dialin_ports.map(|port| tokio::spawn(port.run(stop.clone()))));
+        let dialin_ports = DialInPorts::new(cluster.clone(), connected_units, shared.open_files);
+        background.push(tokio::spawn(dialin_ports.run(stop.clone())));
         let (name, address, labels) = (config.node.name.clone(), config.advertise(), config.node.labels.clone());
         let (first, data_dir) = (NewNode { name, address, labels }, config.node.data_dir.clone());
         background.push(tokio::spawn(found(cluster.clone(), identity, first, data_dir, stop.clone())));
         let (leader_status, intake) = (shared.leader_status.clone(), shared.intake.clone());
-        let leader =
-            Leader { cluster, leader_status, config, metrics, status, intake, flushes: shared.flushes.clone() };
+        let leader = Leader { cluster, leader_status, metrics, status, intake, flushes: shared.flushes.clone() };
         Self {
             leader: start_part(|stop| leader.run(stop)),
             polling: start_part(|stop| poll(shared.clone(), stop)),
@@ -443,6 +432,33 @@ async fn once_upgraded(cluster: Cluster, task: impl Future<Output = ()>) {
     task.await;
 }
 
+/// Runs `task`, and starts it anew whenever a setting changes whose key begins with one of `prefixes`.
+async fn with_settings<F: Future>(cluster: &Cluster, prefixes: &[&str], task: impl Fn(Arc<Config>) -> F) {
+    loop {
+        let config = cluster.current_settings().await;
+        let changed = cluster.settings().changed(&config, prefixes);
+        tokio::pin!(changed);
+        tokio::select! {
+            _ = &mut changed => {}
+            // The settings may have left it nothing to do.
+            _ = task(Arc::clone(&config)) => drop(changed.await),
+        }
+    }
+}
+
+async fn back_up(cluster: Cluster, metrics: Metrics) {
+    let keep_key = |config| backup::recovery_key::run(cluster.clone(), config);
+    let write = |config| backup::automatic::run(cluster.clone(), config, metrics.clone());
+    tokio::join!(
+        with_settings(&cluster, &["backup."], keep_key),
+        with_settings(&cluster, &["backup.", "archive."], write)
+    );
+}
+
+async fn watch_quorum(cluster: Cluster, metrics: Metrics) {
+    with_settings(&cluster, &["alarms."], |config| quorum_alarm::run(cluster.clone(), config, metrics.clone())).await;
+}
+
 async fn poll(shared: Shared, stop: CancellationToken) {
     if stop.run_until_cancelled(shared.cluster.upgraded()).await.is_some() {
         polling(shared).run(stop).await;
@@ -456,7 +472,6 @@ fn polling(shared: Shared) -> Polling {
         spool: shared.spool,
         intake: shared.intake,
         profiles: shared.profiles,
-        config: shared.config,
         metrics: shared.metrics,
         traces: shared.traces,
         scan_requests: shared.scan_requests,
@@ -521,26 +536,6 @@ async fn run_in<T: Send + 'static>(runtime: &Handle, work: impl Future<Output = 
 async fn bind_if_set(setting: &'static str, address: Option<SocketAddr>) -> Result<Option<TcpListener>, DaemonError> {
     let Some(address) = address else { return Ok(None) };
     TcpListener::bind(address).await.map(Some).map_err(|source| DaemonError::Port { setting, address, source })
-}
-
-/// Binds the ports on which units call in. Together they take no more units than the limit of open files leaves them.
-async fn bind_dialin_ports(
-    config: &Config,
-    units: &ConnectedUnits,
-    limit: OpenFileLimit,
-) -> Result<Vec<DialInPort>, DaemonError> {
-    let mut ports = Vec::new();
-    let most = usize::try_from(limit.units).unwrap_or(usize::MAX) / config.dialin.len().max(1);
-    for section in &config.dialin {
-        if most < section.units_max {
-            let (port, files) = (section.listen, limit.files);
-            tracing::warn!(%port, files, "{most} units are taken, not dialin.units_max = {}: raise LimitNOFILE", section.units_max);
-        }
-        let section = DialIn { units_max: section.units_max.min(most), ..section.clone() };
-        let port = DialInPort::bind(section.clone(), units.clone()).await;
-        ports.push(port.map_err(|source| DaemonError::DialIn { address: section.listen, source })?);
-    }
-    Ok(ports)
 }
 
 /// Waits until the leader has taken what is in the spool. What remains is delivered after the next start.

@@ -47,7 +47,7 @@ pub fn run_once(cli: Cli, out: Out) -> Result<(), Failure> {
     let global = &cli.global;
     match cli.command {
         Command::Up(args) => up::run(&args),
-        Command::Config(command) => config_file::run(command, out),
+        Command::Config(command) => config_file::run(command, global, out),
         Command::Doctor(args) => with_runtime(doctor::run(args, out)),
         Command::Init(args) => with_runtime(async { Ok(setup::init(&args).await?) }),
         Command::Serve(args) => serve::run(&args),

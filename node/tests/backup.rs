@@ -114,7 +114,7 @@ async fn a_former_member_exits_when_it_finds_the_restored_cluster_at_an_old_addr
 async fn a_damaged_backup_is_an_alarm_and_is_replaced_and_so_are_backups_that_are_turned_off() {
     let scratch = tempfile::tempdir().expect("a scratch directory");
     let dir = scratch.path();
-    let mut node = cluster(dir, 1, ALARMS).await.remove(0);
+    let node = cluster(dir, 1, ALARMS).await.remove(0);
     let (at, damaged) = next_backup(&node, 0).await;
     let bytes = std::fs::read(&damaged).expect("a file");
     std::fs::write(&damaged, &bytes[..bytes.len() - 1]).expect("written");
@@ -128,10 +128,7 @@ async fn a_damaged_backup_is_an_alarm_and_is_replaced_and_so_are_backups_that_ar
     let said = complaint(&verified);
     assert!(said.contains("warning: skipping") && said.contains(&format!("{} is intact", sound.display())), "{said}");
 
-    node.kill();
-    let settings = std::fs::read_to_string(&node.config).expect("a file");
-    std::fs::write(&node.config, settings + "[backup]\nkeep = 0\n").expect("written");
-    node.start();
+    typed(dir, &node, "config set backup.keep=0").expect("it is set");
     until_alarm(dir, &node, "backup-missing").await;
 }
 

@@ -50,6 +50,7 @@ mod releases;
 mod reports;
 mod restored_ids;
 mod server;
+mod settings;
 mod strangers;
 mod tutorial;
 mod up;

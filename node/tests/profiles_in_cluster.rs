@@ -6,13 +6,12 @@ use test_support::wmbus::Record;
 
 use crate::billing::office::{Clerk, pick};
 use crate::connect::followers::{JOULES_PER_KWH, export};
-use crate::harness::{Node, cluster, complaint, eventually, voting};
+use crate::harness::{Node, cluster, complaint, eventually, start_before_upgrade};
 use crate::radio::network::{HOUR, heard, heat_meter, now};
 use crate::server::Server;
 
 /// What the meter's register shows, before a profile scales it.
 const KWH: u32 = 1_000;
-const HOLD: &str = "max_feature_level = 8\n";
 
 /// The profile `own`, which detects heat meters of the test's maker and multiplies their energy by `scale`.
 fn profile(scale: i64) -> String {
@@ -70,22 +69,6 @@ async fn until_done(clerk: &Clerk, line: &str) {
     eventually(line, async || clerk.command(line).output().expect("it runs").status.success().then_some(())).await;
 }
 
-async fn problem(node: &Node, code: &str) -> String {
-    let find = async || node.status(false).await?.problems.into_iter().find(|problem| problem.code == code);
-    let problem = eventually(code, find).await;
-    format!("{}: {}", problem.what, problem.remedy)
-}
-
-async fn no_problem(node: &Node, code: &str) {
-    let is_gone = async || node.status(false).await?.problems.iter().all(|problem| problem.code != code).then_some(());
-    eventually(&format!("no {code}"), is_gone).await;
-}
-
-fn change_settings(node: &Node, from: &str, to: &str) {
-    let settings = std::fs::read_to_string(&node.config).expect("its settings");
-    std::fs::write(&node.config, settings.replacen(from, to, 1)).expect("written");
-}
-
 /// Gives `node` a folder of profiles, with `own` at this scale.
 fn give_folder(node: &Node, scale: Option<i64>) {
     let folder = node.config.with_file_name("profiles");
@@ -93,7 +76,7 @@ fn give_folder(node: &Node, scale: Option<i64>) {
     if let Some(scale) = scale {
         std::fs::write(folder.join("own.toml"), profile(scale)).expect("written");
     }
-    change_settings(node, "[node]\n", &format!("[node]\nprofiles = {folder:?}\n"));
+    node.edit_file("[node]\n", &format!("[node]\nprofiles = {folder:?}\n"));
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -181,26 +164,15 @@ async fn folders_that_differ_at_an_upgrade_are_a_conflict_that_names_the_meters_
     for (node, scale) in nodes.iter().zip([Some(10), Some(2), None]) {
         give_folder(node, scale);
     }
-    change_settings(&nodes[0], "[node]\n", &format!("[node]\n{HOLD}"));
-    nodes[0].init();
-    nodes[0].start();
-    nodes[0].ready().await;
-    for n in 1..3 {
-        let joined = nodes[n].join(&nodes[0]);
-        assert!(joined.status.success(), "{}", complaint(&joined));
-        nodes[n].start();
-    }
-    eventually("all vote", || voting(&nodes[0], 3)).await;
+    start_before_upgrade(&mut nodes).await;
     let town = Town::new(dir.path(), &nodes[1]).await;
     let admin = &town.admin;
     admin.write("own.toml", &profile(10));
     admin.is_refused("profile add own.toml --yes", "feature level");
     assert_eq!(town.scale_on(&nodes[1], 9).await, 2);
 
-    nodes[0].stop();
-    change_settings(&nodes[0], HOLD, "");
-    nodes[0].start();
-    assert!(problem(&nodes[1], "profile-conflict").await.contains("hearth profile versions own"));
+    nodes[0].finish_upgrade();
+    assert!(nodes[1].problem("profile-conflict").await.contains("hearth profile versions own"));
     let all_have_offered = async || {
         let text = admin.run("profile versions own");
         (text.contains("folder of n1") && text.contains("folder of n2") && text.contains("without this profile: n3"))
@@ -214,14 +186,14 @@ async fn folders_that_differ_at_an_upgrade_are_a_conflict_that_names_the_meters_
     assert!(complaint(&fourth.join(&nodes[1])).contains("different versions of profile own"));
 
     admin.run("profile add own.toml --yes");
-    no_problem(&nodes[1], "profile-conflict").await;
+    nodes[1].until_without("profile-conflict").await;
     assert_eq!(town.scale_on(&nodes[1], 5).await, 10);
     admin.run("reading redecode --of-profile own --yes");
     assert_eq!(town.scales(&nodes[1]).await, [10; 5]);
-    let ignored = problem(&nodes[1], "profile-file-ignored").await;
+    let ignored = nodes[1].problem("profile-file-ignored").await;
     assert!(ignored.contains("(n2)") && ignored.contains("hearth profile add"), "{ignored}");
     std::fs::remove_dir_all(nodes[1].config.with_file_name("profiles")).expect("removed");
-    no_problem(&nodes[1], "profile-file-ignored").await;
+    nodes[1].until_without("profile-file-ignored").await;
     nodes[1].kill();
     nodes[1].start();
     nodes[1].ready().await;

@@ -87,12 +87,8 @@ async fn a_close_that_awaits_approval_gives_way_to_an_open_across_a_failover_or_
     assert_eq!((replaced.state.as_str(), replaced.detail), ("cancelled", format!("replaced by command {}", open.id)));
 
     let (forgotten, _) = close(&nodes[1]).await.expect("queued");
-    for node in &mut nodes[1..] {
-        node.kill();
-        let settings = std::fs::read_to_string(&node.config).expect("its settings");
-        let impatient = format!("{SETTINGS}deadline = \"1s\"\ndeadline_max = \"1s\"\n");
-        std::fs::write(&node.config, settings.replace(SETTINGS, &impatient)).expect("written");
-        node.start();
-    }
+    let impatient = ["config", "set", "commands.deadline=1s", "commands.deadline_max=1s", "--at", &nodes[1].address()];
+    let changed = run(&impatient);
+    assert!(changed.status.success(), "{}", complaint(&changed));
     eventually("it expires", || async { get(&nodes[1], forgotten).await.filter(|it| it.state == "expired") }).await;
 }

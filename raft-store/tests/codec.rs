@@ -934,6 +934,14 @@ fn entries_of_level_9_and_states_of_version_13_stay_readable_and_are_written_the
     };
     let key = |change| Entry::ChangeRecoveryKey { change };
     state.profiles.awaited = vec![NodeId(1), NodeId(2), NodeId(9)];
+    state.settings.awaited = vec![NodeId(1), NodeId(2)];
+    let texts = |key: &str, text: &str| std::collections::BTreeMap::from([(key.to_owned(), text.to_owned())]);
+    let settings = plant_state::settings::SettingsChange {
+        revision: 0,
+        values: plant_state::settings::Values(texts("mysql.retention", "\"30days\"").into()),
+        conflicts: texts("backup.keep", "n2 had 3"),
+        offered_by: Some(NodeId(2)),
+    };
     let profiles = |change| Entry::ChangeProfiles { at: AT, change };
     let offer = |node, text: &str| profiles(ProfileChange::Offer { node, texts: vec![("a".into(), text.into())] });
     let outcome = Outcome::Replaced(CommandId(43));
@@ -966,6 +974,7 @@ fn entries_of_level_9_and_states_of_version_13_stay_readable_and_are_written_the
         ("change-profiles other offer", offer(NodeId(2), "two")),
         ("change-profiles add", profiles(ProfileChange::Add { name: "b".into(), text: "b".into(), by: "li".into() })),
         ("change-profiles remove", profiles(ProfileChange::Remove { name: "b".into(), has_builtin: true })),
+        ("change-settings", Entry::ChangeSettings { change: settings }),
         ("if-unchanged profile", if_unchanged(Expected::Profile("a".to_owned(), Some(1)))),
     ] {
         assert_frozen(&format!("entry {name}"), &entry, codec::encode_entry, codec::decode_entry);

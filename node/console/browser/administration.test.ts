@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ElementHandle, Page } from "puppeteer-core";
 import { expect, test } from "vitest";
-import { answer, click, isUsable, press, reads, send, shows, visits } from "./visitor";
+import { answer, click, fill, isUsable, press, reads, send, shows, visits } from "./visitor";
 
 const visitor = visits();
 
@@ -126,4 +126,42 @@ test("an outlet shows its secret once, says why it fails, and delivers once its 
   await shows(page, "There is no outlet yet");
   receiver.closeAllConnections();
   receiver.close();
+});
+
+test("a channel and a retention are set and tested, a wrong value and a colleague's change are refused, and no secret comes back", async () => {
+  const tokens: unknown[] = [];
+  const receiver = createServer((request, response) => {
+    tokens.push(request.headers.authorization);
+    request.resume().on("end", () => response.end());
+  });
+  await new Promise<void>((listening) => receiver.listen(0, "127.0.0.1", listening));
+  const page = await visitor.logIn("/configuration");
+  await press(page, "Alarms to a chat");
+  await fill(page, "main", { url: `http://127.0.0.1:${(receiver.address() as AddressInfo).port}/s3cret`, token_file: "s3cret" });
+  await press(page, "Save");
+  await answer(page);
+  await shows(page, "It is set, and cannot be shown");
+  await press(page, "Test");
+  await shows(page, "The test has succeeded");
+  expect(tokens).toContain("Bearer s3cret");
+  expect(await page.content()).not.toContain("s3cret");
+  await press(page, "Return to the defaults");
+  await answer(page);
+  receiver.close();
+
+  await page.goto(`${visitor.demo.address}/configuration/mysql`);
+  await fill(page, "main", { retention: "long" });
+  await press(page, "Save");
+  await shows(page, "is no duration");
+  await fill(page, "main", { retention: "10y" });
+  visitor.demo.hearth("config", "set", "mysql.retention=20y");
+  await press(page, "Save");
+  await shows(page, "after you opened it");
+  page.once("dialog", (question) => question.accept());
+  await page.reload();
+  await fill(page, "main", { retention: "30y" });
+  await press(page, "Save");
+  await reads(page, "dialog", "20y → 30y");
+  await answer(page);
+  expect(visitor.demo.hearth("config", "get", "mysql.retention").trim()).toBe("30y");
 });

@@ -27,7 +27,7 @@ test("a login that has ended leads back to the page it was on", async () => {
   expect(page.url()).toBe(`${visitor.demo.address}/nodes?x=1`);
 });
 
-const PAGES = "today findings findings/round missing plant meters meters/line-001-m001 lines setup?line=line-001 billing alarms nodes commands import profiles reports schedules users audit settings";
+const PAGES = "today findings findings/round missing plant meters meters/line-001-m001 lines setup?line=line-001 billing alarms nodes commands import profiles reports schedules users configuration configuration/alarms.email audit settings";
 
 test.each(PAGES.split(" "))("/%s is usable by everybody, in light and dark, and fits a phone", async (path) => {
   const page = await visitor.logIn(`/${path}`);

@@ -12,7 +12,7 @@ const out = process.argv[2] ?? join(root, "src/api/generated");
 
 const descriptors = fromBinary(FileDescriptorSetSchema, readFileSync(0));
 const request = create(CodeGeneratorRequestSchema, {
-  fileToGenerate: ["rules.proto", "admin.proto", "billing.proto", "delivery.proto", "heat.proto", "homes.proto", "needs.proto", "profiles.proto", "radio.proto"],
+  fileToGenerate: ["rules.proto", "admin.proto", "billing.proto", "delivery.proto", "heat.proto", "homes.proto", "needs.proto", "profiles.proto", "radio.proto", "settings.proto"],
   parameter: "target=ts",
   protoFile: descriptors.file,
 });

@@ -9,6 +9,7 @@ import { Billing, billingSections, runTitle } from "./pages/billing/Billing";
 import { Explain } from "./pages/billing/explain/Explain";
 import { Commands } from "./pages/commands/Commands";
 import { Compare } from "./pages/compare/Compare";
+import { Configuration } from "./pages/configuration/Configuration";
 import { Findings, findingsTitle } from "./pages/findings/Findings";
 import { Import } from "./pages/import/Import";
 import { Lines } from "./pages/lines/Lines";
@@ -96,6 +97,7 @@ export const GROUPS: readonly Group[] = [
     title: ["System", "系统", "System"],
     pages: [
       { path: at.nodes(), title: ["Nodes", "节点", "Knoten"], key: "n", View: Nodes },
+      { path: at.configuration(), title: ["Configuration", "配置", "Konfiguration"], about: ["mail server retention backup DTU port single sign-on cloud", "邮件服务器 保留期 备份 DTU 端口 单点登录 云", "Mailserver Aufbewahrung Sicherung DTU Port Single Sign-on Cloud"], View: Configuration },
       { path: at.users(), title: ["Users and tokens", "用户与令牌", "Benutzer und Tokens"], key: "u", View: Users },
       { path: at.outlets(), title: ["Outlets", "推送出口", "Ausgänge"], about: ["feed webhook MQTT folder Home Assistant", "数据流 Webhook MQTT 文件夹", "Feed Webhook MQTT Ordner Home Assistant"], View: Outlets },
       { path: at.audit(), title: ["Audit log", "审计日志", "Audit-Log"], key: "a", View: Audit },

@@ -98,7 +98,7 @@ pub(super) fn serve(listeners: Listeners, identity: &Identity, shared: &Shared, 
         .merge(urgent_services(shared).into_axum_router().reset_fallback())
         .fallback(unknown)
         .layer(from_fn_with_state(Gate::new(identity, shared), gate::check));
-    let json = http_api::routes(guarded.clone(), shared.cluster.clone(), Arc::clone(&shared.config));
+    let json = http_api::routes(guarded.clone(), shared.cluster.clone());
     let app = guarded
         .layer(from_fn(console::translate))
         .merge(json.layer(from_fn_with_state(node_threads.clone(), answer_on)))
@@ -154,8 +154,8 @@ fn reflection() -> tonic_reflection::server::Builder<'static> {
 }
 
 fn admin(shared: &Shared, stop: CancellationToken) -> Admin {
-    let Shared { config, metrics, cluster, leader_status, profiles, status, openid, .. } = shared.clone();
-    Admin::new(cluster, leader_status, profiles, config, metrics, status, stop).with_openid(openid)
+    let Shared { metrics, cluster, leader_status, profiles, status, .. } = shared.clone();
+    Admin::new(cluster, leader_status, profiles, metrics, status, stop)
 }
 
 fn message_limit(shared: &Shared) -> usize {

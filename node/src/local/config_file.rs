@@ -1,4 +1,4 @@
-//! `hearth config`: writes the configuration file of a node, and checks one. Needs no cluster.
+//! `hearth config init` and `check`: write the configuration file of a node, and check one. They need no cluster.
 
 use std::fs::OpenOptions;
 use std::io::{ErrorKind, Write as _};
@@ -10,6 +10,7 @@ use base::profiles;
 use clap::Subcommand;
 use client::failure::Failure;
 use client::output::{Out, table};
+use client::{Global, with_session};
 use security::openid::OpenId;
 use serde_json::json;
 
@@ -23,6 +24,8 @@ pub enum Command {
         #[arg(default_value = "hearth.toml")]
         file: PathBuf,
     },
+    #[command(flatten)]
+    Cluster(cli::settings::Command),
 }
 
 #[derive(Debug, clap::Args)]
@@ -41,10 +44,13 @@ pub struct Init {
     force: bool,
 }
 
-pub fn run(command: Command, out: Out) -> Result<(), Failure> {
+pub fn run(command: Command, global: &Global, out: Out) -> Result<(), Failure> {
     match command {
         Command::Init(args) => init(&args, out),
         Command::Check { file } => check(&file, out),
+        Command::Cluster(command) => {
+            with_session(global, async |session| cli::settings::run(command, session, out).await)
+        }
     }
 }
 
@@ -110,7 +116,7 @@ pub(super) fn load_of_member(path: &Path) -> Result<Config, Failure> {
 }
 
 fn check(file: &Path, out: Out) -> Result<(), Failure> {
-    let config = Config::load(file).map_err(anyhow::Error::from)?;
+    let config = Config::load_file_alone(file).map_err(anyhow::Error::from)?;
     reading_store::check(&config.mysql).map_err(anyhow::Error::from)?;
     // The folder may be deleted once the cluster has taken it over.
     profiles::load(config.node.profiles.as_deref().filter(|folder| folder.exists())).map_err(anyhow::Error::from)?;

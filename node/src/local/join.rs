@@ -1,16 +1,16 @@
-//! `hearth join`: makes the data directory of a new node of a cluster that exists; with `--take-settings` its configuration file, too.
+//! `hearth join`: makes the data directory of a new node of a cluster that exists, and its configuration file if it has none.
 
 use std::error::Error as _;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, ToSocketAddrs as _, UdpSocket};
 use std::os::unix::fs::PermissionsExt as _;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context as _, bail};
 use api_messages::peer::cluster_client::ClusterClient;
 use api_messages::peer::{JoinReply, JoinRequest};
 use base::clock::Moment;
-use base::config::{CommonSettings, Config};
+use base::config::{CommonSettings, Config, has_keys};
 use base::identity::Identity;
 use client::random_id;
 use cluster::peers::connect_lazily;
@@ -36,17 +36,17 @@ const TOKEN_VARIABLE: &str = "HEARTH_JOIN_TOKEN";
 
 #[derive(Debug, clap::Args)]
 pub struct Join {
-    /// Configuration file of the node
-    #[arg(long, value_name = "FILE")]
+    /// Configuration file of the node; by default that of the Debian package if it exists, else hearth.toml
+    #[arg(long, value_name = "FILE", default_value = default_config(), hide_default_value = true)]
     config: PathBuf,
-    /// Copy the cluster's settings into the configuration file, keeping this node's name and addresses
+    /// Replace all of the file but [node] by the way to the cluster's database; implied if the file has nothing else
     #[arg(long)]
     take_settings: bool,
     /// Name of the node, unique in the cluster, instead of the one in the file; by default the host name
-    #[arg(long, requires = "take_settings")]
+    #[arg(long)]
     name: Option<String>,
     /// An additional label, such as `zone=north`; with `votes=no` the node only reads meters
-    #[arg(long, value_name = "NAME=VALUE", value_parser = parse_label, requires = "take_settings")]
+    #[arg(long, value_name = "NAME=VALUE", value_parser = parse_label)]
     label: Vec<(String, String)>,
     /// Addresses of nodes of the cluster; the first that responds is used
     #[arg(long, value_name = "HOST:PORT", value_delimiter = ',', required = true)]
@@ -57,7 +57,14 @@ pub struct Join {
 }
 
 pub fn join(args: &Join) -> anyhow::Result<()> {
-    let own = if args.take_settings { Some(own_settings(args)?) } else { None };
+    let takes_settings = args.take_settings || !has_own_settings(&args.config);
+    if !takes_settings && (args.name.is_some() || !args.label.is_empty()) {
+        bail!(
+            "--name and --label write {} anew: add --take-settings, or set them in its section [node]",
+            args.config.display()
+        );
+    }
+    let own = if takes_settings { Some(own_settings(args)?) } else { None };
     let mut config = match &own {
         Some(node) => toml::Table::from_iter([("node".to_owned(), node.clone().into())]).try_into::<Config>()?,
         None => Config::load(&args.config)?,
@@ -79,7 +86,7 @@ pub fn join(args: &Join) -> anyhow::Result<()> {
     }
     let (key, request) = authority::request()?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-    let reply = runtime.block_on(request_join(args, &config, &token, &request))?;
+    let reply = runtime.block_on(request_join(args, &config, &token, &request, takes_settings))?;
     if let Some(node) = own {
         let settings =
             reply.settings.context("the cluster is of a release that does not give its settings to new nodes")?;
@@ -98,6 +105,18 @@ pub fn join(args: &Join) -> anyhow::Result<()> {
     println!("node {} of cluster {} ({})", identity.node, identity.cluster_id, identity.cluster_name);
     eprintln!("next: hearth serve --config {}", args.config.display());
     Ok(())
+}
+
+fn default_config() -> &'static str {
+    if Path::new(SERVICE_CONFIG).exists() { SERVICE_CONFIG } else { "hearth.toml" }
+}
+
+/// Whether `file` has a setting outside `[node]`. One that cannot be read counts as such, and is refused when it is loaded.
+fn has_own_settings(file: &Path) -> bool {
+    let table = base::encoding::read_file(file).ok().and_then(|text| text.parse::<toml::Table>().ok());
+    let Some(mut table) = table else { return file.exists() };
+    table.remove("node");
+    has_keys(&table)
 }
 
 /// `[node]` of the configuration file, completed with what fits a machine that has only this node.
@@ -166,7 +185,13 @@ fn address_towards(peers: &[String]) -> anyhow::Result<IpAddr> {
 }
 
 /// The first node that answers decides. While the cluster elects a leader, it is asked again: with the same request, which it counts once.
-async fn request_join(args: &Join, config: &Config, token: &JoinToken, certificate: &str) -> anyhow::Result<JoinReply> {
+async fn request_join(
+    args: &Join,
+    config: &Config,
+    token: &JoinToken,
+    certificate: &str,
+    wants_settings: bool,
+) -> anyhow::Result<JoinReply> {
     let cluster_id = token::cluster_id(token.cluster);
     let request = JoinRequest {
         cluster_id: cluster_id.clone(),
@@ -176,7 +201,7 @@ async fn request_join(args: &Join, config: &Config, token: &JoinToken, certifica
         key: random_id()?,
         token: args.token.clone(),
         certificate_request: certificate.to_owned(),
-        wants_settings: args.take_settings,
+        wants_settings,
         feature_level: FeatureLevel::NEWEST.0,
     };
     let mut peers = Vec::new();

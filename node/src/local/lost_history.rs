@@ -33,7 +33,10 @@ pub async fn assume(config: &Config, state: &mut State, saved_at: UnixMillis) ->
         Err(error) => eprintln!("warning: removals since then are not repeated from the audit log: {error:#}"),
     }
     steps.push("Remove users and tokens, and change passwords, as was done since.".to_owned());
-    steps.push("Add the meter profiles that were added or changed since, and decode their meters again.".to_owned());
+    steps.push(
+        "Repeat later changes of settings and meter profiles, and decode the meters of those profiles again."
+            .to_owned(),
+    );
     if let lost @ 1.. = state.radio.lost_keys.len() as u64 {
         let scopes = counted(lost, "key");
         steps.push(format!("Import at least {scopes} of radio meters again. Until then their clear text is refused."));

@@ -93,7 +93,7 @@ async fn exports_and_evidence_are_the_same_from_a_folder_that_fails_at_first() {
 }
 
 #[tokio::test]
-async fn a_full_disk_is_foretold_and_a_leader_without_the_archive_is_named_and_deletes_nothing() {
+async fn a_full_disk_is_foretold_and_a_cluster_without_its_archive_is_named_and_deletes_nothing() {
     let dir = tempfile::tempdir().expect("a scratch directory");
     let archive = format!("{ARCHIVE}url = {:?}\n", dir.path());
     let Some(mut office) = with_old_days(&archive).await else { return };
@@ -102,14 +102,13 @@ async fn a_full_disk_is_foretold_and_a_leader_without_the_archive_is_named_and_d
     office.until("SELECT SUM(readings * is_verified) = 61 FROM archive_file").await;
     office.until("SELECT COUNT(*) = 0 FROM information_schema.tables WHERE table_name = 'reading_archiving'").await;
 
+    office.admin.run("config set archive.url= mysql.disk_size=1KiB mysql.retention=30days --yes");
+    office.problem("archive-not-set").await;
     office.node.stop();
     office.store(&[("jump", daily(0..=40, |day| day))]);
     office.sql("ANALYZE TABLE reading");
-    let settings = std::fs::read_to_string(&office.node.config).expect("the settings");
-    let without = settings.replace(&archive, "disk_size = '1KiB'\nretention = '30days'\n");
-    std::fs::write(&office.node.config, without).expect("they are written");
     office.node.start();
-    assert!(office.problem("archive-not-set").await.contains("has no archive.url"));
+    assert!(office.problem("archive-not-set").await.contains("archive.url"));
     assert!(office.problem("database-disk-fills").await.contains("is full within a day"));
     let doctor = office.on_its_machine("doctor").expect_err("it finds a problem");
     assert!(doctor.contains("its disk is full in 0 days") && doctor.contains("archive.url"), "{doctor}");

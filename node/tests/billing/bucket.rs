@@ -132,7 +132,9 @@ async fn days_move_past_a_file_in_cold_storage_and_a_damaged_one_is_not_download
     change(&cold, |object| object.is_cold = false);
     office.until_gone("archive-damaged").await;
 
-    let config = std::fs::read_to_string(&office.node.config).expect("a file");
-    std::fs::write(&office.node.config, config.replace("s3://heating", "s3://haeting")).expect("written");
+    office.admin.says("config test archive", &["works"]);
+    office.admin.is_refused("config set archive.url=s3://haeting", "archive.secret_key_file: give that again");
+    office.admin.run(&format!("config set archive.url=s3://haeting archive.secret_key_file={secret}"));
+    office.admin.is_refused("config test archive", "there is no such bucket");
     assert!(office.on_its_machine("doctor").is_err_and(|text| text.contains("there is no such bucket")));
 }

@@ -150,7 +150,7 @@ async fn letters_wait_while_the_provider_refuses_the_sender_and_then_go_out_once
          [mail]\n{login}\nretry_pause = '100ms'"
     );
     let meters = Vec::from_iter((1..=7).map(|flat| format!("m{flat},Elm,3,{flat},")));
-    let Some(mut office) = Office::open_with(&meters, &settings).await else { return };
+    let Some(office) = Office::open_with(&meters, &settings).await else { return };
     enter(&office, last_month()).await;
     let clerk = &office.admin;
     clerk.write(
@@ -165,10 +165,8 @@ async fn letters_wait_while_the_provider_refuses_the_sender_and_then_go_out_once
     clerk.is_refused("alarm test", "correct alarms.email.client_secret_file");
 
     write("refusal", "2 DATA 554 5.2.0 STOREDRV.Submission.Exception:SubmissionQuotaExceededException");
-    write("ours", "the+new~secret\n");
-    office.node.kill();
-    office.node.start();
-    let clerk = &office.admin;
+    clerk.write("renewed", "the+new~secret\n");
+    clerk.run("config set mail.client_secret_file=renewed alarms.email.client_secret_file=renewed");
     let problem_says = async |advice: &str| {
         eventually(advice, async || Some(office.problem("mail-not-sent").await).filter(|it| it.contains(advice))).await
     };
@@ -196,6 +194,7 @@ async fn letters_wait_while_the_provider_refuses_the_sender_and_then_go_out_once
         "a token each for letters and alarms"
     );
 
+    clerk.says("config test mail", &["works"]);
     let _ = clerk.command("alarm test").output();
     has(&read(dir.path().join("messages")), &[r#""to": "duty@xn--mller-kva.example""#], &[]);
     has(&read(office.node.log()), &["quota"], &["~secret", "an-access-token"]);

@@ -87,6 +87,7 @@ async fn what_keeps_the_cloud_from_being_used_is_named_and_a_corrected_file_need
     };
     eventually("the status says it", async || is_away().await.filter(|is_away| *is_away)).await;
     std::fs::write(&cloud.file, good).expect("written");
+    succeeds(&["config", "set", &format!("cloud.clouds_file={}", cloud.file.display()), "--at", &nodes[0].address()]);
     let (is_well, text) = check();
     assert!(!is_well && text.contains("correct cloud.flavor") && text.contains("10 more may be started"), "{text}");
     eventually("the leader has found it, too", async || is_away().await.filter(|is_away| !is_away)).await;
@@ -128,7 +129,7 @@ async fn a_flavor_without_a_disk_is_named_and_its_servers_boot_from_a_volume() {
     std::fs::write(&cloud.file, whole.replace(", application_credential_secret: s3cret", "")).expect("written");
     let secure = "clouds: {test: {auth: {application_credential_secret: s3cret}}}";
     std::fs::write(cloud.file.with_file_name("secure.yaml"), secure).expect("written");
-    let mut node = cluster(dir.path(), 1, &settings(&cloud)).await.remove(0);
+    let node = cluster(dir.path(), 1, &settings(&cloud)).await.remove(0);
     let check = |at: &str| {
         let output = run(&["cloud", "check", "--at", at]);
         (output.status.success(), String::from_utf8_lossy(&output.stdout).into_owned())
@@ -136,11 +137,7 @@ async fn a_flavor_without_a_disk_is_named_and_its_servers_boot_from_a_volume() {
     let (is_well, text) = check(&node.address());
     assert!(!is_well && text.contains("set cloud.volume_gib"), "{text}");
 
-    node.stop();
-    let settings = std::fs::read_to_string(&node.config).expect("its settings");
-    std::fs::write(&node.config, settings + "volume_gib = 20\n").expect("written");
-    node.start();
-    node.ready().await;
+    succeeds(&["config", "set", "cloud.volume_gib=20", "--at", &node.address()]);
     succeeds(&["node", "launch", "--at", &node.address()]);
     let request = cloud.last_request();
     let volume = &request["block_device_mapping_v2"][0];

@@ -6,7 +6,7 @@ use super::plant::{Plant, readings, until, value};
 use crate::harness::{complaint, hearth};
 use crate::server::Server;
 
-const RETENTION: &str = "[mysql]\nretention = '1096days'\nmissed_retention = '400days'\naudit_retention = '400days'\n";
+const RETENTION: &str = "mysql.retention=1096days mysql.missed_retention=400days mysql.audit_retention=400days";
 
 #[tokio::test]
 async fn a_start_ten_years_ahead_deletes_nothing_and_a_large_deletion_waits_for_approval() {
@@ -16,9 +16,8 @@ async fn a_start_ten_years_ahead_deletes_nothing_and_a_large_deletion_waits_for_
     let Some(server) = Server::start(&dir.path().join("db")) else { return };
     let mut plant = Plant::start(dir.path(), 1, &[&server], "").await;
     let too_early = complaint(&plant.try_run("database approve-deletion --yes"));
+    plant.run(&format!("config set {RETENTION}")).await;
     plant.nodes[0].stop();
-    let settings = std::fs::read_to_string(&plant.nodes[0].config).expect("the settings");
-    std::fs::write(&plant.nodes[0].config, settings.replace("[mysql]\n", RETENTION)).expect("they are written");
     let before = readings(&server);
     // Maintenance takes up a request for a rollup after it has applied retention.
     let request_rollup = "INSERT INTO rollup_due VALUES (2, '2020-01-01', 1, 1, '2020-01-01')";

@@ -35,6 +35,8 @@ const LOOK_MAX: Duration = Duration::from_millis(400);
 const RAFT: &str = "[raft]\nheartbeat = \"400ms\"\nelection_min = \"1200ms\"\nelection_max = \"1800ms\"\n";
 /// A test with a database server takes its own dumps, unless it has a section `[backup]`. That spares every cluster the automatic ones.
 const BACKUP: &str = "[backup]\nexternal = true\n";
+/// Keeps a cluster at the feature level of the last release.
+const HOLD: &str = "max_feature_level = 8\n";
 
 /// The binary under test.
 pub fn hearth() -> Command {
@@ -118,6 +120,32 @@ impl Node {
              [membership]\nstable_for = \"500ms\"\n\n{extra}\n"
         );
         std::fs::write(&self.config, text).expect("the configuration can be written");
+    }
+
+    /// Replaces the first `from` in its file.
+    pub fn edit_file(&self, from: &str, to: &str) {
+        let settings = std::fs::read_to_string(&self.config).expect("its settings");
+        std::fs::write(&self.config, settings.replacen(from, to, 1)).expect("written");
+    }
+
+    /// Lets the cluster of [`start_before_upgrade`], whose first node this is, rise to the newest feature level.
+    pub fn finish_upgrade(&mut self) {
+        self.stop();
+        self.edit_file(HOLD, "");
+        self.start();
+    }
+
+    /// Waits until the status has the problem, and returns its text with its remedy.
+    pub async fn problem(&self, code: &str) -> String {
+        let find = async || self.status(false).await?.problems.into_iter().find(|problem| problem.code == code);
+        let problem = eventually(code, find).await;
+        format!("{}: {}", problem.what, problem.remedy)
+    }
+
+    /// Waits until the status lacks the problem.
+    pub async fn until_without(&self, code: &str) {
+        let is_gone = async || self.status(false).await?.problems.iter().all(|it| it.code != code).then_some(());
+        eventually(&format!("no {code}"), is_gone).await;
     }
 
     /// Gives a stopped node another port.
@@ -348,9 +376,20 @@ pub async fn cluster(root: &Path, count: usize, extra: &str) -> Vec<Node> {
 
 /// The same, each node with settings of its own.
 pub async fn cluster_of(root: &Path, extras: &[String]) -> Vec<Node> {
-    let count = extras.len();
     let named = |(n, extra): (usize, &String)| Node::new(root, &format!("n{}", n + 1), extra);
     let mut nodes: Vec<Node> = extras.iter().enumerate().map(named).collect();
+    start_cluster(&mut nodes).await;
+    nodes
+}
+
+/// Makes a cluster of `nodes` that works as the last release did, until [`Node::finish_upgrade`].
+pub async fn start_before_upgrade(nodes: &mut [Node]) {
+    nodes[0].edit_file("[node]\n", &format!("[node]\n{HOLD}"));
+    start_cluster(nodes).await;
+}
+
+async fn start_cluster(nodes: &mut [Node]) {
+    let count = nodes.len();
     nodes[0].init();
     nodes[0].start();
     nodes[0].ready().await;
@@ -365,7 +404,6 @@ pub async fn cluster_of(root: &Path, extras: &[String]) -> Vec<Node> {
         (!matches!(database, DatabaseState::Unspecified | DatabaseState::Connecting)).then_some(())
     };
     eventually("all nodes vote, and the leader has made its tables or failed to", is_ready).await;
-    nodes
 }
 
 /// The status of a cluster in which `count` nodes vote.

@@ -33,7 +33,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
 }
 
 fn compile(with_comments: bool) -> Result<protox::Compiler, protox::Error> {
-    let files = ["admin", "billing", "delivery", "heat", "homes", "needs", "profiles", "radio", "peer"]
+    let files = ["admin", "billing", "delivery", "heat", "homes", "needs", "profiles", "radio", "settings", "peer"]
         .map(|name| format!("../proto/{name}.proto"));
     let mut compiler = protox::Compiler::new(["../proto"])?;
     compiler.include_imports(true).include_source_info(with_comments).open_files(files)?;

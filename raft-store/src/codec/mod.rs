@@ -20,6 +20,7 @@ mod v13_edits;
 mod v13_profiles;
 mod v13_recovery_key;
 mod v13_replacements;
+mod v13_settings;
 mod v13_state;
 mod v1_duties;
 mod v1_entry;

@@ -7,6 +7,7 @@ use super::layout::HasLayout;
 use super::v13_profiles::Profiles;
 use super::v13_recovery_key::RecoveryKey;
 use super::v13_replacements::Replacements;
+use super::v13_settings::Settings;
 use plant_state::State;
 
 /// The parts that version 13 appends, in the order of their bytes.
@@ -16,6 +17,7 @@ pub(super) struct Version13 {
     is_zone_named: bool,
     recovery_key: Option<RecoveryKey>,
     profiles: Profiles,
+    settings: Settings,
 }
 
 impl Version13 {
@@ -26,6 +28,7 @@ impl Version13 {
             is_zone_named: state.is_zone_named,
             recovery_key: state.recovery_key.to_layout(),
             profiles: state.profiles.to_layout(),
+            settings: state.settings.to_layout(),
         }
     }
 
@@ -35,6 +38,7 @@ impl Version13 {
         state.is_zone_named = self.is_zone_named;
         state.recovery_key = HasLayout::from_layout(self.recovery_key)?;
         state.profiles = HasLayout::from_layout(self.profiles)?;
+        state.settings = HasLayout::from_layout(self.settings)?;
         Ok(())
     }
 }

@@ -18,6 +18,7 @@ use super::v12_alarm_rules::AlarmRule;
 use super::v13_edits::{Expected, Rename};
 use super::v13_profiles::ProfileChange;
 use super::v13_recovery_key::RecoveryKeyChange;
+use super::v13_settings::SettingsChange;
 use super::{CodecError, Kind, from_bytes};
 use plant_state::plant::Selector;
 use plant_state::plant::schedule::Schedule;
@@ -79,6 +80,7 @@ layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Entry = state::E
     IfUnchanged { expected: Expected, entry: WithinEntry },
     RenamePlace { at: u64, rename: Rename, selectors: List<(String, String)>, journal: Option<InventoryChange> },
     ChangeProfiles { at: u64, change: ProfileChange },
+    ChangeSettings { change: SettingsChange },
 });
 
 layout_enum!(#[derive(Debug, Clone, PartialEq, Encode, Decode)] Reply = state::Reply {

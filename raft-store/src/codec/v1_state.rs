@@ -62,6 +62,7 @@ impl HasLayout for state::State {
             is_zone_named: _,
             recovery_key: _,
             profiles: _,
+            settings: _,
         } = self;
         State {
             membership: membership.to_layout(),

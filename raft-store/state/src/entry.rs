@@ -30,6 +30,7 @@ use super::recovery::RecoveryChange;
 use super::recovery_key::RecoveryKeyChange;
 use super::registry::{LineSpec, LineUpdate, MeterSpec, MeterUpdate, RowFault};
 use super::servers::ServerChange;
+use super::settings::SettingsChange;
 use super::valve_rules::Demands;
 
 /// A change, as proposed. Durable and replicated: see the codec for its bytes.
@@ -449,6 +450,11 @@ pub enum Entry {
         at: UnixMillis,
         /// The change.
         change: ProfileChange,
+    },
+    /// Replaces the settings of the cluster.
+    ChangeSettings {
+        /// The change.
+        change: SettingsChange,
     },
 }
 

@@ -48,6 +48,7 @@ impl fmt::Display for Entry {
             Self::ChooseCalendar { .. } => "choose-calendar",
             Self::ChangeRecoveryKey { .. } => "change-recovery-key",
             Self::ChangeProfiles { .. } => "change-profiles",
+            Self::ChangeSettings { .. } => "change-settings",
             Self::ChangeRadio { .. } => "change-radio",
             Self::SetAlarmRule { .. } => "set-alarm-rule",
             Self::ExpirePaused { .. } => "expire-paused",

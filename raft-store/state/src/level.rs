@@ -32,7 +32,7 @@ impl FeatureLevel {
     pub const V7: Self = Self(7);
     /// State version 12: alarm rules and reminders, the losses of spools, and the commands that are written again after a rollback.
     pub const V8: Self = Self(8);
-    /// State version 13: a valve command replaces older ones, paused commands expire, the recovery key, conditional saves, and profiles.
+    /// State version 13: a valve command replaces older ones, paused commands expire, the recovery key, conditional saves, profiles and settings.
     pub const V9: Self = Self(9);
     /// The level of the last release. A node serves nothing below it, so only this crate knows lower ones: old logs have to replay.
     pub const LAST_RELEASE: Self = Self::V8;
@@ -209,7 +209,10 @@ impl Entry {
                 changes.iter().map(AlarmChange::level).fold(FeatureLevel::LOWEST, Ord::max)
             }
             Self::IfUnchanged { entry, .. } => entry.level_of_kind().max(FeatureLevel::V9),
-            Self::ChangeRecoveryKey { .. } | Self::RenamePlace { .. } | Self::ChangeProfiles { .. } => FeatureLevel::V9,
+            Self::ChangeRecoveryKey { .. }
+            | Self::RenamePlace { .. }
+            | Self::ChangeProfiles { .. }
+            | Self::ChangeSettings { .. } => FeatureLevel::V9,
             Self::ChangeRadio { .. } => FeatureLevel::V6,
             Self::ChangeOutlet { .. } => FeatureLevel::V7,
             Self::ChooseCalendar { .. } => FeatureLevel::V9,
@@ -299,6 +302,7 @@ impl State {
         if self.level < FeatureLevel::V9 && level >= FeatureLevel::V9 {
             self.commands.replace_by_all(self.recovery.last_held_command());
             self.profiles.awaited = self.membership.members.keys().copied().collect();
+            self.settings.awaited = self.profiles.awaited.clone();
         }
         self.level = self.level.max(level);
         Ok(Reply::Done)

@@ -4,6 +4,7 @@
 //!   Entry --> apply(&mut State, LogPosition, &Entry) --> Reply
 //!                  |
 //!                  +-- membership   the nodes
+//!                  +-- settings     what decides a value, a message, a deletion or a right
 //!                  +-- registry     lines and meters
 //!                  +-- profiles     how the plant's own meter models are decoded
 //!                  +-- plant        calendar, schedules, and since when each meter is due
@@ -77,6 +78,7 @@ pub mod recovery_key;
 pub mod registry;
 pub mod restores;
 pub mod servers;
+pub mod settings;
 pub mod sources;
 pub mod spools;
 pub mod valve_rules;
@@ -110,6 +112,7 @@ use recovery_key::RecoveryKey;
 use registry::{LineSpec, LineUpdate, Meter, MeterSpec, MeterUpdate, Registry};
 use restores::Restores;
 use servers::Servers;
+use settings::Settings;
 use spools::Spools;
 use valve_rules::ValveRules;
 
@@ -195,6 +198,8 @@ pub struct State {
     pub recovery_key: Option<RecoveryKey>,
     /// How the plant's own meter models are decoded.
     pub profiles: Profiles,
+    /// What decides a value, a message, a deletion or a right.
+    pub settings: Settings,
 }
 
 /// Carries out one entry.
@@ -296,6 +301,7 @@ pub fn apply(state: &mut State, position: LogPosition, entry: &Entry) -> Reply {
         Entry::ChangeInventory { change, .. } => state.change_inventory(change).into(),
         Entry::ChangeRecoveryKey { change } => state.change_recovery_key(change).into(),
         Entry::ChangeProfiles { at, change } => state.change_profiles(*at, change).into(),
+        Entry::ChangeSettings { change } => state.change_settings(change).into(),
         Entry::ChangeRadio { change } => state.radio.change(change, &state.registry).into(),
         Entry::SetAlarmRule { name, rule } => state.alarm_rules.set(name, rule.as_ref()).into(),
         Entry::IfUnchanged { expected, entry } if expected.holds(state) => apply(state, position, entry),

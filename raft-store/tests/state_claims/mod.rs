@@ -18,6 +18,7 @@ mod recovery;
 mod registry;
 mod replacements;
 mod restores;
+mod settings;
 mod valve_rules;
 
 use message_codes::Message;

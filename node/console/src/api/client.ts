@@ -9,6 +9,7 @@ import { Homes } from "./generated/homes_pb";
 import { Needs } from "./generated/needs_pb";
 import { Profiles } from "./generated/profiles_pb";
 import { Radio } from "./generated/radio_pb";
+import { Settings } from "./generated/settings_pb";
 import { toNumbers } from "./numbers";
 
 const numbers: Interceptor = (next) => async (request) => {
@@ -51,6 +52,7 @@ export const api = {
   radio: createClient(Radio, transport),
   readings: createClient(messages.Readings, transport),
   reports: createClient(messages.Reports, transport),
+  settings: createClient(Settings, transport),
   workbooks: createClient(messages.Workbooks, transport),
 };
 

@@ -63,6 +63,7 @@ export const at = {
   reports: (what?: "flagged" | "rate" | "daily") => where("/reports", { what }),
   schedules: () => "/schedules",
   users: () => "/users",
+  configuration: (section?: string) => (section ? `/configuration/${encodeURIComponent(section)}` : "/configuration"),
   outlets: () => "/outlets",
   audit: () => "/audit",
   settings: () => "/settings",

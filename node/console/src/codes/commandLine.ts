@@ -18,6 +18,7 @@ const PLACES: readonly (readonly [command: RegExp, name: Translated<string>, hre
   [/^(calendar|schedule) /, page(["Schedules", "抄表计划", "Zeitpläne"]), at.schedules()],
   [/^ledger /, page(["Missing", "缺抄", "Fehlend"]), at.missing()],
   [/^line (add|list|show|trace)/, LINES, at.lines()],
+  [/^config (list|set|unset|confirm|test)/, page(["Configuration", "配置", "Konfiguration"]), at.configuration()],
   [/^outlet /, page(["Outlets", "推送出口", "Ausgänge"]), at.outlets()],
   [/^profile /, page(["Profiles", "型号配置", "Profile"]), at.profiles()],
   [/^meter list/, page(["All meters", "全部热表", "Alle Zähler"]), at.meters()],

@@ -143,6 +143,7 @@ const TERMS: Glossary = {
   "BCD low byte first": ["BCD，低字节在前", "BCD, niedriges Byte zuerst"],
   "BCD high byte first": ["BCD，高字节在前", "BCD, hohes Byte zuerst"],
   profile: ["型号配置", "Profil"],
+  settings: ["配置", "Konfiguration"],
   "coded as the profile says": ["按型号配置编码", "kodiert laut Profil"],
   "8 bit integer": ["8 位整数", "8-Bit-Ganzzahl"],
   "16 bit integer": ["16 位整数", "16-Bit-Ganzzahl"],

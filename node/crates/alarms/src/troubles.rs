@@ -39,7 +39,7 @@ fn identifying(code: &str) -> &'static [&'static str] {
         "alarms-not-sent" | "alarm-recipients-refused" => &["channel"],
         "outlet-behind" => &["outlet"],
         "token-ends" | "token-ended" | "join-token-lasting" => &["token"],
-        "disk-fills" | "archive-not-set" => &["node"],
+        "disk-fills" | "setting-not-applied" => &["node"],
         "backup-unreadable" => &["node"],
         "disk-low" | "backup-failed" | "public-certificate-ends" | "public-certificate-unreadable" => &["node"],
         "node-silent" | "node-dead" | "node-suspect" | "node-draining" | "logins-refused" | "certificate-ends"
@@ -50,7 +50,8 @@ fn identifying(code: &str) -> &'static [&'static str] {
 }
 
 /// Problems that are no news: they say what somebody is doing, or how the cluster was set up.
-const NO_ALARM: [&str; 8] = [
+const NO_ALARM: [&str; 9] = [
+    "setting-in-file-ignored",
     "profile-file-ignored",
     "feature-level-held",
     "node-draining",

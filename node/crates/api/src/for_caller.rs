@@ -51,9 +51,11 @@ where
 
     fn call(&mut self, request: Request<Body>) -> Self::Future {
         let caller = request.extensions().get::<Caller>().cloned().unwrap_or_default();
-        let admin = self.admin.for_caller(caller);
+        let admin = self.admin.clone();
         let service = self.service;
         Box::pin(async move {
+            admin.cluster.current_settings().await;
+            let admin = admin.for_caller(caller);
             let path = request.uri().path().to_owned();
             if let Err(refusal) = admin.check_call_takes_etag(&path) {
                 return Ok(refusal.into_http());

@@ -17,11 +17,12 @@ use tonic::{Code, Status};
 use crate::Admin;
 
 /// The calls that compare `hearth-if-match`. Any other refuses it, so that nobody relies on it in vain.
-const CALLS: [&str; 19] = [
+const CALLS: [&str; 20] = [
     "Lines/Import",
     "Meters/Import",
     "Profiles/Add",
     "Profiles/Remove",
+    "Settings/Change",
     "Plant/SetCalendar",
     "Plant/SetPolicy",
     "Alarms/SetRule",
@@ -85,6 +86,6 @@ impl Admin {
     }
 }
 
-fn changed_meanwhile(kind: &str, name: &str) -> Status {
+pub(crate) fn changed_meanwhile(kind: &str, name: &str) -> Status {
     coded!(error::ChangedMeanwhile { kind, name }).failed_precondition()
 }

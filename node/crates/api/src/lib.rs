@@ -28,6 +28,7 @@ mod cluster;
 mod cluster_time;
 mod commands;
 mod conditions;
+mod configured;
 mod database;
 mod day_report;
 mod download;
@@ -72,6 +73,7 @@ mod scanned;
 mod search;
 mod selection;
 mod series;
+mod settings;
 mod sorted_meters;
 mod sorting;
 mod valve;
@@ -79,7 +81,7 @@ mod verify;
 mod without_tenants;
 mod workbooks;
 
-use std::sync::{Arc, MutexGuard};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use ::cluster::capacity::LineLoads;
@@ -94,6 +96,7 @@ use base::config::Config;
 use base::metrics::Metrics;
 use base::profiles::ProfilesInForce;
 use client_stream::{ClientStream, StreamSender};
+use configured::Configured;
 use errors::{cluster_error, node_stopping};
 use for_caller::ForCaller;
 pub use imports::checked_line;
@@ -107,7 +110,7 @@ use place_index::{PlaceIndex, PlaceIndexes};
 use plant_state::plant::Selector;
 use plant_state::record::{Act, RecordedAct};
 use plant_state::{Entry, Reply, State};
-use reading_store::{ExpectedCheckpoint, Reader};
+use reading_store::Reader;
 use record::Audited;
 use search::MeterSearch;
 use security::caller::Caller;
@@ -141,15 +144,17 @@ pub struct Admin {
     caller: Caller,
     areas: Areas,
     cluster: Cluster,
+    /// The next five are of the settings that were in force when the request came.
+    config: Arc<Config>,
     reader: Reader,
     ledger: LedgerQuery,
     feed: Feed,
+    openid: Option<OpenId>,
+    configured: Arc<Mutex<Configured>>,
     profiles: ProfilesInForce,
-    config: Arc<Config>,
     metrics: Metrics,
     stop: CancellationToken,
     logins: Logins,
-    openid: Option<OpenId>,
     watcher_permits: Arc<Semaphore>,
     export_permits: Arc<Semaphore>,
     billing_permits: Arc<Semaphore>,
@@ -169,26 +174,26 @@ impl Admin {
         cluster: Cluster,
         leader_status: LeaderStatus,
         profiles: ProfilesInForce,
-        config: Arc<Config>,
         metrics: Metrics,
         status: StatusSource,
         stop: CancellationToken,
     ) -> Self {
-        let applied = cluster.applied();
-        let expected = ExpectedCheckpoint(Arc::new(move || applied.borrow().state.readable_checkpoint()));
+        let configured = Configured::new(&cluster, &metrics);
+        let Configured { config, reader, ledger, feed, openid } = configured.clone();
         Self {
             caller: Caller::default(),
             areas: Areas::default(),
-            feed: Feed::new(cluster.clone(), &config),
+            configured: Arc::new(Mutex::new(configured)),
+            feed,
             cluster,
             leader_status,
-            reader: Reader::new(config.mysql.clone()).expecting(expected.clone()),
-            ledger: LedgerQuery::new(&config.mysql, &config.ledger).expecting(expected),
+            reader,
+            ledger,
             profiles,
             metrics,
             stop,
             logins: Logins::default(),
-            openid: None,
+            openid,
             watcher_permits: Arc::new(Semaphore::new(WATCHERS_MAX)),
             export_permits: Arc::new(Semaphore::new(config.admin.exports)),
             billing_permits: Arc::new(Semaphore::new(billing::CONNECTIONS_MAX)),
@@ -201,11 +206,6 @@ impl Admin {
             place_indexes: PlaceIndexes::default(),
             config,
         }
-    }
-
-    /// With logins at the company's provider.
-    pub fn with_openid(self, openid: Option<OpenId>) -> Self {
-        Self { openid, ..self }
     }
 
     /// The node checks the limit of each call before a request gets here.
@@ -224,17 +224,20 @@ impl Admin {
             api::homes_server::HomesServer<_>, api::access_server::AccessServer<_>, api::backups_server::BackupsServer<_>,
             api::alarms_server::AlarmsServer<_>, api::database_server::DatabaseServer<_>, api::fleet_server::FleetServer<_>,
             api::audit_server::AuditServer<_>, api::outlets_server::OutletsServer<_>, api::needs_server::NeedsServer<_>,
-            api::profiles_server::ProfilesServer<_>,
+            api::profiles_server::ProfilesServer<_>, api::settings_server::SettingsServer<_>,
         }
     }
 
-    /// The same, asked by `caller`.
+    /// The same, asked by `caller`, and with the present settings.
     pub fn for_caller(&self, caller: Caller) -> Self {
-        Self { caller, ..self.clone() }
+        let mut configured = self.configured.lock().unwrap_or_else(PoisonError::into_inner);
+        configured.follow(&self.cluster, &self.metrics);
+        let Configured { config, reader, ledger, feed, openid } = configured.clone();
+        Self { caller, config, reader, ledger, feed, openid, ..self.clone() }
     }
 
     pub fn login_life(&self) -> Duration {
-        self.config.access.login_life
+        self.cluster.settings().get().access.login_life
     }
 
     /// What the caller sees of the replicated state, at least as new as every change answered before.

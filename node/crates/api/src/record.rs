@@ -127,6 +127,7 @@ fn describe(state: &State, entry: &Entry) -> Audited<Message> {
             Some(act) => act,
             None => return Audited::NotForUsers,
         },
+        Entry::ChangeSettings { change } => super::settings::act(state, change),
         Entry::ChangeFleet { changes, .. } => super::fleet::act(state, changes),
         Entry::SetValveRules { demands, .. } => control::valve_rules::act(*demands),
         Entry::ChangeInventory { change: InventoryChange::AcceptLoss(_), .. } => {

@@ -1,9 +1,9 @@
-//! The settings of a node, read from one TOML file. `docs/reference/settings.md` lists them; a test keeps that list complete.
+//! The settings of a node: those of its machine from its TOML file, and those of the cluster from the replicated state.
 //!
 //! ```text
-//!   settings of a section, with explanations and defaults --> sections --> template: the file of `hearth config init`
-//!                                                                    +--> reference: docs/reference/settings.md
-//!   file --> Config --> check
+//!   declaration: type, default, text --> sections --> the file of `hearth config init`, docs/reference/settings.md, the console's form
+//!   file --> keys of the machine ------------------------------+--> Config --> check
+//!        `-> keys of the cluster --once--> replicated values --+
 //! ```
 
 /// A section of the file. Three kinds of fields:
@@ -15,7 +15,7 @@
 macro_rules! settings {
     (
         $(#[doc = $about:literal])+ pub struct $name:ident {
-            $($(#[doc = $doc:literal])+ $(#[serde($($serde:tt)*)])? $field:ident : $type:ty $(as $with:literal)? = $default:expr),* $(,)?
+            $($(#[doc = $doc:literal])+ $field:ident : $type:ty $(as $with:literal)? = $default:expr),* $(,)?
         }
         $(unlisted { $($(#[$unlisted_meta:meta])+ $unlisted:ident : $unlisted_type:ty $(as $unlisted_with:literal)? = $unlisted_default:expr),* $(,)? })?
         $(fixed { $($(#[$fixed_meta:meta])+ $fixed:ident : $fixed_type:ty = $fixed_default:expr),* $(,)? })?
@@ -24,7 +24,7 @@ macro_rules! settings {
         #[derive(Debug, Clone, Serialize, Deserialize)]
         #[serde(deny_unknown_fields, default)]
         pub struct $name {
-            $($(#[doc = $doc])+ $(#[serde($($serde)*)])? $(#[serde(with = $with)])? pub $field: $type,)*
+            $($(#[doc = $doc])+ $(#[serde(with = $with)])? pub $field: $type,)*
             $($($(#[$unlisted_meta])+ $(#[serde(with = $unlisted_with)])? pub $unlisted: $unlisted_type,)*)?
             $($($(#[$fixed_meta])+ #[serde(skip)] pub $fixed: $fixed_type,)*)?
         }
@@ -41,8 +41,12 @@ macro_rules! settings {
 
         impl $name {
             pub(super) const ABOUT: &str = concat!($($about),+);
-            /// The settings for operators: each key and what it does.
-            pub(super) const LISTED: &[(&str, &str)] = &[$((stringify!($field), concat!($($doc),+))),*];
+            /// The settings for operators.
+            pub(super) const LISTED: &[$crate::config::Declared] = &[$($crate::config::Declared {
+                name: stringify!($field),
+                about: concat!($($doc),+),
+                kind: <$type as $crate::config::kinds::HasKind>::KIND,
+            }),*];
         }
     };
 }
@@ -51,6 +55,8 @@ mod alarms;
 mod archive;
 mod backup;
 pub mod builtin;
+mod cache;
+mod change;
 mod check;
 mod cloud;
 mod clouds_file;
@@ -61,23 +67,29 @@ mod database_move;
 mod database_url;
 mod dialin;
 mod endpoints;
+mod in_force;
+mod kinds;
 mod lines;
+mod loading;
 mod mail;
 mod openid;
 #[cfg(test)]
 mod reference;
 mod sections;
 mod storage;
+mod takeover;
 mod template;
+mod values;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::Duration;
 
 pub use alarms::{Alarms, Email, LeastSeverity, Mqtt, Webhook, WebhookFormat};
 pub use archive::{Archive, ArchivePlace};
 pub use backup::Backup;
+pub use change::{Change, Changed, KeyChange, changes_between};
 pub use check::WrongSetting;
 pub use cloud::Cloud;
 pub use clouds_file::CloudOptions;
@@ -87,25 +99,31 @@ pub use console::{Access, Admin, Commands, Survey, Trace};
 pub use database_move::{DatabaseMove, MoveLock, Obstacle, Pause};
 pub use database_url::database_url;
 pub use dialin::DialIn;
+pub use in_force::SettingsInForce;
+pub use kinds::Kind;
 pub use lines::{Backfill, Polling, Sanity, Units};
 pub use mail::{Mail, MailEncryption, MailServer, mail_address, name_and_address};
 pub use openid::{OpenId, is_protected};
 use plant_state::level::FeatureLevel;
-pub use sections::{ChangedSetting, changed_settings};
+pub use sections::{ChangedSetting, Declared, changed_settings};
 use serde::{Deserialize, Serialize};
 pub use storage::{ClusterName, Ledger, Mysql, Spool, WhenFull, password_variable};
+pub use takeover::{Merged, Offer};
 pub use template::template;
+pub use values::{ClusterValues, Key, ListedSection, has_keys};
 
 /// The data directory, beside a configuration file that names none.
 pub const DATA_DIR: &str = "hearth-data";
 
-/// All settings of a node, by the sections of its file.
+/// All settings of a node, by their sections.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Config {
     /// The file that they were read from.
     #[serde(skip)]
     pub file: PathBuf,
+    #[serde(skip)]
+    pub sources: loading::Sources,
     pub node: Node,
     pub mysql: Mysql,
     pub spool: Spool,
@@ -186,46 +204,6 @@ pub enum ConfigError {
 }
 
 impl Config {
-    /// Reads and checks the file at `path`.
-    pub fn load(path: &Path) -> Result<Self, ConfigError> {
-        let path = path.to_owned();
-        let text = match crate::encoding::read_file(&path) {
-            Ok(text) => text,
-            Err(source) => return Err(ConfigError::Unreadable { path, source }),
-        };
-        let mut config = match toml::from_str::<Self>(&text) {
-            Ok(config) => config,
-            Err(error) => {
-                let remedy = error.span().and_then(|span| look_alike(&text, span.start)).unwrap_or_default();
-                let error = without_password_values(&without_passwords(&toml::de::Error::to_string(&error))) + &remedy;
-                return Err(ConfigError::Malformed { path, error });
-            }
-        };
-        if config.node.data_dir.as_os_str().is_empty() {
-            config.node.data_dir = path.with_file_name(DATA_DIR);
-        }
-        config.mysql.endpoints.iter_mut().for_each(|url| *url = database_url::with_encoded_login(url));
-        let secrets = |config: &mut Self| {
-            config.use_builtin()?;
-            config.spool.shares_disk_with_database = config.mysql.builtin;
-            config.mysql.read_password()?;
-            config.archive.read_secret()?;
-            config.mysql.archive = config.archive.clone();
-            config.alarms.read_secrets()?;
-            config.mail.read_secrets()?;
-            config.backup.read_passphrase()?;
-            config.access.openid.read_secret()
-        };
-        match config.check().and_then(|()| secrets(&mut config)) {
-            Ok(()) => {
-                config.file = path;
-                config.mysql.database_move = DatabaseMove::watching(&config);
-                Ok(config)
-            }
-            Err(wrong) => Err(ConfigError::Wrong { path, wrong }),
-        }
-    }
-
     /// The names and addresses in this node's certificate by which people reach it.
     pub fn hosts(&self) -> Vec<String> {
         let advertised = self.advertise();
@@ -257,21 +235,6 @@ impl Config {
     }
 }
 
-/// The remedy for a character that only looks like one of TOML, in the line around the byte `at`. Pages and input methods make them.
-fn look_alike(text: &str, at: usize) -> Option<String> {
-    let (before, after) = text.split_at_checked(at)?;
-    let line = before.rsplit('\n').next()?.chars().chain(after.chars().take_while(|c| *c != '\n'));
-    line.take_while(|c| *c != '#').find_map(|c| {
-        let meant = match c {
-            '\u{A0}' | '\u{3000}' => "a plain space",
-            '“' | '”' | '„' | '‘' | '’' | '＂' => "a straight quote",
-            '＝' | '，' | '［' | '］' | '【' | '】' | '＃' => "its ASCII form",
-            _ => return None,
-        };
-        Some(format!("\nthis line has the character \"{c}\" (U+{:04X}): write {meant} instead", u32::from(c)))
-    })
-}
-
 /// The text with `***` in place of the passwords of all addresses such as `mysql://user:password@host`.
 pub fn without_passwords(text: &str) -> String {
     let mut parts = text.split("://");
@@ -286,15 +249,6 @@ pub fn without_passwords(text: &str) -> String {
         }
     }
     shown
-}
-
-/// The same for lines such as `password = "secret"`, which somebody may write though there is no such setting.
-fn without_password_values(text: &str) -> String {
-    let hide = |line: &str| match line.split_once('=') {
-        Some((key, _)) if key.contains("password") && !key.contains("password_file") => format!("{key}= ***"),
-        _ => line.to_owned(),
-    };
-    text.lines().map(hide).collect::<Vec<_>>().join("\n")
 }
 
 #[cfg(test)]

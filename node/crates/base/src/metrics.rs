@@ -4,6 +4,7 @@
 mod kinds;
 pub mod page;
 
+use std::collections::BTreeMap;
 use std::collections::VecDeque;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -51,6 +52,9 @@ struct Values {
     backup_at: Gauge,
     backup_error: Mutex<String>,
     ignored_profile_file: Mutex<String>,
+    ignored_setting: Mutex<String>,
+    /// By the part of the node that could not apply a setting.
+    settings_errors: Mutex<BTreeMap<&'static str, String>>,
     backups: Mutex<BackupReport>,
     has_backups_on_own_disk: AtomicBool,
     disk_free_bytes: Mutex<Option<u64>>,
@@ -134,6 +138,25 @@ impl Metrics {
     /// `file` is in `node.profiles`, has no effect, and differs from the cluster's profiles. Empty: there is no such file.
     pub fn profile_file_ignored(&self, file: String) {
         *self.values.ignored_profile_file.lock().unwrap_or_else(PoisonError::into_inner) = file;
+    }
+
+    /// The node's file sets the cluster's `key` to another value, and to no effect. Empty: there is no such key.
+    pub fn setting_ignored(&self, key: String) {
+        *self.values.ignored_setting.lock().unwrap_or_else(PoisonError::into_inner) = key;
+    }
+
+    /// A `part` of the node has applied the cluster's settings, or says why it could not.
+    pub fn settings_applied(&self, part: &'static str, error: Option<String>) {
+        let mut errors = self.values.settings_errors.lock().unwrap_or_else(PoisonError::into_inner);
+        let Some(error) = error else { return drop(errors.remove(part)) };
+        if errors.insert(part, error.clone()).as_ref() != Some(&error) {
+            tracing::error!(error, "a setting of the cluster is not applied: retrying");
+        }
+    }
+
+    fn settings_error(&self) -> String {
+        let errors = self.values.settings_errors.lock().unwrap_or_else(PoisonError::into_inner);
+        Vec::from_iter(errors.values().map(String::as_str)).join("; ")
     }
 
     pub fn self_checked(&self, disk_free_bytes: Option<u64>, disk_daily_bytes: u64, log_stalled: Duration) {
@@ -343,6 +366,8 @@ impl Metrics {
             backup_at: value(&n.backup_at),
             backup_error: n.backup_error.lock().unwrap_or_else(PoisonError::into_inner).clone(),
             backups: Some(self.backup_report()),
+            settings_error: self.settings_error(),
+            ignored_setting: n.ignored_setting.lock().unwrap_or_else(PoisonError::into_inner).clone(),
             ignored_profile_file: n.ignored_profile_file.lock().unwrap_or_else(PoisonError::into_inner).clone(),
             has_backups_on_own_disk: n.has_backups_on_own_disk.load(Ordering::Relaxed),
             disk_free_bytes: *n.disk_free_bytes.lock().unwrap_or_else(PoisonError::into_inner),

@@ -42,6 +42,11 @@ impl OpenFileLimit {
         Self { files, units, lines: free - units }
     }
 
+    /// The descriptors for dial-in units, also if the first port is opened after the start.
+    pub fn for_units(&self) -> u64 {
+        Self::of(self.files, true).units
+    }
+
     pub const fn lines_at_once(&self) -> u64 {
         self.lines / PER_LINE
     }

@@ -96,7 +96,9 @@ fn summary(reply: &api::FleetReply) -> String {
     let Some(status) = &reply.status else {
         return match reply.has_cloud {
             true => "the leader has not looked at the cloud yet: ask again in some seconds".to_owned(),
-            false => "no cloud is configured: set [cloud] on every node (docs/operate/openstack.md)".to_owned(),
+            false => {
+                "no cloud is configured: set [cloud] with `hearth config set` (docs/operate/openstack.md)".to_owned()
+            }
         };
     };
     let busy = status.lines_busy_permille as f64 / 1_000.0;

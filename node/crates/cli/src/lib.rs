@@ -50,6 +50,7 @@ pub mod report;
 pub mod scan;
 pub mod schedule;
 mod series;
+pub mod settings;
 pub mod status;
 pub mod tariff;
 pub mod token;

@@ -76,7 +76,9 @@ pub async fn run(command: Command, session: &Session, out: Out) -> Result<(), Fa
     match command {
         Command::List => {
             let blank = api::Node::filled();
-            out.list(&List { blank, ..List::of("nodes", &status.nodes) }, || nodes_text(&status, out))
+            out.list(&List { blank, ..List::of("nodes", &status.nodes) }, || {
+                nodes_text(&status, out) + &settings_errors(&status)
+            })
         }
         Command::Drain { node } => {
             let node = find(&status, &node)?;
@@ -154,6 +156,15 @@ pub(super) fn find<'a>(status: &'a api::StatusReply, wanted: &str) -> Result<&'a
         let known: Vec<_> = status.nodes.iter().map(node_name).collect();
         Failure::Refused(format!("node {wanted} does not exist: there are {}", known.join(", ")))
     })
+}
+
+/// Returns a line for each node that could not apply a setting of the cluster.
+fn settings_errors(status: &api::StatusReply) -> String {
+    let errors = status.nodes.iter().filter_map(|node| Some((&node.name, &node.report.as_ref()?.settings_error)));
+    errors
+        .filter(|(_, error)| !error.is_empty())
+        .map(|(name, error)| format!("\n{name} cannot apply a setting: {error}"))
+        .collect()
 }
 
 fn nodes_text(status: &api::StatusReply, out: Out) -> String {

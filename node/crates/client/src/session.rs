@@ -22,6 +22,7 @@ use api_messages::admin::profiles_client::ProfilesClient;
 use api_messages::admin::radio_client::RadioClient;
 use api_messages::admin::readings_client::ReadingsClient;
 use api_messages::admin::reports_client::ReportsClient;
+use api_messages::admin::settings_client::SettingsClient;
 use hyper_util::client::legacy::connect::HttpConnector;
 use security::tls::connector::{Connector, Trust};
 use security::tls::{certificate, credentials};
@@ -144,6 +145,10 @@ impl Session {
         ProfilesClient::new(self.channel.clone())
     }
 
+    pub fn settings(&self) -> SettingsClient<ApiChannel> {
+        SettingsClient::new(self.channel.clone())
+    }
+
     pub fn radio(&self) -> RadioClient<ApiChannel> {
         RadioClient::new(self.api_channel())
     }
@@ -230,6 +235,15 @@ async fn connect(at: &str, endpoint: &Endpoint, login: &Login) -> Result<(Sessio
         Err(status) if status.code() == Code::Unauthenticated => Err(NoSession::Refused(status.message().to_owned())),
         Err(status) => Err(NoSession::Unreachable(status.message().to_owned())),
     }
+}
+
+/// Returns a request that is refused unless its object still has `etag`.
+pub fn if_match<T>(message: T, etag: Option<&str>) -> tonic::Request<T> {
+    let mut request = tonic::Request::new(message);
+    if let Some(etag) = etag.and_then(|etag| etag.parse().ok()) {
+        request.metadata_mut().insert(api_messages::etag::IF_MATCH, etag);
+    }
+    request
 }
 
 /// The last cause of an error says what happened; the others only where.

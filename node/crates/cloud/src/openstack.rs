@@ -51,7 +51,8 @@ pub struct Finding {
 impl OpenStack {
     /// `None`: the settings have no cloud.
     pub fn new(settings: &config::Cloud, cluster: &str) -> Option<Self> {
-        let session = Session::new(settings.clouds_file.as_deref()?, &settings.name);
+        let session =
+            Session::new(settings.clouds_file.as_deref()?, &settings.name, settings.authority_file.as_deref());
         Some(Self { session, settings: settings.clone(), cluster: cluster.to_owned() })
     }
 

@@ -34,6 +34,8 @@ pub(super) struct Session {
     file: PathBuf,
     /// Which of the clouds in this file.
     cloud: String,
+    /// In place of its `cacert`.
+    authority: Option<PathBuf>,
     login: Mutex<Option<Login>>,
     rate_limits: RateLimits,
 }
@@ -49,11 +51,11 @@ struct Login {
 }
 
 impl Session {
-    /// The file is read at each login: who replaces a credential in it need not restart the node.
-    pub(super) fn new(file: &Path, cloud: &str) -> Self {
+    pub(super) fn new(file: &Path, cloud: &str, authority: Option<&Path>) -> Self {
         Self {
             file: file.to_owned(),
             cloud: cloud.to_owned(),
+            authority: authority.map(Path::to_owned),
             login: Mutex::new(None),
             rate_limits: RateLimits::default(),
         }
@@ -179,11 +181,11 @@ impl Session {
             return Ok(login.clone());
         }
         self.rate_limits.admit(Service::Identity)?;
-        let wrong = |what| CloudError::Settings(format!("cloud.clouds_file = {}: {what}", self.file.display()));
+        let wrong = |what| CloudError::Settings(format!("cloud.clouds_file {what}"));
         let options = Arc::new(CloudOptions::read(&self.file, &self.cloud).map_err(wrong)?);
         let Credentials { identity, login } = Credentials::of(&options).map_err(wrong)?;
-        let client = HttpClient::new(options.get("cacert").map(Path::new))
-            .map_err(|error| CloudError::Settings(format!("{error}: correct cacert in cloud.clouds_file")))?;
+        let client = HttpClient::new(self.authority.as_deref().or_else(|| options.get("cacert").map(Path::new)))
+            .map_err(|error| CloudError::Settings(format!("{error}: give the right file as cloud.authority_file")))?;
         let request = client.post(format!("{identity}/auth/tokens")).timeout(ANSWER_LIMIT).json(&login);
         let answer = client.send(request).await;
         let answer = answer.map_err(|error| with_ignored_option(away(Service::Identity, &error), &options))?;
@@ -279,7 +281,7 @@ mod tests {
         let cloud =
             format!("auth_url: '{url}', user_id: u, password: p, project_id: n, compute_endpoint_override: '{url}'");
         std::fs::write(&file, format!("clouds: {{a: {{{cloud}}}}}")).expect("written");
-        let session = Session::new(&file, "");
+        let session = Session::new(&file, "", None);
         for _ in 0..3 {
             let error = session.get::<Value>(Service::Compute, "/limits").await.expect_err("limited");
             assert!(error.to_string().contains("asks for a pause of 600 s (HTTP 429)"), "{error}");

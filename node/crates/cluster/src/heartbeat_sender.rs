@@ -85,7 +85,6 @@ pub struct HeartbeatSender<T> {
     config: Arc<Config>,
     metrics: Metrics,
     credentials: Credentials,
-    alarm_settings: String,
     /// Differs from start to start of this node.
     sequence: u64,
     started_at: u64,
@@ -102,8 +101,7 @@ impl<T: HeartbeatTransport> HeartbeatSender<T> {
         credentials: Credentials,
     ) -> Self {
         let (started_at, leader_known) = (wall_now().0, Moment::now());
-        let alarm_settings = config.alarms.fingerprint();
-        Self { cluster, transport, config, metrics, credentials, alarm_settings, sequence: 0, started_at, leader_known }
+        Self { cluster, transport, config, metrics, credentials, sequence: 0, started_at, leader_known }
     }
 
     /// Sends heartbeats until `stop`: at every tick, and at once to a new leader and when the node is about to stop.
@@ -195,8 +193,6 @@ impl<T: HeartbeatTransport> HeartbeatSender<T> {
             certificate_ends_at: credentials.certificate.ends_at.0,
             certificate_hosts: credentials.certificate.hosts.clone(),
             certificate_signed_by: certificate::hex(&credentials.signed_by),
-            alarm_settings: self.alarm_settings.clone(),
-            lacks_archive: self.config.archive.url.is_none(),
             feature_level: self.config.feature_level().0,
             ..self.metrics.report()
         };

@@ -64,14 +64,14 @@ pub(super) async fn admit(
     let token = known_token(state, &token)?;
     refuse_builtin_database(&cluster.config)?;
     refuse_older(state, &name, feature_level)?;
-    refuse_unsettled_profiles(state)?;
+    refuse_unsettled(state)?;
     let invalid = |error: TlsError| Status::invalid_argument(error.to_string());
     let request = CertificateRequest::parse(&certificate_request).map_err(invalid)?;
     // Who repeats a join gets the same number, but only with the same key pair.
     let key = if key.is_empty() { key } else { format!("{key} {}", certificate::hex(&request.fingerprint())) };
     let newcomer = NewNode { name: name.clone(), address: address.clone(), labels: labels.into_iter().collect() };
     let settings = if wants_settings { Some(settings(cluster)?) } else { None };
-    marks.mark(state, &cluster.config.cloud, token).await?;
+    marks.mark(state, &cluster.current_settings().await.cloud, token).await?;
     let entry = Entry::AdmitNode { at: cluster_now(), newcomer, key, token };
     let Reply::NodeAdded(node) = cluster.propose(entry).await.map_err(status)? else {
         return Err(Status::internal("the join has an unexpected result"));
@@ -108,10 +108,10 @@ pub fn refuse_builtin_database(config: &Config) -> Result<(), Status> {
     if config.mysql.uses_builtin() { Err(coded!(error::DatabaseBuiltIn).failed_precondition()) } else { Ok(()) }
 }
 
-/// A new node decodes by the cluster's profiles, so these have to be known.
-fn refuse_unsettled_profiles(state: &State) -> Result<(), Status> {
-    if state.level >= FeatureLevel::V9 && !state.profiles.is_taken_over {
-        return Err(Status::unavailable("the cluster is just taking over its profiles: ask again"));
+/// A new node works by the cluster's settings and profiles, so these have to be known.
+fn refuse_unsettled(state: &State) -> Result<(), Status> {
+    if state.level >= FeatureLevel::V9 && (!state.profiles.is_taken_over || state.settings.revision == 0) {
+        return Err(Status::unavailable("the cluster is just taking over its settings and profiles: ask again"));
     }
     match state.profiles.conflicts().next() {
         Some((profile, _)) => Err(coded!(error::JoinDuringProfileConflict { profile }).failed_precondition()),
@@ -131,7 +131,8 @@ fn refuse_older(state: &State, name: &str, reported: u32) -> Result<(), Status> 
 
 /// A new node may lead one day, and needs the database then: whoever may join may have the passwords.
 fn settings(cluster: &Cluster) -> Result<messages::CommonSettings, Status> {
-    let CommonSettings { text, files } = CommonSettings::read(cluster.settings_file()).map_err(|error| {
+    let has_own = cluster.state().state.settings_in_force().is_some();
+    let CommonSettings { text, files } = CommonSettings::read(cluster.settings_file(), has_own).map_err(|error| {
         Status::failed_precondition(format!("node {} cannot give its settings: {error}", cluster.node()))
     })?;
     Ok(messages::CommonSettings { text, files: files.into_iter().collect() })

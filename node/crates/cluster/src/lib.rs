@@ -42,7 +42,7 @@ use std::time::Duration;
 
 use agreed_time::AgreedTime;
 use base::clock::Moment;
-use base::config::{self, Config};
+use base::config::{self, Config, SettingsInForce};
 use base::metrics::Metrics;
 use cold_start::ColdStart;
 use consensus::Consensus;
@@ -113,7 +113,9 @@ pub struct Cluster {
     /// Tells this process from others of the same node.
     incarnation: u64,
     superseded: CancellationToken,
+    /// For the settings of the machine, which hold until the node stops.
     config: Arc<Config>,
+    settings: SettingsInForce,
     consensus: Consensus,
     machine: StateReader,
     leadership: watch::Receiver<Leadership>,
@@ -150,6 +152,7 @@ impl Cluster {
             shutdown_notice: ShutdownNotice::default(),
             refusals: Refusals::default(),
             node,
+            settings: SettingsInForce::new(Arc::clone(&config)),
             config,
             consensus,
             machine,
@@ -180,6 +183,15 @@ impl Cluster {
 
     pub fn shutdown_notice(&self) -> ShutdownNotice {
         self.shutdown_notice.clone()
+    }
+
+    pub const fn settings(&self) -> &SettingsInForce {
+        &self.settings
+    }
+
+    /// Returns settings that are not older than this node's copy of the state.
+    pub async fn current_settings(&self) -> Arc<Config> {
+        self.settings.of(&self.state().state).await
     }
 
     pub fn lease_settings(&self) -> &config::Lease {

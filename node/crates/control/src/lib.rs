@@ -6,6 +6,7 @@ pub mod derived;
 pub mod journal;
 pub mod leader;
 pub mod profile_folder;
+pub mod settings;
 pub mod spool_losses;
 pub mod valve_rules;
 mod voting;

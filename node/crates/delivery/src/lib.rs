@@ -24,4 +24,4 @@ mod triage;
 pub use holder_watch::watch_holders;
 pub use plant::Plant;
 pub use scheduler::InformationScheduler;
-pub use sender::Sender;
+pub use sender::{Sender, try_mail_server};

@@ -63,7 +63,8 @@ pub fn not_found() -> Response {
 }
 
 impl Pages {
-    async fn answer(self, token: String, file: Option<String>) -> Response {
+    async fn answer(mut self, token: String, file: Option<String>) -> Response {
+        self.plant.config = self.plant.cluster.settings().get();
         let answer = tokio::time::timeout(ANSWER_LIMIT, self.find(&token, file.as_deref())).await;
         match answer.unwrap_or_else(|late| Err(late.into())) {
             Ok(found) => found.map_or_else(not_found, |found| (RULES, found).into_response()),

@@ -211,8 +211,7 @@ impl Sender {
         letter: &Letter,
     ) -> anyhow::Result<Attempt> {
         let email = &letter.email;
-        let sender = name_and_address(&config.mail.from).zip(config.mail.server.as_ref());
-        let ((name, from), server) = sender.context("the leader has no mail.server: set it on every node")?;
+        let ((name, from), server) = sender(config)?;
         let Some(to) = mail_address(email) else {
             return Ok(attempt(MessageState::Refused, email, "no mail server takes such an address"));
         };
@@ -300,6 +299,20 @@ async fn withdraw_corrected(store: &mut BillingStore) -> anyhow::Result<()> {
         }
     }
     Ok(())
+}
+
+/// Logs in to the mail server of residents' letters, and sends nothing.
+pub async fn try_mail_server(config: &Config) -> anyhow::Result<()> {
+    let ((_, from), server) = sender(config)?;
+    let mut tokens = TokenCache::default();
+    answered(server, Session::open(config.mail.mail_server(), &from, &mut tokens)).await?.close().await;
+    Ok(())
+}
+
+/// Returns the name and the address that letters come from, and their mail server.
+fn sender(config: &Config) -> anyhow::Result<((&str, lettre::Address), &String)> {
+    let sender = name_and_address(&config.mail.from).zip(config.mail.server.as_ref());
+    sender.context("mail.server is not set: see `hearth config set`")
 }
 
 async fn answered<T>(server: &str, exchange: impl Future<Output = Result<T, String>>) -> anyhow::Result<T> {

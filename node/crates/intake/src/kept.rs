@@ -35,7 +35,7 @@ impl Intake {
         let mut selector = self.source(&state, source).selector.lock_owned().await;
         let decode = move || {
             selector.formats.follow(&state.radio);
-            let rules = ValidationRules::of_plant(&context.config.sanity, &state);
+            let rules = ValidationRules::of_plant(&context.settings.get().sanity, &state);
             let read = |telegram| record(telegram, &context, &state, &rules, &mut selector);
             telegrams.into_iter().filter_map(read).collect::<Vec<_>>()
         };
@@ -62,7 +62,7 @@ fn record(
     known.learn(&decrypted, values.as_ref().err().and_then(|unread| unread.reason), meter.address, &context.learned);
     let values = values.ok()??;
     let now = cluster_now();
-    let dated_at = measured_at(&values, heard_at, oldest_taken(&context.config, now.0), &rules.zone).ok()?;
+    let dated_at = measured_at(&values, heard_at, oldest_taken(&context.settings.get(), now.0), &rules.zone).ok()?;
     let slot = dated_at.map_or(Some(slot), |at| Some(selector.slot(state, meter, at)?.begin))?;
     let reading = Record::Reading(spooled(&values, raw, decrypted.counter.filter(|_| dated_at.is_none())));
     let held = HeldLine { node: context.node, line: meter.line, epoch: Epoch(0) };

@@ -38,7 +38,7 @@ use std::time::Duration;
 use api_messages::peer::SpoolRecord;
 use api_messages::peer::spool_record::Content;
 use base::clock::{cluster_clock, cluster_now};
-use base::config::Config;
+use base::config::SettingsInForce;
 use base::metrics::Metrics;
 use base::profiles::ProfilesInForce;
 use cluster::Applied;
@@ -148,7 +148,7 @@ pub struct Intake {
 struct Context {
     node: NodeId,
     profiles: ProfilesInForce,
-    config: Arc<Config>,
+    settings: SettingsInForce,
     learned: LearnedFormats,
 }
 
@@ -179,10 +179,10 @@ impl Intake {
         applied: watch::Receiver<Applied>,
         spool: Spool,
         profiles: ProfilesInForce,
-        config: Arc<Config>,
+        settings: SettingsInForce,
         metrics: Metrics,
     ) -> Self {
-        let context = Arc::new(Context { node, profiles, config, learned: LearnedFormats::default() });
+        let context = Arc::new(Context { node, profiles, settings, learned: LearnedFormats::default() });
         Self { context, applied, spool, metrics, sources: Arc::default(), closed: CancellationToken::new() }
     }
 
@@ -215,6 +215,7 @@ impl Intake {
         if !state.membership.members.contains_key(&self.context.node) {
             return Err(rejected(parts as u64, DeliveryError::NotCaughtUp));
         }
+        self.context.settings.of(&state).await;
         let arrived_at = cluster_now().0;
         let source = self.source(&state, state.registry.source_of(line).ok_or(DeliveryError::NoSource)?.id);
         let can_wait = delivery.time_source != TimeSource::Live;

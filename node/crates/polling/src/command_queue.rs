@@ -49,7 +49,7 @@ pub(super) struct ProposalReply {
 pub(super) struct CommandQueue {
     held: HeldLine,
     proposer: Proposer,
-    settings: config::Commands,
+    pub(super) settings: config::Commands,
     metrics: Metrics,
     open: OpenCommands,
     running: BTreeMap<CommandId, RunningCommand>,

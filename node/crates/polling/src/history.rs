@@ -43,6 +43,10 @@ impl HistoryMatcher {
         Self { reach_ms: millis(config.reach()), stored: BTreeMap::new() }
     }
 
+    pub(super) fn set_settings(&mut self, config: &Backfill) {
+        self.reach_ms = millis(config.reach());
+    }
+
     /// Forgets the meters that are not on the line any more.
     pub(super) fn keep(&mut self, is_here: impl Fn(MeterId) -> bool) {
         self.stored.retain(|meter, _| is_here(*meter));

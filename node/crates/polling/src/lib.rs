@@ -51,7 +51,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use base::clock::{cluster_time_known, millis};
-use base::config::Config;
+use base::config::{Config, SettingsInForce};
 use base::metrics::Metrics;
 use base::profiles::ProfilesInForce;
 use cluster::capacity::MeasuredReadTimes;
@@ -95,7 +95,9 @@ struct LineContext {
     spool: Spool,
     intake: Intake,
     profiles: ProfilesInForce,
+    /// A line's task has the settings that it last took from `settings`.
     config: Arc<Config>,
+    settings: SettingsInForce,
     metrics: Metrics,
     open_channels: OpenChannels,
     traces: Traces,
@@ -126,7 +128,6 @@ pub struct Polling {
     pub spool: Spool,
     pub intake: Intake,
     pub profiles: ProfilesInForce,
-    pub config: Arc<Config>,
     pub metrics: Metrics,
     pub traces: Traces,
     pub scan_requests: ScanRequests,
@@ -146,7 +147,7 @@ impl Polling {
         // Slots are named by the cluster's time.
         tokio::select! {
             () = stop.cancelled() => return,
-            () = cluster_time_known() => {}
+            _ = async { tokio::join!(cluster_time_known(), self.cluster.current_settings()) } => {}
         }
         let (proposer, proposals) = Proposer::new(PROPOSALS_QUEUE);
         let open_channels = OpenChannels::new(self.descriptors);
@@ -159,7 +160,6 @@ impl Polling {
             cluster: self.cluster.clone(),
             profiles: self.profiles.clone(),
             wanted: wanted_freezes.clone(),
-            settings: self.config.backfill.within(self.config.mysql.readings_stay()),
         };
         let (cluster, handovers) = (self.cluster.clone(), self.handovers.clone());
         let context = self.context(proposer, open_channels, wanted_freezes);
@@ -186,7 +186,8 @@ impl Polling {
             spool: self.spool,
             intake: self.intake,
             profiles: self.profiles,
-            config: self.config,
+            config: self.cluster.settings().get(),
+            settings: self.cluster.settings().clone(),
             metrics: self.metrics,
             open_channels,
             traces: self.traces,

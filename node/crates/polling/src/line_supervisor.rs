@@ -14,6 +14,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::Duration;
 
+use base::config::Config;
 use base::timetable::Timetables;
 use futures::FutureExt as _;
 use metering_model::meter::{Epoch, LineId};
@@ -124,6 +125,7 @@ impl LineSupervisor {
                 Some(ended) = self.tasks.join_next_with_id() => self.task_ended(ended),
                 () = self.releases.drive() => {}
                 () = self.loads.follow() => {}
+                config = self.context.settings.changed(&self.context.config, &["polling."]) => self.take_settings(config),
                 () = self.wake_ups.changed(&self.context) => self.running.values().for_each(RunningLine::wake_up),
                 () = tokio::task::yield_now(), if !self.changed.is_empty() => self.update_some_lines(),
                 () = tokio::time::sleep_until(self.stop_by.unwrap_or(self.begun)), if self.stop_by.is_some() => {}
@@ -142,6 +144,13 @@ impl LineSupervisor {
             tracing::warn!(lines, "lines could not be released in time");
         }
         is_complete || is_late
+    }
+
+    /// Each line takes them at its next step. Until then it would keep to the times that it has worked out.
+    fn take_settings(&mut self, config: Arc<Config>) {
+        self.loads.set_shares((&config.polling).into());
+        self.context.config = config;
+        self.running.values().for_each(RunningLine::wake_up);
     }
 
     fn begin_stop(&mut self) {

@@ -47,6 +47,12 @@ impl LoadMetrics {
         Self { shares, metrics, measured, news, version: 0, spans, lines, lines_by_load, overloaded: 0 }
     }
 
+    pub(super) fn set_shares(&mut self, shares: Shares) {
+        self.shares = shares;
+        Vec::from_iter(self.lines.keys().copied()).into_iter().for_each(|line| self.update(line));
+        self.report();
+    }
+
     /// The line has these meters from now on.
     pub(super) fn set(&mut self, line: LineId, spec: &Arc<LineSpec>, meters: &[ScheduledMeter]) {
         let load = LineLoad { spec: Arc::clone(spec), groups: groups(meters), permille: 0 };

@@ -62,7 +62,6 @@ pub(super) struct MissingFreezePoller {
     pub(super) cluster: Cluster,
     pub(super) profiles: ProfilesInForce,
     pub(super) wanted: WantedFreezes,
-    pub(super) settings: Backfill,
 }
 
 /// The meters that can be asked for their past: on which line each is, and what it keeps.
@@ -71,12 +70,10 @@ type MetersWithHistory = BTreeMap<MeterId, (LineId, Kept)>;
 impl MissingFreezePoller {
     /// Asks every `backfill.ask_every`. Never ends.
     pub(super) async fn run(self) {
-        if self.settings.days == 0 {
-            return std::future::pending().await;
-        }
         loop {
-            tokio::time::sleep(self.settings.ask_every).await;
-            match self.ask().await {
+            tokio::time::sleep(self.cluster.settings().get().backfill.ask_every).await;
+            let config = self.cluster.settings().get();
+            match self.ask(&config.backfill.within(config.mysql.readings_stay())).await {
                 Ok(missing) => self.wanted.replace(missing),
                 // What was known before stays.
                 Err(error) => tracing::debug!(%error, "the leader did not say which freezes are missing"),
@@ -84,13 +81,16 @@ impl MissingFreezePoller {
         }
     }
 
-    async fn ask(&self) -> Result<BTreeMap<LineId, Vec<MissingFreeze>>, MissingFreezeError> {
+    async fn ask(&self, settings: &Backfill) -> Result<BTreeMap<LineId, Vec<MissingFreeze>>, MissingFreezeError> {
+        if settings.days == 0 {
+            return Ok(BTreeMap::new());
+        }
         let state = self.cluster.state().state;
         let meters = meters_with_history(&state, self.cluster.node(), &self.profiles.of(&state));
         let ids: Vec<MeterId> = meters.keys().copied().collect();
-        let since = UnixMillis(cluster_now().0.saturating_sub(millis(self.settings.reach())));
+        let since = UnixMillis(cluster_now().0.saturating_sub(millis(settings.reach())));
         let mut found = BTreeMap::<LineId, Vec<MissingFreeze>>::new();
-        for ids in ids.chunks(self.settings.meters_per_ask) {
+        for ids in ids.chunks(settings.meters_per_ask) {
             let missing = self.cluster.missing_freezes(ids, since).await?;
             for (line, missing) in missing.into_iter().filter_map(|missing| on_its_line(&meters, missing)) {
                 found.entry(line).or_default().push(missing);
@@ -145,6 +145,12 @@ pub(super) struct BackfillQueue {
 }
 
 impl BackfillQueue {
+    pub(super) fn set_settings(&mut self, settings: &Backfill) {
+        let Self { max_attempts, share_percent, .. } = Self::new(settings);
+        self.max_attempts = max_attempts;
+        self.share_percent = share_percent;
+    }
+
     pub(super) fn new(settings: &Backfill) -> Self {
         Self {
             max_attempts: settings.attempts,

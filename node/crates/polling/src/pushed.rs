@@ -54,7 +54,7 @@ impl PushReceiver {
         loop {
             let pushed = self.context.units.pushed_readings().await;
             let state = self.context.applied.borrow().state.clone();
-            self.validation.set_plant_zone(&state.plant.calendar.zone);
+            self.validation = ValidationRules::of_plant(&self.context.settings.get().sanity, &state);
             let mut accepted = BTreeMap::new();
             for push in pushed {
                 match self.accept(&state, &push) {

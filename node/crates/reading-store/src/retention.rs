@@ -40,6 +40,36 @@ impl Retention {
         }
     }
 
+    /// How long it keeps its data; 0: for ever.
+    pub const fn kept(self, settings: &config::Mysql, ledger: &config::Ledger) -> Duration {
+        match self {
+            Self::Readings => settings.unless_archived(settings.retention),
+            Self::Missed => settings.missed_retention,
+            Self::Frames => settings.unless_archived(settings.raw_retention),
+            Self::Audit => settings.audit_retention,
+            Self::Ledger => ledger.keep,
+        }
+    }
+
+    const fn table_and_time(self) -> (&'static str, &'static str) {
+        match self {
+            Self::Readings | Self::Frames => ("reading", "slot"),
+            Self::Missed => ("missed", "slot"),
+            Self::Audit => ("audit", "at"),
+            Self::Ledger => ("schedule_slot", "slot"),
+        }
+    }
+
+    /// Counts its rows from the moments `within`, up to `most`.
+    pub async fn count(self, session: &mut Session, within: Range<u64>, most: u64) -> Result<u64, DatabaseError> {
+        let (table, column) = self.table_and_time();
+        let sql = format!(
+            "SELECT COUNT(*) FROM (SELECT 1 FROM {table} WHERE {column} >= ? AND {column} < ? LIMIT {most}) found"
+        );
+        let rows = session.query(&sql, vec![session.moment(within.start)?, session.moment(within.end)?]).await?;
+        Ok(rows.first().and_then(only).unwrap_or_default())
+    }
+
     /// What it would delete at `now`, if that has to wait for a person. `approved`: up to when deletion is approved, by setting.
     pub async fn held(
         self,
@@ -48,14 +78,8 @@ impl Retention {
         now: UnixMillis,
         approved: &[(String, UnixMillis)],
     ) -> Result<Option<Deletion>, DatabaseError> {
-        let settings = &session.settings;
-        let (kept, table, column) = match self {
-            Self::Readings => (settings.unless_archived(settings.retention), "reading", "slot"),
-            Self::Missed => (settings.missed_retention, "missed", "slot"),
-            Self::Frames => (settings.unless_archived(settings.raw_retention), "reading", "slot"),
-            Self::Audit => (settings.audit_retention, "audit", "at"),
-            Self::Ledger => (ledger.keep, "schedule_slot", "slot"),
-        };
+        let kept = self.kept(&session.settings, ledger);
+        let (table, column) = self.table_and_time();
         let before = now.0.saturating_sub(u64::try_from(kept.as_millis()).unwrap_or(u64::MAX));
         let usual = before.saturating_sub(UNAPPROVED_MS);
         // An approval that reaches into the future was given by a wrong clock.

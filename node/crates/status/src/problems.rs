@@ -17,6 +17,7 @@ mod outlets;
 mod profiles;
 mod radio;
 mod restores;
+mod settings;
 mod spool_losses;
 #[cfg(test)]
 mod tests;
@@ -80,7 +81,7 @@ pub fn find(view: &ClusterView<'_>, reply: &StatusReply) -> Vec<Problem> {
     problems.extend(mail::find(view, reply));
     problems.extend(outlets::find(view, reply));
     problems.extend(fleet::find(view));
-    problems.extend(alarms::other_settings(reply));
+    problems.extend(settings::find(view, reply));
     problems.extend(node_versions(reply));
     problems.extend(open_commands(view, reply));
     problems.sort_by_key(|problem| std::cmp::Reverse(problem.severity));

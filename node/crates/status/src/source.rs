@@ -7,7 +7,6 @@ use api_messages::admin as api;
 use api_messages::peer::conditions_client::ConditionsClient;
 use api_messages::peer::{ConditionsReply, ConditionsRequest, HeardNode, LeaderViewReply};
 use base::clock::cluster_now;
-use base::config::Config;
 use base::metrics::Metrics;
 use cluster::capacity::{LineLoads, MeasuredReadTimes};
 use cluster::peers::owner_error;
@@ -51,7 +50,6 @@ pub struct Subject<'a> {
 #[derive(Debug, Clone)]
 pub struct StatusSource {
     cluster: Cluster,
-    config: Arc<Config>,
     metrics: Metrics,
     /// Both are brought up to date with the state when they are used.
     line_loads: Arc<Mutex<LineLoads>>,
@@ -60,9 +58,9 @@ pub struct StatusSource {
 
 impl StatusSource {
     /// `read_times` are those measured on this node's lines.
-    pub fn new(cluster: Cluster, config: Arc<Config>, metrics: Metrics, read_times: MeasuredReadTimes) -> Self {
-        let line_loads = Arc::new(Mutex::new(LineLoads::new((&config.polling).into(), read_times)));
-        Self { cluster, config, metrics, line_loads, lines_by_host: Arc::default() }
+    pub fn new(cluster: Cluster, metrics: Metrics, read_times: MeasuredReadTimes) -> Self {
+        let line_loads = Arc::new(Mutex::new(LineLoads::new((&cluster.settings().get().polling).into(), read_times)));
+        Self { cluster, metrics, line_loads, lines_by_host: Arc::default() }
     }
 
     /// Asks the nodes with silent meters, and lets `look` see everything together.
@@ -109,13 +107,14 @@ impl StatusSource {
             line_loads: &line_loads,
             node_replies: &node_replies,
             lines_by_host: &lines_by_host,
-            config: &self.config,
+            config: &self.cluster.settings().get(),
         })
     }
 
     /// How busy all lines are.
     pub fn line_loads(&self) -> MutexGuard<'_, LineLoads> {
         let mut loads = self.line_loads.lock().unwrap_or_else(PoisonError::into_inner);
+        loads.set_shares((&self.cluster.settings().get().polling).into());
         loads.update(&self.cluster.state().state, cluster_now().0);
         loads
     }
@@ -144,7 +143,7 @@ impl StatusSource {
 
     async fn ask_node(&self, node: NodeId, request: ConditionsRequest) -> Result<ConditionsReply, String> {
         let peer = self.cluster.peer(node).map_err(|error| error.to_string())?;
-        let limit = usize::try_from(self.config.raft.message_bytes.as_u64()).unwrap_or(usize::MAX);
+        let limit = usize::try_from(self.cluster.settings().get().raft.message_bytes.as_u64()).unwrap_or(usize::MAX);
         let mut client = ConditionsClient::new(peer).max_decoding_message_size(limit);
         match timeout(ANSWER_TIMEOUT, client.tell(request)).await {
             Ok(Ok(reply)) => {

@@ -127,7 +127,7 @@ impl TableMaintenance {
         let has_archived_days = reading_store::has_archived_days(session).await?;
         let lacks_archive = has_archived_days && self.config.archive.url.is_none();
         for retention in Retention::ALL {
-            // The other nodes keep these for the archive.
+            // They may be waiting for the archive.
             if lacks_archive && matches!(retention, Retention::Readings | Retention::Frames) {
                 held.push(retention);
             } else if let Some(deletion) =

@@ -19,7 +19,7 @@ mod request;
 mod times;
 mod wrong_values;
 
-use std::sync::{Arc, OnceLock};
+use std::sync::OnceLock;
 
 use api_messages::json_calls::{JsonCall, OPENAPI, Reply};
 use axum::Router;
@@ -30,7 +30,6 @@ use axum::http::request::Parts;
 use axum::http::{Method, StatusCode};
 use axum::response::{IntoResponse as _, Response};
 use axum::routing::any;
-use base::config::Config;
 use cluster::Cluster;
 use downloads::Download;
 use files::FileName;
@@ -52,11 +51,10 @@ struct HttpApi {
     /// The gRPC services, behind the gate.
     services: Router,
     cluster: Cluster,
-    config: Arc<Config>,
 }
 
-pub(super) fn routes(services: Router, cluster: Cluster, config: Arc<Config>) -> Router {
-    Router::new().route("/api/{*call}", any(answer)).with_state(HttpApi { services, cluster, config })
+pub(super) fn routes(services: Router, cluster: Cluster) -> Router {
+    Router::new().route("/api/{*call}", any(answer)).with_state(HttpApi { services, cluster })
 }
 
 async fn answer(State(api): State<HttpApi>, request: Request) -> Response {
@@ -65,14 +63,15 @@ async fn answer(State(api): State<HttpApi>, request: Request) -> Response {
     if head.method == Method::HEAD {
         head.method = Method::GET;
     }
-    let response = match origins::preflight(&api.config.access, &head) {
+    let config = api.cluster.settings().get();
+    let response = match origins::preflight(&config.access, &head) {
         Some(response) => response,
         None => api.dispatch(&head, &mut body).await.unwrap_or_else(|status| errors::response(&status, &head.method)),
     };
     let is_too_large = [StatusCode::PAYLOAD_TOO_LARGE, StatusCode::TOO_MANY_REQUESTS].contains(&response.status());
     request::discard(body, is_too_large).await;
     let mut response = compression::if_accepted(&head, response);
-    origins::share(&api.config.access, &head, &mut response);
+    origins::share(&config.access, &head, &mut response);
     ([(CACHE_CONTROL, "no-store"), (X_CONTENT_TYPE_OPTIONS, "nosniff")], response).into_response()
 }
 

@@ -90,7 +90,9 @@ pub async fn run(args: &Args, reason: &str, out: Out) -> Result<(), Failure> {
     let redo = lost_history::assume(&config, &mut backup.state, backup.created_at).await;
     let node = create_node(&config, &backup, reason)?;
     if backup.state.inventory.is_archive_marked {
-        eprintln!("the plant has an archive, which is in no backup: see that archive.url names it, or a copy of it");
+        eprintln!(
+            "the plant has an archive, which is in no backup: see that the node reaches it, or set archive.url to a copy of it"
+        );
     }
     let data_dir = config.node.data_dir.display();
     eprintln!(

@@ -4,7 +4,7 @@ use std::net::{SocketAddr, TcpListener};
 use std::path::Path;
 
 use anyhow::Context as _;
-use base::config::Config;
+use base::config::{Config, has_keys};
 use control::backup::file::Backup;
 use control::backup::settings::SavedSettings;
 use toml::{Table, Value};
@@ -50,7 +50,7 @@ fn adapted(saved: &SavedSettings, config: &Config) -> anyhow::Result<Option<Save
     node.retain(|key, _| OF_PLANT.contains(&key));
     let mut mysql = common.remove("mysql").as_ref().and_then(Value::as_table).cloned().unwrap_or_default();
     mysql.retain(|key, _| key != "builtin" && !key.starts_with("tls") && !OF_SERVER.contains(&key));
-    if node.is_empty() && mysql.is_empty() && common.values().all(is_empty_section) {
+    if node.is_empty() && mysql.is_empty() && !has_keys(&common) {
         return Ok(None);
     }
     node.insert("name".to_owned(), config.node.name.clone().into());
@@ -58,8 +58,4 @@ fn adapted(saved: &SavedSettings, config: &Config) -> anyhow::Result<Option<Save
     mysql.insert("builtin".to_owned(), true.into());
     common.insert("mysql".to_owned(), mysql.into());
     Ok(Some(SavedSettings { node: node.to_string(), common: common.to_string(), ..saved.clone() }))
-}
-
-fn is_empty_section(value: &Value) -> bool {
-    value.as_table().is_some_and(|section| section.values().all(is_empty_section))
 }

@@ -17,7 +17,7 @@ use crate::Admin;
 impl Admin {
     /// Whether people can log in with accounts of the company.
     pub fn has_openid(&self) -> bool {
-        self.openid.is_some()
+        self.cluster.settings().get().access.openid.is_on()
     }
 
     /// The provider, for a caller who does not have to wait because of logins that came to nothing.

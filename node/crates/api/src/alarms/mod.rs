@@ -190,23 +190,14 @@ impl Admin {
     }
 
     async fn test_alarms(&self, _: api::TestAlarmsRequest) -> Result<api::TestAlarmsReply, Status> {
-        let channels = Channel::all(&self.config);
+        let config = self.cluster.settings().of(&self.read().await?.state).await;
+        let channels = Channel::all(&config);
         if channels.is_empty() {
             let node = self.cluster.node();
             return Err(coded!(error::NoAlarmChannel { node }).failed_precondition());
         }
         let notice = self.test_notice();
-        let test = async |channel: &Channel| {
-            let (error, answer) = match channel.send(std::slice::from_ref(&notice)).await {
-                Ok(Receipt { answer, refused }) if refused.is_empty() => (String::new(), answer),
-                Ok(Receipt { answer, refused }) => {
-                    (format!("the server refuses {refused}; the others have got it"), answer)
-                }
-                Err(error) => (error, String::new()),
-            };
-            api::AlarmTest { channel: channel.name().to_owned(), receiver: channel.receiver(), error, answer }
-        };
-        let channels = join_all(channels.iter().map(test)).await;
+        let channels = join_all(channels.iter().map(|channel| test_channel(channel, &notice))).await;
         let failed = channels.iter().filter(|channel| !channel.error.is_empty()).count();
         self.record(
             coded!(act::AlarmsTested),
@@ -239,7 +230,7 @@ impl Admin {
         if self.area().is_some() { self.affected().await } else { Ok(Affected::default()) }
     }
 
-    fn test_notice(&self) -> Notice {
+    pub(crate) fn test_notice(&self) -> Notice {
         let (at, node, by) = (cluster_now(), self.cluster.node(), self.caller.name());
         let trouble = Trouble {
             code: "test".to_owned(),
@@ -265,6 +256,16 @@ impl Admin {
             zone: self.zone().name().to_owned(),
         }
     }
+}
+
+/// Sends the test `notice` to one channel.
+pub(crate) async fn test_channel(channel: &Channel, notice: &Notice) -> api::AlarmTest {
+    let (error, answer) = match channel.send(std::slice::from_ref(notice)).await {
+        Ok(Receipt { answer, refused }) if refused.is_empty() => (String::new(), answer),
+        Ok(Receipt { answer, refused }) => (format!("the server refuses {refused}; the others have got it"), answer),
+        Err(error) => (error, String::new()),
+    };
+    api::AlarmTest { channel: channel.name().to_owned(), receiver: channel.receiver(), error, answer }
 }
 
 /// Returns a note or a reason as one line: it goes into mails, chats and terminals, where a line of its own would pass for hearth's.

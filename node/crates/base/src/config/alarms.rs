@@ -4,7 +4,6 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
-use sha2::{Digest as _, Sha256};
 use url::Url;
 
 use super::check::WrongSetting;
@@ -12,9 +11,6 @@ use super::endpoints::{http_address, unprotected};
 use super::mail::{ADDRESS_REMEDY, Keys, MailEncryption, MailServer, mail_server, name_and_address};
 use super::openid::is_protected;
 use super::storage::Password;
-
-/// Enough to tell a few nodes apart.
-const FINGERPRINT_BYTES: usize = 8;
 
 /// How bad an alarm has to be before a channel tells it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,7 +35,7 @@ pub enum WebhookFormat {
 }
 
 settings! {
-    /// Alarms: problems that last (docs/operate/alarms.md). This section and those of the channels have to be the same on every node.
+    /// Alarms: problems that last (docs/operate/alarms.md).
     pub struct Alarms {
         /// How long something has to be wrong before it is an alarm.
         open_after: Duration as "crate::durations" = Duration::from_secs(2 * 60),
@@ -74,7 +70,6 @@ settings! {
         /// Where they go. Without an address there are none.
         url: Option<String> = None,
         /// `json` for a program; `dingtalk`, `wecom`, `feishu`, `slack` or `teams` for a chat. Absent: that of the chat service in `url`, else `json`.
-        #[serde(skip_serializing_if = "Option::is_none")]
         format: Option<WebhookFormat> = None,
         /// A file with a token that goes along as `Authorization: Bearer TOKEN`.
         token_file: Option<PathBuf> = None,
@@ -106,23 +101,18 @@ settings! {
         /// A file with the user's password.
         password_file: Option<PathBuf> = None,
         /// The token endpoint, for a login by OAuth (XOAUTH2 with client credentials) in place of a password.
-        #[serde(skip_serializing_if = "Option::is_none")]
         token_url: Option<String> = None,
         /// The identifier of the application that asks for the token.
-        #[serde(skip_serializing_if = "Option::is_none")]
         client_id: Option<String> = None,
         /// A file with the secret of that application.
-        #[serde(skip_serializing_if = "Option::is_none")]
         client_secret_file: Option<PathBuf> = None,
         /// The scope of the token; absent: that of Microsoft 365, `https://outlook.office365.com/.default`.
-        #[serde(skip_serializing_if = "Option::is_none")]
         scope: Option<String> = None,
         /// The sender address.
         from: String = String::new(),
         /// The recipient addresses.
         to: Vec<String> = Vec::new(),
         /// The name by which a node greets the server (EHLO); absent: the full name of its host.
-        #[serde(skip_serializing_if = "Option::is_none")]
         hello_name: Option<String> = None,
         /// A PEM file with the certificate authorities that may have signed the certificates of the server and the token
         /// endpoint; absent: the public ones.
@@ -148,10 +138,8 @@ settings! {
         /// A file with the user's password, if the broker wants one.
         password_file: Option<PathBuf> = None,
         /// A PEM file with a client certificate, its chain and its unencrypted key, for a broker that demands one.
-        #[serde(skip_serializing_if = "Option::is_none")]
         certificate_file: Option<PathBuf> = None,
         /// The client identifier, for brokers that admit only known ones; absent: a random one for each connection.
-        #[serde(skip_serializing_if = "Option::is_none")]
         client_id: Option<String> = None,
         /// What the topics begin with.
         topic: String = "hearth".to_owned(),
@@ -200,15 +188,6 @@ impl Alarms {
         self.webhook.check()?;
         self.email.check()?;
         self.mqtt.check()
-    }
-}
-
-impl Alarms {
-    /// The same for the same settings, without telling them. Secrets from files are no part of it. Settings that an earlier
-    /// release lacks are left out while they are absent, so that the nodes of a rolling upgrade agree.
-    pub fn fingerprint(&self) -> String {
-        let settings = serde_json::to_vec(self).expect("settings are texts, numbers and lists");
-        data_encoding::HEXLOWER.encode(Sha256::digest(settings).split_at(FINGERPRINT_BYTES).0)
     }
 }
 
@@ -315,29 +294,10 @@ mod tests {
         }
     }
 
-    fn wrong(change: impl FnOnce(&mut Alarms)) -> &'static str {
+    fn wrong(change: impl FnOnce(&mut Alarms)) -> String {
         let mut settings = sound();
         change(&mut settings);
         settings.check().expect_err("a wrong setting").key
-    }
-
-    #[test]
-    fn other_settings_have_another_fingerprint_and_another_secret_has_not() {
-        let (usual, mut other) = (Alarms::default(), Alarms::default());
-        other.webhook.token = Password::default();
-        assert_eq!(usual.fingerprint(), other.fingerprint());
-        other.webhook.url = Some("https://duty.example.com".to_owned());
-        assert_ne!(usual.fingerprint(), other.fingerprint());
-        assert_eq!(usual.fingerprint().len(), 2 * FINGERPRINT_BYTES);
-    }
-
-    #[test]
-    fn settings_that_are_absent_leave_the_fingerprint_of_earlier_releases() {
-        let hashed = serde_json::to_string(&sound()).expect("JSON");
-        assert!(
-            ["format", "hello_name", "client_", "token_url", "scope"].iter().all(|key| !hashed.contains(key)),
-            "{hashed}"
-        );
     }
 
     #[test]

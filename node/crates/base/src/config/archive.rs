@@ -13,7 +13,7 @@ use super::{days, without_passwords};
 const AFTER_MIN: Duration = days(7);
 
 settings! {
-    /// Where closed days of readings move, as Parquet files (docs/operate/archive.md). It has to be the same on every node.
+    /// Where closed days of readings move, as Parquet files (docs/operate/archive.md).
     pub struct Archive {
         /// A folder that all nodes share, or `s3://BUCKET/PREFIX`. Without it, readings stay in the database.
         url: Option<String> = None,

@@ -10,7 +10,7 @@ use super::days;
 use super::storage::Password;
 
 settings! {
-    /// Automatic backups of the whole plant (docs/operate/recovery.md). It should be the same on every node.
+    /// Automatic backups of the whole plant (docs/operate/recovery.md).
     pub struct Backup {
         /// The folder for them, best on another disk. A relative path starts at `node.data_dir`. The nodes of a cluster should share one.
         dir: PathBuf = PathBuf::from("backups"),

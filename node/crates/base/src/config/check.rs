@@ -11,14 +11,14 @@ use super::{Config, DialIn};
 #[derive(Debug, PartialEq, thiserror::Error)]
 #[error("{key} = {value}: {remedy}")]
 pub struct WrongSetting {
-    pub key: &'static str,
+    pub key: String,
     value: String,
     remedy: String,
 }
 
 impl WrongSetting {
-    pub(super) fn new(key: &'static str, value: impl Display, remedy: impl Into<String>) -> Self {
-        Self { key, value: value.to_string(), remedy: remedy.into() }
+    pub(super) fn new(key: &str, value: impl Display, remedy: impl Into<String>) -> Self {
+        Self { key: key.to_owned(), value: value.to_string(), remedy: remedy.into() }
     }
 
     pub(super) fn span(key: &'static str, value: Duration, remedy: impl Into<String>) -> Self {
@@ -125,7 +125,7 @@ mod tests {
         config
     }
 
-    fn wrong(change: impl FnOnce(&mut Config)) -> &'static str {
+    fn wrong(change: impl FnOnce(&mut Config)) -> String {
         let mut config = config();
         change(&mut config);
         config.check().expect_err("a wrong setting").key

@@ -8,10 +8,12 @@ use serde::{Deserialize, Serialize};
 use super::check::WrongSetting;
 
 settings! {
-    /// An OpenStack cloud on which hearth starts nodes (docs/operate/openstack.md). Has to be the same on every node.
+    /// An OpenStack cloud on which hearth starts nodes (docs/operate/openstack.md).
     pub struct Cloud {
         /// A file `clouds.yaml` of OpenStack, with the address of the cloud and an application credential. Without it there is no cloud.
         clouds_file: Option<PathBuf> = None,
+        /// A PEM file with the certificate authorities that may have signed the cloud's certificates; absent: `cacert` of that file, or the public ones.
+        authority_file: Option<PathBuf> = None,
         /// Which of the clouds in that file; it may be left out where there is only one.
         name: String = String::new(),
         /// The image of new machines: its name or id. Debian 12 or Ubuntu, or one that has hearth already.

@@ -75,6 +75,10 @@ impl CloudOptions {
         self.values.insert(option.to_owned(), value);
     }
 
+    pub(super) fn remove(&mut self, option: &str) -> Option<String> {
+        self.values.remove(option).filter(|value| !value.is_empty())
+    }
+
     /// A `clouds.yaml` that has only this cloud, and needs no `secure.yaml` or profile.
     pub(super) fn to_yaml(&self, name: &str) -> Result<String, String> {
         let all = self.values.iter().map(|(option, value)| (option.clone(), Value::from(value.as_str())));

@@ -1,5 +1,5 @@
-//! What all nodes of a cluster have alike: the settings in the file of one node without those of `[node]`, and the files that they
-//! name, such as that with the password of the database. A new node takes them over when it joins.
+//! What the files of all nodes have alike: the settings of one node without those of `[node]`, and the files that they name, such as
+//! that with the password of the database. A new node takes them over when it joins.
 
 use std::collections::BTreeMap;
 use std::io::Write as _;
@@ -28,12 +28,15 @@ pub struct CommonSettings {
 }
 
 impl CommonSettings {
-    /// Those in the file of this node, as it is now.
-    pub fn read(path: &Path) -> Result<Self, ConfigError> {
+    /// Those in the file of this node, as it is now. The keys of the cluster are left out if that `has_own` settings.
+    pub fn read(path: &Path, has_own: bool) -> Result<Self, ConfigError> {
         let unreadable = |path: &Path, source| ConfigError::Unreadable { path: path.to_owned(), source };
         let text = crate::encoding::read_file(path).map_err(|source| unreadable(path, source))?;
         let mut settings = parse(&text, path)?;
         settings.remove("node");
+        if has_own {
+            super::values::take_cluster_keys(&mut settings);
+        }
         let (mut files, cloud) = (BTreeMap::new(), cloud_name(&settings));
         each_file(&mut settings, "", &mut |name, value| {
             let content =
@@ -75,8 +78,7 @@ impl CommonSettings {
         if let Some(content) = self.files.get(CLOUD_CACERT) {
             written.push(write_cacert(folder, content, &cloud_name(&settings))?);
         }
-        let head =
-            "# Written by hearth, with the settings of the cluster. `hearth config init -` explains every setting.\n";
+        let head = "# Written by hearth, with the way to the cluster's database. `hearth config init -` explains every setting.\n";
         let node = Table::from_iter([("node".to_owned(), Value::Table(node.clone()))]);
         write_private(path, format!("{head}{node}\n{settings}").as_bytes())?;
         written.push(path.to_owned());
@@ -158,7 +160,7 @@ mod tests {
     fn every_setting_that_names_a_file_is_known_as_such() {
         let settings =
             SECTIONS.iter().filter(|section| section.header != "[node]").flat_map(|section| section.settings);
-        for (key, about) in settings {
+        for crate::config::Declared { name: key, about, .. } in settings {
             let is_file = about.trim().starts_with("A file") || about.trim().starts_with("A PEM file");
             assert_eq!(names_a_file(key), is_file, "{key}: {about}");
         }
@@ -176,7 +178,7 @@ mod tests {
         ] {
             std::fs::write(old.path().join(file), text).expect("a file");
         }
-        let settings = CommonSettings::read(&old.path().join("hearth.toml")).expect("settings");
+        let settings = CommonSettings::read(&old.path().join("hearth.toml"), false).expect("settings");
         drop(old);
         let written = settings.write(&new.path().join("hearth.toml"), &Table::new()).expect("written");
         let options = CloudOptions::read(&new.path().join(CLOUDS_FILE), "a").expect("the cloud");
@@ -200,7 +202,7 @@ mod tests {
             format!("[node]\nname = \"a\"\ndata_dir = \"/a\"\n{mysql}[spool]\nmax_age = \"3days\"\n"),
         )
         .expect("a file");
-        let settings = CommonSettings::read(&file).expect("settings");
+        let settings = CommonSettings::read(&file, true).expect("settings");
         assert!(!settings.text.contains("/a"), "{}", settings.text);
 
         let node: Table = "name = \"b\"\ndata_dir = \"/b\"".parse().expect("TOML");

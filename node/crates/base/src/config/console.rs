@@ -20,9 +20,9 @@ settings! {
         valve_travel: Duration as "crate::durations" = Duration::from_secs(90),
         /// How many downlinks a line publishes to The Things Stack in a minute, evenly spaced and at most 120. It ends a connection that exceeds its limit.
         downlinks_per_minute: u32 = 10,
-        /// Closing a valve needs a reason (`--reason`). Set on any one node, it binds all; see `hearth command rules`.
+        /// Closing a valve needs a reason (`--reason`). Set on any one node, it binds all. `hearth command rules` sets it for the cluster.
         reason_to_close: bool = false,
-        /// Closing a valve needs approval by a second person. Set on any one node, it binds all; see `hearth command rules`.
+        /// Closing a valve needs approval by a second person. Set on any one node, it binds all. `hearth command rules` sets it for the cluster.
         second_person_to_close: bool = false,
     }
     unlisted {
@@ -109,7 +109,6 @@ settings! {
         /// The fewest characters of a password.
         password_length: usize = 10,
         /// The origins of other sites whose pages may call `/api/v1` with a token, such as `https://portal.example.com`; `*` is any.
-        #[serde(skip_serializing_if = "Vec::is_empty")]
         allowed_origins: Vec<String> = Vec::new(),
     }
     unlisted {

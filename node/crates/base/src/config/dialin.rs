@@ -16,6 +16,8 @@ settings! {
     pub struct DialIn {
         /// The address and port. Required.
         listen: SocketAddr = SocketAddr::from(([0, 0, 0, 0], 0)),
+        /// The names of the nodes that open this port. Empty: all.
+        nodes: Vec<String> = Vec::new(),
         /// The networks and addresses that DTUs may connect from, such as `10.20.0.0/16`. Empty: any.
         allow_from: Vec<String> = Vec::new(),
         /// Patterns of the registration message; the first match wins: `{id:8d}{phone:11d}`, `AA 01 {id:11a} 0D`.
@@ -107,6 +109,15 @@ impl DialIn {
             WrapperName::Headed => Wrapper::Packets(Layout::Headed),
         };
         Ok(Arc::new(UnitFormat { register, heartbeats: all, prefix, wrapper }))
+    }
+
+    pub fn is_open_on(&self, node: &str) -> bool {
+        self.nodes.is_empty() || self.nodes.iter().any(|name| name == node)
+    }
+
+    /// Returns a text that is the same for two ports if they differ in their nodes at most.
+    pub fn identity(&self) -> String {
+        format!("{:?}", Self { nodes: Vec::new(), ..self.clone() })
     }
 
     /// Returns the networks of `allow_from`.

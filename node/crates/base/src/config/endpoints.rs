@@ -9,7 +9,10 @@ use super::check::WrongSetting;
 pub(super) fn http_address(key: &'static str, address: &str) -> Result<Url, WrongSetting> {
     let is_http = |url: &Url| url.has_host() && matches!(url.scheme(), "https" | "http");
     let remedy = "has to be an address such as https://server.example.com/path";
-    Url::parse(address).ok().filter(is_http).ok_or_else(|| WrongSetting::new(key, address, remedy))
+    Url::parse(address)
+        .ok()
+        .filter(is_http)
+        .ok_or_else(|| WrongSetting::new(key, super::values::shown(key, address), remedy))
 }
 
 /// A password may go only where nobody can read it on the way.

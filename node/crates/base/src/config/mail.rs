@@ -279,13 +279,13 @@ mod tests {
             mail.check().err().map(|wrong| wrong.key)
         };
         assert_eq!(wrong(|_| {}), None);
-        assert_eq!(wrong(|mail| mail.token_url = None), Some("mail.token_url"));
-        assert_eq!(wrong(|mail| mail.user = None), Some("mail.token_url"));
-        assert_eq!(wrong(|mail| mail.password_file = Some("/password".into())), Some("mail.token_url"));
+        assert_eq!(wrong(|mail| mail.token_url = None), Some("mail.token_url".to_owned()));
+        assert_eq!(wrong(|mail| mail.user = None), Some("mail.token_url".to_owned()));
+        assert_eq!(wrong(|mail| mail.password_file = Some("/password".into())), Some("mail.token_url".to_owned()));
         assert_eq!(
             wrong(|mail| mail.token_url = Some("http://login.example".to_owned())),
-            Some("mail.client_secret_file")
+            Some("mail.client_secret_file".to_owned())
         );
-        assert_eq!(wrong(|mail| mail.encryption = MailEncryption::None), Some("mail.client_secret_file"));
+        assert_eq!(wrong(|mail| mail.encryption = MailEncryption::None), Some("mail.client_secret_file".to_owned()));
     }
 }

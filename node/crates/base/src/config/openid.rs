@@ -14,7 +14,7 @@ use super::storage::Password;
 const ROLES: [&str; 5] = ["viewer", "clerk", "operator", "engineer", "admin"];
 
 settings! {
-    /// Single sign-on by OpenID Connect (docs/operate/sso.md). Has to be the same on every node.
+    /// Single sign-on by OpenID Connect (docs/operate/sso.md).
     pub struct OpenId {
         /// The identity provider's issuer URL, exactly as it publishes it. Without one, single sign-on is off.
         issuer: String = String::new(),
@@ -109,7 +109,7 @@ mod tests {
         }
     }
 
-    fn wrong(change: impl FnOnce(&mut OpenId)) -> &'static str {
+    fn wrong(change: impl FnOnce(&mut OpenId)) -> String {
         let mut settings = sound();
         change(&mut settings);
         settings.check().expect_err("a wrong setting").key

@@ -3,15 +3,16 @@
 use std::fmt::Write as _;
 use std::path::Path;
 
-use super::sections::{self, SECTIONS, Section};
+use super::Kind;
+use super::sections::{self, Declared, SECTIONS, Section};
 
 const DOCUMENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/reference/settings.md");
 
 const HEAD: &str = "# Settings
 
-A node reads one TOML file, which `--config` names. Only `node.name` is required. A key that is
-unknown, has the wrong unit or contradicts another stops the start with an error that names it. Durations are written as `30s`,
-`15m` or `2h 30m`, sizes as `256 MiB`.
+A setting of the **cluster** is changed with [`hearth config`](../operate/settings.md) or in the console, without a restart. A setting of the
+**node** describes its machine, and stands in the TOML file that `--config` names; only `node.name` is required there. A key that is unknown, has
+the wrong unit or contradicts another is refused with an error that names it. Durations are written as `30s`, `15m` or `2h 30m`, sizes as `256 MiB`.
 
 This page is [generated](../develop/contributing.md#generated-files) from the code.
 ";
@@ -29,14 +30,28 @@ fn linked(text: &str) -> String {
 fn document() -> String {
     let defaults = sections::defaults();
     let mut text = HEAD.to_owned();
-    for Section { header, about, settings } in SECTIONS.iter().filter(|section| !section.settings.is_empty()) {
-        write!(text, "\n## `{header}`\n\n{}\n\n| Key | Default | Description |\n|---|---|---|\n", linked(about.trim()))
-            .expect("memory");
-        for (key, about) in *settings {
-            let required = about.ends_with("Required.");
-            let default = sections::default_value(&defaults, header, key).filter(|_| !required);
+    for section in SECTIONS.iter().filter(|section| !section.settings.is_empty()) {
+        let Section { header, about, .. } = section;
+        let columns = "| Key | Of | Type | Default | Description |
+|---|---|---|---|---|";
+        write!(
+            text,
+            "
+## `{header}`
+
+{}
+
+{columns}
+",
+            linked(about.trim())
+        )
+        .expect("memory");
+        for setting @ Declared { name, about, kind } in section.settings {
+            let default = sections::default_value(&defaults, header, name).filter(|_| !setting.is_required());
             let default = default.map(|value| format!("`{value}`")).unwrap_or_default();
-            writeln!(text, "| `{key}` | {default} | {} |", about.trim()).expect("memory");
+            let owner = if section.is_of_cluster(name) { "cluster" } else { "node" };
+            let kind = if *kind == Kind::File && owner == "node" { "path" } else { kind.name() };
+            writeln!(text, "| `{name}` | {owner} | {kind} | {default} | {} |", about.trim()).expect("memory");
         }
     }
     text
@@ -67,7 +82,7 @@ fn the_other_documents_name_only_settings_for_operators() {
         let text = if page.is_file() { std::fs::read_to_string(&page).expect("a page") } else { continue };
         for (section, key) in named_keys(&text) {
             let Some(known) = SECTIONS.iter().find(|known| known.name() == section) else { continue };
-            assert!(known.settings.iter().any(|(name, _)| *name == key), "{}: `{section}.{key}`", page.display());
+            assert!(known.settings.iter().any(|setting| setting.name == key), "{}: `{section}.{key}`", page.display());
         }
     }
 }

@@ -1,65 +1,128 @@
 //! The sections of the file, what their settings do, and their defaults; and which settings of a file differ from them.
 
 use super::{
-    Access, Admin, Alarms, Archive, Assigner, Backfill, Backup, Cloud, Commands, Config, DialIn, Email, Lease, Ledger,
-    Mail, Membership, Mqtt, Mysql, Node, OpenId, Polling, Raft, Sanity, Spool, Survey, Trace, Units, Webhook,
+    Access, Admin, Alarms, Archive, Assigner, Backfill, Backup, Cloud, Commands, Config, DialIn, Email, Kind, Lease,
+    Ledger, Mail, Membership, Mqtt, Mysql, Node, OpenId, Polling, Raft, Sanity, Spool, Survey, Trace, Units, Webhook,
     without_passwords,
 };
 
+/// A setting for operators.
+#[derive(Debug)]
+pub struct Declared {
+    /// Without its section.
+    pub name: &'static str,
+    pub about: &'static str,
+    pub kind: Kind,
+}
+
+impl Declared {
+    pub fn is_required(&self) -> bool {
+        self.about.ends_with("Required.")
+    }
+}
+
+/// Which settings of a section are the cluster's. The others describe a machine, and stand in its node's file.
+#[derive(Debug)]
+enum Scope {
+    Only(&'static [&'static str]),
+    AllBut(&'static [&'static str]),
+}
+
+const NODE: Scope = Scope::Only(&[]);
+const CLUSTER: Scope = Scope::AllBut(&[]);
+
 /// A section of the file.
+#[derive(Debug)]
 pub(super) struct Section {
     /// As it stands in the file: `[node]`, `[[dialin]]`.
     pub(super) header: &'static str,
     pub(super) about: &'static str,
-    /// The settings for operators, each with what it does.
-    pub(super) settings: &'static [(&'static str, &'static str)],
+    pub(super) settings: &'static [Declared],
+    scope: Scope,
+    /// The key that names its outside service, if it is about one.
+    pub(super) service: Option<&'static str>,
+    /// The keys that decide where its secrets are sent.
+    pub(super) destinations: &'static [&'static str],
 }
 
 macro_rules! section {
-    ($header:literal, $settings:ident) => {
-        Section { header: $header, about: $settings::ABOUT, settings: $settings::LISTED }
+    ($header:literal, $settings:ident, $scope:expr) => {
+        section!($header, $settings, $scope, None, &[])
+    };
+    ($header:literal, $settings:ident, $scope:expr, $service:expr, $destinations:expr) => {
+        Section {
+            header: $header,
+            about: $settings::ABOUT,
+            settings: $settings::LISTED,
+            scope: $scope,
+            service: $service,
+            destinations: $destinations,
+        }
     };
 }
 
+const KEPT_BY_DATABASE: &[&str] = &[
+    "disk_size",
+    "retention",
+    "missed_retention",
+    "audit_retention",
+    "feed_retention",
+    "raw_retention",
+    "rollup_grace",
+];
+const MAIL_DESTINATIONS: &[&str] = &["server", "encryption", "token_url"];
+
 /// In the order of [`Config`]. Some have no settings for operators.
-pub(super) const SECTIONS: &[Section] = &[
-    section!("[node]", Node),
-    section!("[mysql]", Mysql),
-    section!("[spool]", Spool),
-    section!("[backup]", Backup),
-    section!("[archive]", Archive),
-    section!("[polling]", Polling),
-    section!("[backfill]", Backfill),
-    section!("[sanity]", Sanity),
-    section!("[[dialin]]", DialIn),
-    section!("[units]", Units),
-    section!("[commands]", Commands),
-    section!("[survey]", Survey),
-    section!("[trace]", Trace),
-    section!("[admin]", Admin),
-    section!("[access]", Access),
-    section!("[access.openid]", OpenId),
-    section!("[alarms]", Alarms),
-    section!("[alarms.webhook]", Webhook),
-    section!("[alarms.email]", Email),
-    section!("[alarms.mqtt]", Mqtt),
-    section!("[mail]", Mail),
-    section!("[ledger]", Ledger),
-    section!("[raft]", Raft),
-    section!("[lease]", Lease),
-    section!("[membership]", Membership),
-    section!("[assigner]", Assigner),
-    section!("[cloud]", Cloud),
+pub(super) static SECTIONS: &[Section] = &[
+    section!("[node]", Node, NODE),
+    section!("[mysql]", Mysql, Scope::Only(KEPT_BY_DATABASE)),
+    section!("[spool]", Spool, NODE),
+    section!("[backup]", Backup, Scope::AllBut(&["dir"])),
+    section!("[archive]", Archive, CLUSTER, Some("url"), &["url", "endpoint"]),
+    section!("[polling]", Polling, Scope::AllBut(&["source", "connect_timeout"])),
+    section!("[backfill]", Backfill, CLUSTER),
+    section!("[sanity]", Sanity, CLUSTER),
+    section!("[[dialin]]", DialIn, CLUSTER),
+    section!("[units]", Units, NODE),
+    // The cluster has these two rules in another form: `hearth command rules`.
+    section!("[commands]", Commands, Scope::AllBut(&["reason_to_close", "second_person_to_close"])),
+    section!("[survey]", Survey, NODE),
+    section!("[trace]", Trace, NODE),
+    section!("[admin]", Admin, Scope::AllBut(&["exports"])),
+    section!("[access]", Access, CLUSTER),
+    section!("[access.openid]", OpenId, CLUSTER, Some("issuer"), &["issuer"]),
+    section!("[alarms]", Alarms, CLUSTER),
+    section!("[alarms.webhook]", Webhook, CLUSTER, Some("url"), &["url"]),
+    section!("[alarms.email]", Email, CLUSTER, Some("server"), MAIL_DESTINATIONS),
+    section!("[alarms.mqtt]", Mqtt, CLUSTER, Some("broker"), &["broker"]),
+    section!("[mail]", Mail, CLUSTER, Some("server"), MAIL_DESTINATIONS),
+    section!("[ledger]", Ledger, CLUSTER),
+    section!("[raft]", Raft, NODE),
+    section!("[lease]", Lease, NODE),
+    section!("[membership]", Membership, CLUSTER),
+    section!("[assigner]", Assigner, CLUSTER),
+    section!("[cloud]", Cloud, CLUSTER, Some("clouds_file"), &[]),
 ];
 
 impl Section {
+    pub(super) fn is_of_cluster(&self, name: &str) -> bool {
+        match self.scope {
+            Scope::Only(names) => names.contains(&name),
+            Scope::AllBut(names) => !names.contains(&name),
+        }
+    }
+
+    pub(super) fn cluster_settings(&self) -> impl Iterator<Item = &'static Declared> {
+        self.settings.iter().filter(|setting| self.is_of_cluster(setting.name))
+    }
+
     pub(super) fn name(&self) -> &'static str {
         self.header.trim_matches(['[', ']'])
     }
 }
 
 /// All sections called `name`, such as `dialin` or `access.openid`.
-fn named<'a>(settings: &'a toml::Table, name: &str) -> Vec<&'a toml::Table> {
+pub(super) fn named<'a>(settings: &'a toml::Table, name: &str) -> Vec<&'a toml::Table> {
     let (outer, inner) = name.split_once('.').unwrap_or((name, ""));
     let found =
         settings.get(outer).map_or(&[][..], |found| found.as_array().map_or(std::slice::from_ref(found), |all| all));
@@ -119,7 +182,7 @@ pub fn changed_settings(config: &Config) -> Vec<ChangedSetting> {
                     key: key_in_file,
                     value: without_passwords(&value_text(value).unwrap_or_default()),
                     default: default.and_then(value_text).unwrap_or_default(),
-                    is_listed: section.settings.iter().any(|(listed, _)| listed == key),
+                    is_listed: section.settings.iter().any(|listed| listed.name == key),
                 });
             }
         }
@@ -130,6 +193,22 @@ pub fn changed_settings(config: &Config) -> Vec<ChangedSetting> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_section_names_only_its_own_keys_and_every_choice_is_a_value() {
+        for section in SECTIONS {
+            let (Scope::Only(scoped) | Scope::AllBut(scoped)) = section.scope;
+            for name in scoped.iter().chain(section.destinations).chain(&section.service) {
+                assert!(section.settings.iter().any(|setting| setting.name == *name), "{}: {name}", section.header);
+            }
+            for setting in section.settings {
+                for choice in setting.kind.choices() {
+                    let text = format!("{}\n{} = '{choice}'", section.header, setting.name);
+                    assert!(toml::from_str::<Config>(&text).is_ok(), "{text}");
+                }
+            }
+        }
+    }
 
     #[test]
     fn what_differs_from_the_defaults_is_listed_without_passwords() {

@@ -146,7 +146,7 @@ settings! {
         /// How much space the database may take on its server, for the warning of a full disk. 0: the free space of the disk, which
         /// hearth knows if the server runs on the leader's machine.
         disk_size: ByteSize = ByteSize(0),
-        /// How long readings are kept, in whole days; 0: for ever. With an archive, none are deleted.
+        /// How long readings are kept, rounded up to whole days; 0: for ever. With an archive, none are deleted.
         retention: Duration as "crate::durations" = Duration::ZERO,
         /// How long records of missed slots are kept, in whole days; 0: for ever.
         missed_retention: Duration as "crate::durations" = Duration::ZERO,
@@ -274,6 +274,16 @@ impl Mysql {
         if self.archive.url.is_some() { Duration::ZERO } else { retention }
     }
 
+    /// Rounds each retention of a day or more up to whole days: a year or a month has none.
+    pub(super) fn round_retentions(&mut self) {
+        let Self { retention, missed_retention, raw_retention, audit_retention, feed_retention, .. } = self;
+        for kept in [retention, missed_retention, raw_retention, audit_retention, feed_retention] {
+            if *kept >= days(1) {
+                *kept = days(kept.as_secs().div_ceil(days(1).as_secs()));
+            }
+        }
+    }
+
     /// Takes the password from the environment, or else from its file.
     pub(super) fn read_password(&mut self) -> Result<(), WrongSetting> {
         if let Some(password) = password_variable() {
@@ -293,7 +303,7 @@ impl Mysql {
             ("mysql.feed_retention", self.feed_retention),
         ];
         if let Some((key, span)) = kept.into_iter().find(|(_, span)| span.as_secs() % days(1).as_secs() != 0) {
-            return Err(WrongSetting::span(key, span, "has to be whole days"));
+            return Err(WrongSetting::span(key, span, "has to be at least a day, or 0s for ever"));
         }
         if let Some((key, path)) = self.unused_tls_file() {
             let remedy = "needs mysql.tls = true, and certificate and key need each other";

@@ -2,13 +2,15 @@
 
 use std::path::Path;
 
-use super::sections::{self, SECTIONS, Section};
+use super::sections::{self, Declared, SECTIONS, Section};
 
 const HEAD: &str = "\
 # Settings of a hearth node.
 #
 # A line such as #key = value shows a default, or an example where there is none. To change it, remove the # and write
 # another value. `hearth config check FILE` says whether the file can be used, and what is unusual in it.
+#
+# A setting that is marked [cluster] counts here only when the cluster is created. Afterwards use `hearth config set`.
 ";
 
 /// What a setting without a default could be.
@@ -43,6 +45,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("access.openid.area_claim", "\"area\""),
     ("access.openid.authority_file", "\"/etc/hearth/company-ca.pem\""),
     ("cloud.clouds_file", "\"/etc/hearth/clouds.yaml\""),
+    ("cloud.authority_file", "\"/etc/hearth/company-ca.pem\""),
     ("cloud.name", "\"company\""),
     ("cloud.image", "\"debian-12\""),
     ("cloud.flavor", "\"m1.small\""),
@@ -102,7 +105,7 @@ pub fn template(name: &str, data_dir: &Path) -> String {
         // A section with double brackets exists once for each port: without one there is no port.
         let comment = if section.header.starts_with("[[") { "#" } else { "" };
         text.push_str(&format!("\n{}\n{comment}{}\n", comment_lines(section.about), section.header));
-        for (key, about) in section.settings {
+        for Declared { name: key, about, .. } in section.settings {
             let name = format!("{}.{key}", section.name());
             let given = given.iter().find(|(given, _)| *given == name);
             let line = match given {
@@ -111,7 +114,8 @@ pub fn template(name: &str, data_dir: &Path) -> String {
                     format!("#{key} = {}", shown_value(&defaults, section, key).unwrap_or_else(|| "\"\"".to_owned()))
                 }
             };
-            text.push_str(&format!("\n{}\n{line}\n", comment_lines(about)));
+            let mark = if section.is_of_cluster(key) { "[cluster]" } else { "" };
+            text.push_str(&format!("\n{}\n{line}\n", comment_lines(&format!("{mark} {about}"))));
         }
     }
     text

@@ -1,15 +1,14 @@
 //! `hearth profile add`, `restore` and `remove`: a preview, the change, and the offer to decode the past again.
 
 use api_messages::admin as api;
-use api_messages::etag::IF_MATCH;
 use client::confirm::{ask, can_ask, confirm};
 use client::failure::Failure;
 use client::format::{count, utc_time};
 use client::json;
 use client::output::Out;
-use client::session::Session;
+use client::session::{Session, if_match};
 use message_codes::counted;
-use tonic::{Request, Status};
+use tonic::Status;
 
 use crate::reading_text::content;
 use crate::redecode;
@@ -80,14 +79,6 @@ impl Change {
         };
         Ok(reply?.into_inner())
     }
-}
-
-fn if_match<T>(message: T, etag: Option<&str>) -> Request<T> {
-    let mut request = Request::new(message);
-    if let Some(etag) = etag.and_then(|etag| etag.parse().ok()) {
-        request.metadata_mut().insert(IF_MATCH, etag);
-    }
-    request
 }
 
 fn outcome(change: &api::ProfileChange) -> String {

@@ -34,7 +34,7 @@ pub struct MeterGroup {
 }
 
 /// The parts of a line's time that are kept free, percent.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Shares {
     /// For repeats and silent meters.
     pub silent: u32,
@@ -80,6 +80,13 @@ impl LineLoads {
             spans: SpanCache::default(),
             loads: BTreeMap::new(),
             overloaded: Vec::new(),
+        }
+    }
+
+    /// With other shares, the next update works out all loads anew.
+    pub fn set_shares(&mut self, shares: Shares) {
+        if shares != self.shares {
+            *self = Self::new(shares, self.measured.clone());
         }
     }
 

@@ -28,7 +28,7 @@ impl std::fmt::Debug for SavedSettings {
 impl SavedSettings {
     /// Reads them as the files are now.
     pub(super) fn read(config: &Config) -> anyhow::Result<Self> {
-        let CommonSettings { text, files } = CommonSettings::read(&config.file)?;
+        let CommonSettings { text, files } = CommonSettings::read(&config.file, config.sources.is_of_cluster)?;
         let whole: Table = base::encoding::read_file(&config.file)?.parse().ok().context("the file is no TOML")?;
         let node = whole.get("node").and_then(toml::Value::as_table).map(Table::to_string).unwrap_or_default();
         Ok(Self { node, common: text, files })

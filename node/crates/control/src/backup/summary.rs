@@ -24,6 +24,8 @@ pub struct Summary {
     last_change: u64,
     /// A digest of which version of each profile is in force.
     profiles: u64,
+    /// The revision of the cluster's settings.
+    settings: u64,
     /// Since when the plant has meters, as far as its backups tell; Unix ms.
     pub meters_since: u64,
 }
@@ -34,6 +36,7 @@ impl Summary {
         let are_many = changed >= (earlier.meters / 10).clamp(1, LARGE_GROUPS);
         are_many
             || self.profiles != earlier.profiles
+            || self.settings != earlier.settings
             || self.last_key != earlier.last_key
             || self.last_change != earlier.last_change
     }
@@ -59,6 +62,7 @@ impl Summarizer {
             last_key: state.radio.last_key,
             last_change: state.inventory.last_change,
             profiles: profiles_digest(state),
+            settings: state.settings.revision,
             meters_since: state.membership.created_at.0,
         }
     }
@@ -110,6 +114,7 @@ mod tests {
         let found = [(100, 0), (109, 0), (100, 9), (110, 0), (100, 10)].map(|(count, off)| summary(count, off));
         assert_eq!(found.map(|now| now.differs_much_from(&earlier)), [false, false, false, true, true]);
         assert!(Summary { profiles: 1, ..earlier.clone() }.differs_much_from(&earlier));
+        assert!(Summary { settings: 1, ..earlier.clone() }.differs_much_from(&earlier));
         assert!(Summary { last_key: 1, ..earlier.clone() }.differs_much_from(&earlier));
         assert!(Summary { last_change: 1, ..earlier.clone() }.differs_much_from(&earlier));
     }

@@ -1,5 +1,5 @@
 //! What the leading node does for the cluster. All of it starts when a term of leadership begins here, and is stopped before
-//! another one begins.
+//! another one begins. It also starts anew when a setting of the cluster changes.
 //!
 //! ```text
 //!   readings, slots, audit log   to the database                                    the crate writer
@@ -56,7 +56,6 @@ const RESTART_PAUSE: Duration = Duration::from_millis(200);
 pub struct Leader {
     pub cluster: Cluster,
     pub leader_status: LeaderStatus,
-    pub config: Arc<Config>,
     pub metrics: Metrics,
     pub status: StatusSource,
     pub intake: intake::Intake,
@@ -91,17 +90,26 @@ impl Leader {
             () = self.prepare() => {}
         }
         loop {
+            let Some(config) = stop.run_until_cancelled(self.cluster.current_settings()).await else { return };
             let end = stop.child_token();
-            let mut tasks = self.start_tasks(&end);
+            let mut tasks = self.start_tasks(&config, &end);
+            let mut have_settings_changed = false;
             // In this order: tasks that were told to end do not end by themselves.
             let ended = tokio::select! {
                 biased;
                 () = stop.cancelled() => None,
                 _ = leadership.wait_for(|next| *next != term) => None,
+                _ = self.cluster.settings().changed(&config, &[""]) => {
+                    have_settings_changed = true;
+                    None
+                }
                 ended = tasks.join_next() => ended,
             };
             end.cancel();
             while tasks.join_next().await.is_some() {}
+            if have_settings_changed {
+                continue;
+            }
             let Some(ended) = ended else { return };
             let reason = ended.err().map_or_else(|| "it returned".to_owned(), |error| error.to_string());
             tracing::error!(reason, "a task of the leader ended by itself: all are started again");
@@ -109,16 +117,20 @@ impl Leader {
         }
     }
 
-    /// Waits for what every task needs: the cluster's time, to tell what is due or over, and the formats of the last release.
+    /// Waits for what every task needs: the cluster's time, to tell what is due or over, the formats of the last release, and a state
+    /// with the newest settings.
     async fn prepare(&self) {
         cluster_time_known().await;
-        let dead_after = self.config.lease.dead_after;
+        let dead_after = self.cluster.lease_settings().dead_after;
         feature_level::reach(FeatureLevel::LAST_RELEASE, &self.cluster, &self.leader_status, dead_after).await;
+        while self.cluster.read().await.is_err() {
+            tokio::time::sleep(RESTART_PAUSE).await;
+        }
     }
 
-    fn start_tasks(&self, stop: &CancellationToken) -> JoinSet<()> {
+    fn start_tasks(&self, settings: &Arc<Config>, stop: &CancellationToken) -> JoinSet<()> {
         let (cluster, status) = (|| self.cluster.clone(), || self.leader_status.clone());
-        let (config, stop) = (|| Arc::clone(&self.config), || stop.clone());
+        let (config, stop) = (|| Arc::clone(settings), || stop.clone());
         let mut tasks = JoinSet::new();
         let (marks, archived) = (MeterMarks::begin(), Arc::new(tokio::sync::Notify::new()));
         let writer = writer::Writer { cluster: cluster(), status: status(), config: config(), stop: stop() };
@@ -128,9 +140,9 @@ impl Leader {
             AlarmUpdater { cluster: cluster(), leader_status, config: config(), status: source, marks }.run(stop()),
         );
         tasks.spawn(RuleWatcher { cluster: cluster(), leader_status: status(), config: config() }.run(stop()));
-        tasks.spawn(command_expiry::run(cluster(), self.config.commands.deadline_max, stop()));
+        tasks.spawn(command_expiry::run(cluster(), settings.commands.deadline_max, stop()));
         tasks.spawn(inventory::Comparison::new(cluster(), status(), config()).run(archived, stop()));
-        tasks.spawn(gateways::run(cluster(), status(), self.config.ledger.every, stop()));
+        tasks.spawn(gateways::run(cluster(), status(), settings.ledger.every, stop()));
         let (leader_status, intake) = (status(), self.intake.clone());
         tasks.spawn(
             kept_telegrams::KeptTelegrams { cluster: cluster(), leader_status, config: config(), intake }.run(stop()),
@@ -145,7 +157,7 @@ impl Leader {
         tasks.spawn(assigner::Assigner::new(cluster(), status(), config()).run(stop()));
         tasks.spawn(membership::Membership::new(cluster(), status(), config()).run(stop()));
         tasks.spawn(fleet::run(cluster(), status(), config(), stop()));
-        tasks.spawn(feature_level::run(cluster(), status(), self.config.lease.dead_after, stop()));
+        tasks.spawn(feature_level::run(cluster(), status(), settings.lease.dead_after, stop()));
         tasks.spawn(leadership_transfer::run(cluster(), status(), config(), stop()));
         tasks
     }

@@ -96,7 +96,7 @@ impl Selector {
         let listener = state.registry.listener(delivery.line)?;
         let source = state.registry.source_of(delivery.line)?.id;
         let zone = Zone::or_utc(listener.zone.as_ref().unwrap_or(&state.plant.calendar.zone));
-        let oldest = oldest_taken(&context.config, arrived_at);
+        let oldest = oldest_taken(&context.settings.get(), arrived_at);
         self.formats.follow(&state.radio);
         let incoming = arrival::incoming(&delivery.messages, paths(listener));
         let selection = Selection {
@@ -117,7 +117,7 @@ impl Selector {
                 arrived_at,
                 oldest,
             },
-            rules: ValidationRules::of_plant(&context.config.sanity, state),
+            rules: ValidationRules::of_plant(&context.settings.get().sanity, state),
             pending: HashMap::new(),
             discards: Discards::default(),
             selected: Selected::default(),

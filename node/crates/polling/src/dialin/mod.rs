@@ -11,6 +11,7 @@
 
 mod duplicates;
 mod port;
+mod ports;
 mod presence_reporter;
 #[cfg(test)]
 mod tests;
@@ -28,7 +29,8 @@ use meter_protocols::cjt188::push::PushedFrame;
 use meter_protocols::dialin::UnitDecoder;
 use metering_model::meter::LineId;
 use plant_state::UnixMillis;
-pub use port::DialInPort;
+pub(crate) use port::DialInPort;
+pub use ports::DialInPorts;
 pub use presence_reporter::PresenceReporter;
 use tokio::net::TcpStream;
 use tokio::sync::{Notify, watch};

@@ -69,7 +69,7 @@ impl DialInPort {
         Ok(Self { listener, shared: Arc::new(PortContext { settings, format, units }), places, allowed, cluster: None })
     }
 
-    /// Lets the port ask the other nodes of `cluster` for a unit's live connection. It is bound before the node has a cluster.
+    /// Lets the port ask the other nodes of `cluster` for a unit's live connection.
     #[must_use]
     pub fn in_cluster(self, cluster: Cluster) -> Self {
         Self { cluster: Some(cluster), ..self }

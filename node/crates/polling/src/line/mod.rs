@@ -129,6 +129,7 @@ impl LineTask {
         let (open_channels, units) = (context.open_channels.clone(), context.units.clone());
         let timing = timing(&spec);
         let mut schedule = schedule.unwrap_or_else(|| Schedule::new(line, (&config.polling).into()));
+        schedule.set_limits(&(&config.polling).into());
         schedule.block(MissReason::NoOwner, "this node was taking the line over".to_owned());
         let mut late_replies = LateReplies::new();
         if must_listen {
@@ -238,6 +239,7 @@ impl LineTask {
             self.condition.lease_kept();
         }
         let full_for_reads = self.follow_spool_pressure();
+        self.follow_settings();
         self.follow_profiles();
         self.take_meters().await;
         self.close_slots().await;
@@ -269,6 +271,19 @@ impl LineTask {
             (Err(wait), _) => return Some(wait),
         }
         None
+    }
+
+    fn follow_settings(&mut self) {
+        let config = self.context.settings.get();
+        if Arc::ptr_eq(&config, &self.context.config) {
+            return;
+        }
+        self.schedule.set_limits(&(&config.polling).into());
+        self.commands.settings = config.commands.clone();
+        self.history.set_settings(&config.backfill.within(config.mysql.readings_stay()));
+        self.backfill.set_settings(&config.backfill);
+        self.validation = ValidationRules::new(&config.sanity);
+        self.context.config = config;
     }
 
     /// A new profile may be the repair of a silent meter, which then need not wait for the end of its backoff.

@@ -187,7 +187,7 @@ impl Downlinks {
 
     fn publish(&mut self, downlink: Downlink) -> Stage {
         if downlink.is_for_things_stack() {
-            self.next_turn = Instant::now() + MINUTE / self.context.config.commands.downlinks_per_minute;
+            self.next_turn = Instant::now() + MINUTE / self.context.settings.get().commands.downlinks_per_minute;
         }
         // One that finds no room is published again, like one that was lost.
         let _ = self.downlinks.try_send(downlink);

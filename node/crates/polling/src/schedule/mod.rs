@@ -177,6 +177,10 @@ impl Schedule {
         progress
     }
 
+    pub(super) const fn set_limits(&mut self, limits: &ScheduleLimits) {
+        self.limits = ScheduleLimits { throttle: self.limits.throttle, ..*limits };
+    }
+
     /// Sets the line's meters. Open slots that nobody will read now are returned as missed, except those of meters that
     /// left the line: their new line reads them.
     pub(super) fn set_meters(&mut self, meters: &[ScheduledMeter], now: UnixMillis) -> Vec<MissedSlot> {

@@ -313,6 +313,8 @@ impl TestNode {
     pub(super) fn start(&mut self) -> JoinHandle<()> {
         tokio::spawn(self.cluster.clone().answer(self.proposals.take().expect("started once")));
         let profiles = base::profiles::ProfilesInForce::new(ME, self.catalogue.clone());
+        let config = Arc::new(self.config.clone());
+        let settings = base::config::SettingsInForce::new(Arc::clone(&config));
         let context = LineContext {
             node: ME,
             applied: self.cluster.applied.subscribe(),
@@ -324,11 +326,12 @@ impl TestNode {
                 self.cluster.applied.subscribe(),
                 self.spool.clone(),
                 profiles.clone(),
-                Arc::new(self.config.clone()),
+                settings.clone(),
                 self.metrics.clone(),
             ),
             profiles,
-            config: Arc::new(self.config.clone()),
+            config,
+            settings,
             metrics: self.metrics.clone(),
             open_channels: OpenChannels::default(),
             traces: self.traces.clone(),

@@ -1,9 +1,9 @@
-//! Alarms that reach nobody, or would reach others if another node led.
+//! Alarms that reach nobody.
 
-use api_messages::admin::{AlarmChannel, Node, Problem, StatusReply};
+use api_messages::admin::{AlarmChannel, Problem};
 use message_codes::coded;
 
-use super::{node_text, report, warning};
+use super::warning;
 use crate::ClusterView;
 
 /// Channels that have failed for a while, or that reach only some of their recipients.
@@ -30,41 +30,4 @@ fn partly_refused(AlarmChannel { name, refused, .. }: &AlarmChannel) -> Option<P
             "correct the recipient or its rights; this ends with the next message that reaches all",
         )
     })
-}
-
-/// Nodes that would tell alarms otherwise than the leader does.
-pub fn other_settings(reply: &StatusReply) -> Option<Problem> {
-    let settings = |node: &Node| report(node).alarm_settings;
-    let leader = reply.nodes.iter().find(|node| node.id == reply.leader).map(settings)?;
-    // A node that has not reported yet has no fingerprint.
-    let is_other = |node: &&Node| !leader.is_empty() && !settings(node).is_empty() && settings(node) != leader;
-    let others: Vec<String> = reply.nodes.iter().filter(is_other).map(node_text).collect();
-    let others = others.join(", ");
-    (!others.is_empty()).then(|| {
-        warning(
-            coded!(problem::AlarmSettingsDiffer { nodes: others }),
-            format!("{others}: the settings of alarms are not those of the leader"),
-            "give the section [alarms] and those of its channels the same settings on every node, and restart those that had others",
-        )
-    })
-}
-
-#[cfg(test)]
-mod tests {
-    use api_messages::admin::NodeReport;
-
-    use super::*;
-
-    #[test]
-    fn nodes_with_other_settings_than_the_leader_are_named_and_older_releases_are_not() {
-        let node = |id: u64, settings: &str| {
-            let report = NodeReport { alarm_settings: settings.to_owned(), ..Default::default() };
-            Node { id, name: format!("n{id}"), report: Some(report), ..Default::default() }
-        };
-        let reply = |nodes| StatusReply { leader: 2, nodes, ..Default::default() };
-        let found = other_settings(&reply(vec![node(1, "a"), node(2, "b"), node(3, ""), node(4, "b")]));
-        assert_eq!(found.and_then(|problem| problem.parameters.get("nodes").cloned()).as_deref(), Some("node 1 (n1)"));
-        assert_eq!(other_settings(&reply(vec![node(1, "a"), node(2, "a")])), None);
-        assert_eq!(other_settings(&reply(vec![node(1, "a"), node(2, "")])), None);
-    }
 }

@@ -1,21 +1,20 @@
 //! A database that went back, and deletions that wait for a person or for the archive (docs/operate/recovery.md).
 
-use api_messages::admin::{Deletion, Node, Problem, StatusReply};
+use api_messages::admin::{Deletion, Problem, StatusReply};
 use message_codes::coded;
 use message_codes::counted;
 use plant_state::State;
 use plant_state::database::Losses;
 use plant_state::inventory::Inventory;
 
-use super::{critical, node_text, warning};
+use super::{critical, warning};
 use crate::ClusterView;
 use crate::names::utc_text;
 
 pub(super) fn find(view: &ClusterView<'_>, reply: &StatusReply) -> impl Iterator<Item = Problem> {
     let retention = reply.database.as_ref().and_then(|database| database.retention.clone()).unwrap_or_default();
     let of_retention = [clock(retention.clock_ahead_ms), held(&retention.held), archive(&retention.archive_error)];
-    let without_archive =
-        Vec::from_iter(reply.nodes.iter().filter(|_| retention.has_archived_days).filter_map(lacks_archive));
+    let without_archive = (retention.has_archived_days && view.config.archive.url.is_none()).then(archive_not_set);
     let state = &view.applied.state;
     [rollback(state), missing(&state.inventory), archive_faults(&state.inventory)]
         .into_iter()
@@ -24,14 +23,12 @@ pub(super) fn find(view: &ClusterView<'_>, reply: &StatusReply) -> impl Iterator
         .chain(without_archive)
 }
 
-fn lacks_archive(node: &Node) -> Option<Problem> {
-    let what = format!(
-        "{} has no archive.url, but the database lists archived days: it cannot read them, and as the leader it archives nothing",
-        node_text(node)
-    );
-    let remedy = "give it the section [archive] of the other nodes, and restart it";
-    let coded = || coded!(problem::ArchiveNotSet { node: node.id, name: node.name });
-    node.report.as_ref()?.lacks_archive.then(|| warning(coded(), what, remedy))
+fn archive_not_set() -> Problem {
+    warning(
+        coded!(problem::ArchiveNotSet),
+        "the database lists archived days, but archive.url is not set: they cannot be read, and no reading is archived or deleted",
+        "name the archive again with `hearth config set archive.url=URL`",
+    )
 }
 
 fn missing(inventory: &Inventory) -> Option<Problem> {

@@ -16,7 +16,7 @@ const DISK_CRITICAL: ByteSize = ByteSize::mib(64);
 pub const DATABASE_REMEDY: &str = "move old readings to the archive (archive.url, or a shorter archive.after: see \
                                    docs/operate/archive.md), or enlarge the disk; only mysql.retention deletes readings";
 /// What to do if its free space is not known.
-pub const UNKNOWN_REMEDY: &str = "set mysql.disk_size on every node to the space that the database may take";
+pub const UNKNOWN_REMEDY: &str = "name the space that the database may take: `hearth config set mysql.disk_size=SIZE`";
 
 pub(super) fn find(view: &ClusterView<'_>, reply: &StatusReply) -> Vec<Problem> {
     let database = reply.database.as_ref().and_then(|database| database.retention.as_ref()).and_then(of_database);

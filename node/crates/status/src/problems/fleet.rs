@@ -70,7 +70,9 @@ fn remedy(code: &str) -> &'static str {
             "ask the cloud's administrators about the server: `hearth fleet show -o wide` has its id"
         }
         fault::CloudSettings::CODE => "`hearth cloud check` says which setting to correct",
-        fault::CloudLogin::CODE => "make a new application credential, and put it into cloud.clouds_file on every node",
+        fault::CloudLogin::CODE => {
+            "make a new application credential, and run `hearth config set cloud.clouds_file=FILE`"
+        }
         _ => "it is tried again; `hearth node retire` gives it up",
     }
 }

@@ -19,7 +19,7 @@ pub fn find(view: &ClusterView<'_>, reply: &StatusReply) -> Vec<Problem> {
         warning(
             coded!(problem::MailNotSent { error }),
             format!("mail to residents is not sent: {error}"),
-            "remove that cause, and restart the nodes if you change [mail]; the messages stay in the outbox, and are retried",
+            "remove that cause, or change [mail] with `hearth config set`; the messages stay in the outbox, and are retried",
         )
     });
     let information =

@@ -197,11 +197,11 @@ export const w = words({
   // without a cloud
   noCloud: [
     <>
-      hearth can also start nodes itself, on an OpenStack cloud: set <code class="mono">[cloud]</code> on every node.
+      hearth can also start nodes itself, on an OpenStack cloud: set <code class="mono">cloud</code> under Configuration.
     </>,
     <>
-      hearth 也可以在 OpenStack 云平台上自动启动节点：在每个节点的配置中设置 <code class="mono">[cloud]</code>。
+      hearth 也可以在 OpenStack 云平台上自动启动节点：在“配置”页中设置 <code class="mono">cloud</code>。
     </>,
-    <>hearth kann Knoten auch selbst starten, in einer OpenStack-Cloud: Setzen Sie <code class="mono">[cloud]</code> auf jedem Knoten.</>,
+    <>hearth kann Knoten auch selbst starten, in einer OpenStack-Cloud: Setzen Sie <code class="mono">cloud</code> unter „Konfiguration“.</>,
   ],
 });

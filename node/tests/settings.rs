@@ -1,0 +1,210 @@
+//! The settings are the cluster's: a change holds on every node without a restart, and the nodes' files are taken over once.
+
+use std::net::{TcpListener, TcpStream};
+
+use api_messages::admin::ChangeSettingsRequest;
+use api_messages::admin::settings_client::SettingsClient;
+
+use crate::alarms::receivers::{MailServer, Speech, Webhook};
+use crate::billing::office::{Clerk, Office, daily, pick};
+use crate::harness::{Node, cluster, cluster_of, complaint, eventually, free_port, run, start_before_upgrade, voting};
+use crate::server::Server;
+
+const FAST_ALARMS: &str = "[alarms]\nopen_after = '1s'\nevery = '200ms'\nmail_every = '500ms'\n";
+
+async fn until_open(port: u16, is_open: bool) {
+    let is_so = async || (TcpStream::connect(("127.0.0.1", port)).is_ok() == is_open).then_some(());
+    eventually(&format!("port {port} is open: {is_open}"), is_so).await;
+}
+
+async fn lead(admin: &Clerk, node: &Node) {
+    let transfer = format!("node transfer-leader {}", node.name);
+    eventually(&transfer, async || admin.command(&transfer).output().expect("it runs").status.success().then_some(()))
+        .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_that_joins_with_an_address_and_a_token_tells_alarms_where_the_running_cluster_was_told_to() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let mut nodes = cluster(dir.path(), 3, FAST_ALARMS).await;
+    let admin = Clerk::admin(dir.path(), &nodes[1]);
+    let mail = MailServer::start(&Speech::Plain);
+    let server = format!("alarms.email.server=127.0.0.1:{} alarms.email.encryption=none", mail.port);
+    let addresses = "alarms.email.from=hearth@example.com alarms.email.to=duty@example.com";
+    admin.run(&format!("config set {server} {addresses} alarms.email.hello_name=heat.example.com"));
+    for node in &nodes {
+        Clerk::admin(dir.path(), node).says("config test alarms.email", &["works"]);
+    }
+    assert!(nodes.iter_mut().all(|node| node.ended().is_none()));
+
+    let mut fourth = Node::new(dir.path(), "n4", "");
+    let own = format!("[node]\nname = 'n4'\ndata_dir = {:?}\nlisten = '{}'\n", fourth.data_dir, fourth.address());
+    std::fs::write(&fourth.config, own).expect("written");
+    let joined = fourth.join(&nodes[0]);
+    assert!(joined.status.success(), "{}", complaint(&joined));
+    fourth.start();
+    fourth.ready().await;
+    admin.run("node drain n3");
+    nodes[2].stop();
+    eventually("n3 is removed", async || {
+        admin.command("node remove n3 --yes").output().ok()?.status.success().then_some(())
+    })
+    .await;
+    eventually("the new node votes", || voting(&fourth, 3)).await;
+    lead(&admin, &fourth).await;
+    nodes[0].kill();
+    let is_told = async || mail.messages().into_iter().find(|message| message.contains("(n1)"));
+    assert!(eventually("the dead node is told", is_told).await.contains("duty@example.com"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_port_of_dtus_opens_and_closes_and_a_node_says_that_it_is_taken() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let node = cluster(dir.path(), 1, "").await.remove(0);
+    let admin = Clerk::admin(dir.path(), &node);
+    let port = free_port();
+    let holder = TcpListener::bind(("127.0.0.1", port)).expect("a free port");
+    admin.run(&format!("config set dialin.1.listen=127.0.0.1:{port} 'dialin.1.register={{id:8d}}'"));
+    assert!(node.problem("setting-not-applied").await.contains(&port.to_string()));
+    admin.says("node list", &["n1 cannot apply a setting", &port.to_string()]);
+    drop(holder);
+    node.until_without("setting-not-applied").await;
+    until_open(port, true).await;
+    admin.run("config unset dialin.1");
+    until_open(port, false).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_wrong_change_a_wrong_user_and_a_colleagues_change_are_refused_and_no_secret_is_read_back() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let mut node = cluster(dir.path(), 1, "").await.remove(0);
+    let admin = Clerk::admin(dir.path(), &node);
+    admin.is_refused("config set backup.keep=9 mysql.retention=long", "nothing was changed");
+    admin.is_refused("config set backup.keep=9 alarms.email.server=127.0.0.1:1", "nothing was changed");
+    admin.is_refused("config set node.name=other", "describes one machine");
+    assert_eq!(admin.run("config get backup.keep").trim(), "7");
+    admin.user(&node, "olga", "--role engineer").is_refused("config set backup.keep=9", "admin");
+
+    let etag = pick(&admin.json("config set backup.keep=8 --dry-run"), "etag");
+    admin.run("config set backup.keep=9");
+    let values = [("backup.keep".to_owned(), "8".to_owned())].into();
+    let mut request =
+        tonic::Request::new(ChangeSettingsRequest { values, confirms_deletion: true, ..Default::default() });
+    request.metadata_mut().insert("hearth-if-match", etag.parse().expect("a tag"));
+    let refused = SettingsClient::new(node.channel()).change(request).await.expect_err("a colleague was first");
+    assert_eq!(message_codes::Message::from(&refused).code, "changed-meanwhile");
+
+    let webhook = Webhook::listen(free_port());
+    admin.write("token", "s3cret\n");
+    let url = format!("alarms.webhook.url=http://127.0.0.1:{}/s3cret", webhook.port);
+    let mut seen = admin.run(&format!("config set {url} alarms.webhook.token_file=token"));
+    std::fs::remove_file(admin.path("token")).expect("removed");
+    admin.write("plant.toml", &admin.run("config export"));
+    admin.says("config apply plant.toml", &["no setting changes"]);
+    admin.write("plant.toml", &admin.read("plant.toml").replace("keep = 9", "keep = 10"));
+    admin.says("config apply plant.toml --dry-run", &["backup.keep", "10"]);
+    assert_eq!(admin.run("config get backup.keep").trim(), "9");
+
+    node.kill();
+    node.start();
+    node.ready().await;
+    admin.says("config test alarms.webhook", &["works"]);
+    assert!(!webhook.events().is_empty());
+    for line in ["config list --all -o json", "config export", "config get alarms.webhook.url", "status -o json"] {
+        seen += &admin.run(line);
+    }
+    seen += &std::fs::read_to_string(node.log()).expect("its log");
+    assert!(!seen.contains("s3cret"), "{seen}");
+    admin.says("config set alarms.webhook.url=http://127.0.0.1:1/other", &["token_file", "forgotten"]);
+    admin.is_refused("config test alarms.webhook", "[alarms.webhook]");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_shorter_retention_says_what_it_deletes_and_asks() {
+    let Some(office) = Office::open(&["m,Elm,1,1,".to_owned()]).await else { return };
+    office.store(&[("m", daily(0..=9, |day| day))]);
+    let admin = &office.admin;
+    admin.says("config set mysql.retention=30days --dry-run", &["10 rows from before"]);
+    admin.is_refused("config set mysql.retention=30days", "--yes");
+    let values = [("mysql.retention".to_owned(), "30days".to_owned())].into();
+    let request = ChangeSettingsRequest { values, ..Default::default() };
+    let refused = SettingsClient::new(office.node.channel()).change(request).await.expect_err("not confirmed");
+    assert_eq!(message_codes::Message::from(&refused).code, "settings-deletion-unconfirmed");
+
+    admin.write("token", "s3cret");
+    admin.run(
+        "config set mysql.retention=100y alarms.webhook.url=http://127.0.0.1:1/s3cret alarms.webhook.token_file=token",
+    );
+    office.node.flush().await;
+    let audit = admin.run("audit");
+    assert!(audit.contains("mysql.retention = 100y") && !audit.contains("s3cret"), "{audit}");
+    assert_eq!(office.sql("SELECT COUNT(*) FROM reading"), "10");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_shorter_retention_in_the_file_of_a_node_that_comes_to_lead_deletes_nothing_and_is_named() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let Some(server) = Server::start(&dir.path().join("database")) else { return };
+    let usual = format!("[mysql]\nendpoints = ['{}']\n", server.url());
+    let nodes = cluster_of(dir.path(), &[usual.clone(), usual.clone(), usual + "audit_retention = '30days'\n"]).await;
+    let admin = Clerk::admin(dir.path(), &nodes[0]);
+    let ignored = nodes[0].problem("setting-in-file-ignored").await;
+    assert!(ignored.contains("(n3)") && ignored.contains("hearth config set mysql.audit_retention="), "{ignored}");
+    nodes[0].flush().await;
+    let sql = |statement: &str| server.sql(statement).expect("it succeeds").trim().to_owned();
+    sql("UPDATE audit SET at = at - INTERVAL 40 DAY");
+    let old = "SELECT COUNT(*) FROM audit WHERE at < UTC_TIMESTAMP() - INTERVAL 30 DAY";
+    let before = sql(old);
+
+    lead(&admin, &nodes[2]).await;
+    // Maintenance takes up a request for a rollup after it has applied retention.
+    sql("INSERT INTO rollup_due VALUES (2, '2020-01-01', 1, 1, '2020-01-01')");
+    admin.run("config set backup.keep=8");
+    eventually("maintenance", async || {
+        (sql("SELECT COUNT(*) FROM rollup_due WHERE day = '2020-01-01'") == "0").then_some(())
+    })
+    .await;
+    assert!(before != "0" && sql(old) == before, "{before}");
+    assert!(nodes[0].ready().await.problems.iter().all(|problem| problem.code != "deletion-held"));
+    nodes[2].edit_file("audit_retention = '30days'\n", "");
+    nodes[0].until_without("setting-in-file-ignored").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn files_that_differ_at_an_upgrade_give_what_deletes_least_and_tells_most_until_a_person_decides() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let webhook = Webhook::listen(free_port());
+    let port = free_port();
+    let files = [
+        ("n1", "[mysql]\nretention = '400days'\n".to_owned()),
+        (
+            "n2",
+            format!("[mysql]\nretention = '800days'\n[alarms.webhook]\nurl = 'http://127.0.0.1:{}/'\n", webhook.port),
+        ),
+        (
+            "n3",
+            format!(
+                "[mysql]\nretention = '500days'\n[[dialin]]\nlisten = '127.0.0.1:{port}'\nregister = ['{{id:8d}}']\n"
+            ),
+        ),
+    ];
+    let mut nodes = files.map(|(name, settings)| Node::new(dir.path(), name, &settings));
+    start_before_upgrade(&mut nodes).await;
+    let admin = Clerk::admin(dir.path(), &nodes[2]);
+    admin.is_refused("config set backup.keep=9", "finish the upgrade");
+    until_open(port, true).await;
+
+    nodes[0].finish_upgrade();
+    let conflict = nodes[1].problem("settings-conflict").await;
+    assert!(conflict.contains("mysql.retention") && conflict.contains("alarms.webhook.url"), "{conflict}");
+    assert_eq!(admin.run("config get mysql.retention").trim(), "800days");
+    assert_eq!(admin.run("config get dialin.1.nodes").trim(), "n3");
+    admin.says("config list", &["conflict in mysql.retention"]);
+    let tested = run(&["alarm", "test", "--at", &nodes[2].address()]);
+    assert!(tested.status.success() && !webhook.events().is_empty(), "{}", complaint(&tested));
+    until_open(port, true).await;
+
+    admin.says("config set mysql.retention=10y", &["no longer in conflict: mysql.retention"]);
+    admin.run("config confirm");
+    nodes[1].until_without("settings-conflict").await;
+}
