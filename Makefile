@@ -80,9 +80,13 @@ test: ## installs what is missing; the tests of every crate, and real clusters o
 	@bash .ci/stages test needs-compiler 'build-first-tests | tools' 'test-cluster test-stores | test-libraries'
 
 .PHONY: test-slow
-test-slow: ## what CI runs after `make test`: lints, all other node tests, simulation, faults, browser, MySQL, interop, fuzzing, licences; HEARTH_TEST_SKIP=mysql goes on without it
+test-slow: ## what CI runs after `make test`: lints, node tests, simulation, faults, browser, interop, licences
 	@LINTS=1 bash .ci/stages test-slow 'clippy fmt test-simulation conformance | tools-slow console-modules links lint' \
-	    'beside-browser | console-check console-browser | idle-deny idle-doc-check' 'test-chaos interop | idle-fuzz-build' test-alone 'smoke | fuzz-short'
+	    'low-test-node | console-check browser-work' 'test-chaos interop | idle-deny idle-doc-check' test-alone smoke
+
+.PHONY: test-last
+test-last: ## what CI runs last: years of billing, MySQL, and every page and tutorial in a browser; HEARTH_TEST_SKIP=mysql goes on without it
+	@LINTS=1 bash .ci/stages test-last 'build-tests | tools-slow console-modules' 'low-test-billing-years low-test-mysql | browser-pages'
 
 .PHONY: check
 check: tools tools-slow fmt links lint clippy deny doc console-check tests conformance
@@ -97,10 +101,9 @@ clippy: LINTS = 1
 clippy: build-tests ## builds all tests, and fails on a warning of clippy
 	@! $(TEST) --no-run --message-format short 2>&1 | grep -E '(^|: )warning'
 
-# These tests run dozens of threads, against the few of a browser test. At equal priority they can starve it.
-.PHONY: beside-browser
-beside-browser:
-	@nice -n 5 $(MAKE) test-node test-mysql
+# Makes a target beside the browser tests. Node tests run dozens of threads, and at equal priority can starve the few of a browser.
+low-%:
+	@nice -n 5 $(MAKE) $*
 
 # Makes a target with only the CPU time that no test wants. The chaos tests leave more of it than the browser tests.
 idle-%:
@@ -157,7 +160,18 @@ console-check: console-modules ## the tests of the web console, and whether node
 
 .PHONY: console-browser
 console-browser: console-modules build-tests ## the web console in a real browser, on a real cluster (about 15 minutes)
-	$(IN_MEMORY) $(SKIP) run "all browser tests" mariadb chromium letters -- npm --prefix node/console run --silent test:browser
+	$(IN_MEMORY) $(SKIP) run "all browser tests" mariadb chromium letters -- npm --prefix node/console run --silent test:browser -- $(FILES)
+
+# The browser tests that go through every page and every tutorial.
+PAGE_TESTS = browser/console.test.ts browser/tutorials.test.ts
+
+.PHONY: browser-work
+browser-work:
+	@$(MAKE) console-browser FILES="$(PAGE_TESTS:%=--exclude %)"
+
+.PHONY: browser-pages
+browser-pages:
+	@$(MAKE) console-browser FILES="$(PAGE_TESTS)"
 
 .PHONY: console-modules
 console-modules: needs-node
@@ -193,7 +207,11 @@ test-cluster:
 
 .PHONY: test-node
 test-node:
-	$(IN_MEMORY) $(TEST) --test suite -- --test-threads $(SHARED_THREADS) --skip on_mysql $(CLUSTER_TESTS:%=--skip %)
+	$(IN_MEMORY) $(TEST) --test suite -- --test-threads $(SHARED_THREADS) --skip on_mysql --skip billing::years:: $(CLUSTER_TESTS:%=--skip %)
+
+.PHONY: test-billing-years
+test-billing-years:
+	$(IN_MEMORY) $(TEST) --test suite -- --test-threads $(SHARED_THREADS) billing::years::
 
 .PHONY: test-libraries
 test-libraries:
@@ -230,7 +248,7 @@ test-mysql: needs-compiler ## the tests of the database, the writer, the ledger,
 	$(IN_MEMORY) HEARTH_TEST_SERVER=mysql $(TEST) --test suite -- --test-threads $(FEW_THREADS) on_mysql alarms::rules::a_failure releases::data::format_1_is_named command_history billing::runs billing::lists billing::restore billing::sharing billing::continuity billing::doubts billing::delivery connect::feed heat::derived heat::figures heat::labels heat::names heat::now heat::rooms profiles_in_cluster::a_profile_is
 
 .PHONY: test-release
-test-release: tools needs-chaos ## before a release: pinned schedules, planted bugs, random years, upgrades, the install test, chaos and property tests on new seeds (about 3 hours; needs root; PARTS="years chaos")
+test-release: tools needs-chaos ## before a release: pinned schedules, planted bugs, random years, MySQL, fuzzing, upgrades, the install test, chaos and property tests on new seeds (about 3 hours; needs root; PARTS="years chaos")
 	@bash .ci/test-release $(PARTS)
 
 .PHONY: test-long
@@ -352,10 +370,6 @@ openstack-faults: needs-mariadb needs-openstack programs ## what can go wrong wi
 fuzz: needs-compiler needs-fuzz ## what must hold of any bytes, 10 minutes for each target (FUZZ_SECONDS says otherwise)
 	@bash .ci/fuzz $(FUZZ_SECONDS)
 
-.PHONY: fuzz-build
-fuzz-build: needs-compiler needs-fuzz
-	@bash .ci/fuzz 0
-
 .PHONY: fuzz-short
 fuzz-short: needs-compiler needs-fuzz ## the same, 5 seconds for each target
 	@bash .ci/fuzz 5
@@ -474,7 +488,7 @@ tools: needs-compiler needs-curl ## installs what `make test` needs, by apt
 	@$(SKIP) install mariadb galera faketime openid mosquitto letters
 
 .PHONY: tools-slow
-tools-slow: tools needs-lint needs-shellcheck needs-node needs-deny needs-fuzz
+tools-slow: tools needs-lint needs-shellcheck needs-node needs-deny
 	@$(SKIP) install mysql iproute chaos ser2net chromium interop
 
 needs-%:
