@@ -39,7 +39,7 @@ pub struct Join {
     /// Configuration file of the node; by default that of the Debian package if it exists, else hearth.toml
     #[arg(long, value_name = "FILE", default_value = default_config(), hide_default_value = true)]
     config: PathBuf,
-    /// Replace all of the file but [node] by the way to the cluster's database; implied if the file has nothing else
+    /// Replace all of the file but its section `node` by the way to the cluster's database; implied if the file has nothing else
     #[arg(long)]
     take_settings: bool,
     /// Name of the node, unique in the cluster, instead of the one in the file; by default the host name
