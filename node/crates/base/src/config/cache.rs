@@ -14,7 +14,7 @@ use super::{ClusterValues, ConfigError, WrongSetting};
 
 const FOLDER: &str = "settings";
 const VALUES: &str = "cluster.json";
-/// Of a file's digest in its name.
+/// How many bytes of a file's digest stand in its name.
 const DIGEST_BYTES: usize = 8;
 
 pub(super) fn folder(data_dir: &Path) -> PathBuf {

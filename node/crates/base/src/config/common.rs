@@ -28,7 +28,7 @@ pub struct CommonSettings {
 }
 
 impl CommonSettings {
-    /// Those in the file of this node, as it is now. The keys of the cluster are left out if that `has_own` settings.
+    /// Reads them from this node's file at `path`. With `has_own`, the cluster has its own settings, and their keys are left out.
     pub fn read(path: &Path, has_own: bool) -> Result<Self, ConfigError> {
         let unreadable = |path: &Path, source| ConfigError::Unreadable { path: path.to_owned(), source };
         let text = crate::encoding::read_file(path).map_err(|source| unreadable(path, source))?;

@@ -13,7 +13,7 @@ pub struct SettingsInForce(watch::Sender<Applied>);
 
 #[derive(Debug)]
 struct Applied {
-    /// Of the cluster's settings that the node has last tried to apply.
+    /// The revision of the cluster's settings that the node has last tried to apply.
     revision: u64,
     config: Arc<Config>,
 }

@@ -9,7 +9,7 @@ use super::{
 /// A setting for operators.
 #[derive(Debug)]
 pub struct Declared {
-    /// Without its section.
+    /// The key, without its section.
     pub name: &'static str,
     pub about: &'static str,
     pub kind: Kind,

@@ -27,7 +27,7 @@ static DEFAULTS: LazyLock<Table> = LazyLock::new(sections::defaults);
 #[derive(Debug, Clone, Copy)]
 pub struct Key<'a> {
     pub text: &'a str,
-    /// With the number of a port.
+    /// The name of its section; that of a port has its number, as in `dialin.1`.
     pub section: &'a str,
     pub declared: &'static Declared,
     declared_in: &'static Section,

@@ -64,7 +64,7 @@ async fn carry_out(change: &Change, options: Options, session: &Session, out: Ou
 }
 
 impl Change {
-    /// With the `etag` of the preview it makes the change, and without it a dry run.
+    /// Sends the change. With the `etag` of its preview it is made; without one, this is a dry run.
     async fn send(&self, etag: Option<&str>, session: &Session) -> Result<api::ProfileChange, Status> {
         let dry_run = etag.is_none();
         let reply = match self {

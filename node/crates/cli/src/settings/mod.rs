@@ -18,7 +18,7 @@ pub enum Command {
     List {
         /// Only the settings of this section, such as mysql or alarms
         section: Option<String>,
-        /// Also those that have their defaults
+        /// List the settings that have their defaults, too
         #[arg(long)]
         all: bool,
     },

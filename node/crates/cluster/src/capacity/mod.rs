@@ -83,7 +83,7 @@ impl LineLoads {
         }
     }
 
-    /// With other shares, the next update works out all loads anew.
+    /// Sets the shares. If they differ, the next update works out all loads anew.
     pub fn set_shares(&mut self, shares: Shares) {
         if shares != self.shares {
             *self = Self::new(shares, self.measured.clone());

@@ -28,7 +28,7 @@ pub fn find(view: &ClusterView<'_>, reply: &StatusReply) -> Option<Problem> {
     let what = format!("the clocks of {meters} meters show the time of {offset}, not of {expected}");
     let remedy = format!(
         "if that is the plant's zone, name it with `hearth calendar set --zone ZONE`; if only the clocks have it, set \
-         sanity.meter_zone {} on every node",
+         sanity.meter_zone {}",
         fixed_zone(ahead)
     );
     Some(warning(coded!(problem::MeterClocksInOtherZone { meters, offset, expected }), what, remedy))
