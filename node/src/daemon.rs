@@ -46,7 +46,8 @@ use cluster::raft_transport::RaftTransport;
 use cluster::upgrade::OlderNode;
 use cluster::{Cluster, FencingReason, Leadership};
 use control::leader::Leader;
-use control::{backup, profile_folder, settings};
+use control::task_settings::with_settings;
+use control::{backup, certificate_files, profile_folder, settings};
 use intake::Intake;
 use metering_model::meter::NodeId;
 use plant_state::membership::NewNode;
@@ -319,6 +320,7 @@ impl Node {
             tokio::spawn(cluster.clone().follow_members(stop.clone())),
             spawn_until(&stop, settings::offer(cluster.clone(), Arc::clone(&config))),
             spawn_until(&stop, settings::follow(cluster.clone(), metrics.clone())),
+            spawn_until(&stop, certificate_files::hand_over(cluster.clone())),
             spawn_until(&stop, settings::watch_file(cluster.clone(), metrics.clone())),
             spawn_until(&stop, once_upgraded(cluster.clone(), back_up(cluster.clone(), metrics.clone()))),
             spawn_until(
@@ -430,20 +432,6 @@ fn spawn_until(stop: &CancellationToken, task: impl Future<Output = ()> + Send +
 async fn once_upgraded(cluster: Cluster, task: impl Future<Output = ()>) {
     cluster.upgraded().await;
     task.await;
-}
-
-/// Runs `task`, and starts it anew whenever a setting changes whose key begins with one of `prefixes`.
-async fn with_settings<F: Future>(cluster: &Cluster, prefixes: &[&str], task: impl Fn(Arc<Config>) -> F) {
-    loop {
-        let config = cluster.current_settings().await;
-        let changed = cluster.settings().changed(&config, prefixes);
-        tokio::pin!(changed);
-        tokio::select! {
-            _ = &mut changed => {}
-            // The settings may have left it nothing to do.
-            _ = task(Arc::clone(&config)) => drop(changed.await),
-        }
-    }
 }
 
 async fn back_up(cluster: Cluster, metrics: Metrics) {

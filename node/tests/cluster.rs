@@ -52,7 +52,11 @@ async fn a_new_node_takes_over_the_settings_of_its_cluster_with_the_files_that_t
     let password = dir.path().join("password");
     std::fs::write(&password, "s3cret").expect("a file");
     let mysql = "[mysql]\nendpoints = [\"mysql://hearth@127.0.0.1:1/hearth\"]";
-    let mut first = Node::new(dir.path(), "first", &format!("{mysql}\npassword_file = {password:?}"));
+    let mut first = Node::new(
+        dir.path(),
+        "first",
+        &format!("{mysql}\npassword_file = {password:?}\n[polling]\nsource = '127.0.0.1'"),
+    );
     first.init();
     first.start();
     first.ready().await;
@@ -69,6 +73,7 @@ async fn a_new_node_takes_over_the_settings_of_its_cluster_with_the_files_that_t
     assert_eq!([mode(&second.config), mode(&copy)], [0o600; 2]);
     let settings = std::fs::read_to_string(&second.config).expect("a file");
     assert!(settings.contains("hearth@127.0.0.1:1") && settings.contains("name = \"second\""), "{settings}");
+    assert!(!settings.contains("source"), "{settings}");
     assert_eq!(std::fs::read_to_string(copy).expect("a file"), "s3cret");
     second.start();
     eventually("the new node is alive", || async {

@@ -4,10 +4,12 @@ use std::net::{TcpListener, TcpStream};
 
 use api_messages::admin::ChangeSettingsRequest;
 use api_messages::admin::settings_client::SettingsClient;
+use test_support::wmbus::Record;
 
-use crate::alarms::receivers::{MailServer, Speech, Webhook};
+use crate::alarms::receivers::{Broker, Certificate, MailServer, Speech, Webhook};
 use crate::billing::office::{Clerk, Office, daily, pick};
 use crate::harness::{Node, cluster, cluster_of, complaint, eventually, free_port, run, start_before_upgrade, voting};
+use crate::radio::network::{heard, heat_meter, now};
 use crate::server::Server;
 
 const FAST_ALARMS: &str = "[alarms]\nopen_after = '1s'\nevery = '200ms'\nmail_every = '500ms'\n";
@@ -207,4 +209,90 @@ async fn files_that_differ_at_an_upgrade_give_what_deletes_least_and_tells_most_
     admin.says("config set mysql.retention=10y", &["no longer in conflict: mysql.retention"]);
     admin.run("config confirm");
     nodes[1].until_without("settings-conflict").await;
+}
+
+/// Waits for a run of the maintenance, which takes up a request for a rollup after it has applied the retentions.
+async fn until_maintained(office: &Office) {
+    office.sql("INSERT INTO rollup_due VALUES (2, '2020-01-01', 1, 1, '2020-01-01')");
+    office.until("SELECT COUNT(*) = 0 FROM rollup_due WHERE day = '2020-01-01'").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_former_retention_deletes_nothing_on_a_leader_that_cannot_apply_the_new_one_or_after_a_restore() {
+    const OLD_ROWS: &str = "FROM audit WHERE at < UTC_TIMESTAMP() - INTERVAL 400 DAY";
+    let retention = "audit_retention = '400days'\n";
+    let Some(mut office) = Office::open_with(&["m,Elm,1,1,".to_owned()], retention).await else { return };
+    office.admin.run("backup create short.backup");
+    office.admin.run("config unset mysql.audit_retention");
+    office.node.flush().await;
+    office.node.stop();
+    // Three days too old, which needs no approval.
+    office.sql("UPDATE audit SET at = at - INTERVAL 403 DAY");
+    let before = office.sql(&format!("SELECT COUNT(*) {OLD_ROWS}"));
+    assert_ne!(before, "0");
+
+    let folder = office.node.data_dir.join("settings");
+    std::fs::remove_dir_all(&folder).expect("removed");
+    std::fs::write(&folder, "no folder").expect("written");
+    office.node.start();
+    assert!(office.problem("setting-not-applied").await.contains("cannot be written"));
+    until_maintained(&office).await;
+    assert_eq!(office.sql(&format!("SELECT COUNT(*) {OLD_ROWS}")), before);
+
+    office.restore_backup("short").await;
+    assert_eq!(office.admin.run("config get mysql.audit_retention").trim(), "400days");
+    until_maintained(&office).await;
+    assert_eq!(office.sql(&format!("SELECT COUNT(*) {OLD_ROWS}")), before);
+    office.admin.run("database acknowledge restore --keep-links");
+    office.until(&format!("SELECT COUNT(*) = 0 {OLD_ROWS}")).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_certificates_of_a_line_and_an_outlet_reach_a_node_that_never_had_their_files() {
+    let dir = tempfile::tempdir().expect("a scratch directory");
+    let Some(database) = Server::start(&dir.path().join("database")) else { return };
+    let [server, client] = ["server", "client"].map(|name| Certificate::new(dir.path(), name));
+    let [server_file, server_key, client_file] =
+        [&server.file, &server.key_file, &client.file].map(|file| file.display());
+    let demands =
+        format!("certfile {server_file}\nkeyfile {server_key}\ncafile {client_file}\nrequire_certificate true\n");
+    let Some(broker) = Broker::with_settings(dir.path(), &demands) else { return };
+    let settings = format!("[mysql]\nendpoints = ['{}']\n[polling]\nreconnect_max = '300ms'\n", database.url());
+    let first = cluster(dir.path(), 1, &settings).await.remove(0);
+    let admin = Clerk::admin(dir.path(), &first);
+    let read = |file| std::fs::read_to_string(file).expect("it is there");
+
+    // One file lies at its path on the node, and the other is given by a command.
+    admin.write("ca.pem", &read(&server.file));
+    admin.write("both.pem", &(read(&client.file) + &read(&client.key_file)));
+    let authority = admin.path("ca.pem").display().to_string();
+    let url = format!("mqtts://localhost:{}/heat", broker.port);
+    let add_outlet = format!("outlet add iot {url}?certificate=/client.pem --authority-file {authority}");
+    admin.is_refused(&add_outlet, "hearth config set certificates./client.pem=FILE");
+    admin.is_refused("config set certificates./client.pem=client.key", "certificates./client.pem: ");
+    admin.run("config set certificates./client.pem=both.pem");
+    admin.run(&add_outlet);
+    eventually("the file is handed over", async || admin.run("config list").contains(&authority).then_some(())).await;
+    for name in ["ca.pem", "both.pem"] {
+        std::fs::remove_file(admin.path(name)).expect("removed");
+    }
+    assert!(!(admin.run("config list -o json") + &admin.run("config export")).contains("BEGIN"));
+
+    let mut second = Node::new(dir.path(), "n2", &settings);
+    let joined = second.join(&first);
+    assert!(joined.status.success(), "{}", complaint(&joined));
+    second.start();
+    second.ready().await;
+    admin.run("node drain n1");
+    admin.run(&format!("line add lora {url}?authority={authority}&certificate=/client.pem 'schedule=every 1h'"));
+    let is_up = |text: &String| text.contains("up since") && text.contains("owner     2,");
+    eventually("the new node subscribes", async || Some(admin.run("line show lora")).filter(is_up)).await;
+
+    admin.run("meter add M lora 1 dialect=wmbus");
+    let token = pick(&admin.json("radio token create lora roof"), "token");
+    let telegram = heard(&heat_meter(1).clear(&[Record::kwh(7)]), now() - 1_000, "roof");
+    let receipt = first.request("POST", "/push", &format!("Authorization: Bearer {token}\r\n"), &telegram).await;
+    assert!(receipt.contains("\"stored\":1"), "{receipt}");
+    let has_delivered = async || (admin.json("outlet list")["outlets"][0]["progress"]["delivered"] == 1).then_some(());
+    eventually("the outlet delivers", has_delivered).await;
 }

@@ -3,7 +3,8 @@
 use api_messages::admin::{Batch, ControlBatchRequest, GetBatchRequest, GetCommandRequest, SubmitCommandRequest};
 use serde_json::Value;
 
-use crate::harness::{Node, cluster_of, complaint, eventually, import_lines, run};
+use crate::billing::office::Clerk;
+use crate::harness::{Node, cluster_of, complaint, eventually, import_lines, run, start_before_upgrade};
 
 fn rules(node: &Node, options: &[&str]) -> Result<Value, String> {
     let output = run(&[&["--at", &node.address(), "-o", "json", "command", "rules"], options].concat());
@@ -28,7 +29,8 @@ async fn close(node: &Node) -> Result<(u64, bool), String> {
 async fn what_one_node_or_an_administrator_demands_holds_on_the_other_nodes() {
     const SETTING: &str = "[commands]\nsecond_person_to_close = true\n";
     let dir = tempfile::tempdir().expect("a scratch directory");
-    let mut nodes = cluster_of(dir.path(), &[String::new(), SETTING.to_owned()]).await;
+    let mut nodes = [Node::new(dir.path(), "n1", ""), Node::new(dir.path(), "n2", SETTING)];
+    start_before_upgrade(&mut nodes).await;
     import_lines(&nodes[0], 1).await;
     assert_eq!(until_second_person(&nodes[0], true).await["second_person_configured_on"][0], "n2");
 
@@ -58,6 +60,22 @@ async fn what_one_node_or_an_administrator_demands_holds_on_the_other_nodes() {
     assert!(close(&nodes[1]).await.expect_err("no reason").contains("needs a reason"));
     let audit = String::from_utf8(run(&["--at", &nodes[0].address(), "audit", "-o", "csv"]).stdout).expect("text");
     assert_eq!(audit.matches("valve-rules-set").count(), 3, "{audit}");
+
+    // The upgrade makes settings of the rules, and from then on no file has a say.
+    nodes[1].stop();
+    nodes[1].edit_file("[node]", &format!("{SETTING}[node]"));
+    nodes[1].start();
+    nodes[0].finish_upgrade();
+    nodes[0].problem("settings-conflict").await;
+    let admin = Clerk::admin(dir.path(), &nodes[1]);
+    let setting = |rule: &str| admin.run(&format!("config get commands.{rule}_to_close")).trim().to_owned();
+    assert_eq!([setting("reason"), setting("second_person")], ["true", "true"]);
+    admin.run("config set commands.reason_to_close=false");
+    assert!(close(&nodes[1]).await.expect("it needs no reason").1);
+    let lifted = rules(&nodes[1], &["--second-person-to-close", "off"]).expect("no file demands it");
+    assert_eq!((&lifted["second_person_to_close"], setting("second_person").as_str()), (&false.into(), "false"));
+    assert!(!close(&nodes[1]).await.expect("queued").1);
+    assert!(nodes[0].problem("setting-in-file-ignored").await.contains("commands.second_person_to_close"));
 }
 
 #[tokio::test(flavor = "multi_thread")]

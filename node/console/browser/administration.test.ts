@@ -165,3 +165,15 @@ test("a channel and a retention are set and tested, a wrong value and a colleagu
   await answer(page);
   expect(visitor.demo.hearth("config", "get", "mysql.retention").trim()).toBe("30y");
 });
+
+test("a certificate for lines and outlets is added, and a file that is none is refused", async () => {
+  const page = await visitor.logIn("/configuration/certificates");
+  await choose(page, visitor.demo.file("notes.pem", "no certificate"));
+  await reads(page, "main [role=alert]", "certificates./notes.pem");
+  await choose(page, visitor.demo.ofNode("data/certificates/authorities.pem"));
+  await reads(page, "dialog", "certificates./authorities.pem");
+  await answer(page);
+  await shows(page, "It is set, and cannot be shown");
+  await isUsable(page);
+  expect(visitor.demo.hearth("config", "get", "certificates./authorities.pem").trim()).toBe("(set)");
+});

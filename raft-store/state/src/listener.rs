@@ -37,9 +37,9 @@ pub struct Listener {
     pub zone: Option<String>,
     /// Whether its receivers are set to decrypt, and trusted to.
     pub is_decrypted: bool,
-    /// A PEM file on the nodes with the CAs of the broker; `None`: the public ones.
+    /// The path of a PEM file with the CAs of the broker; `None`: the public ones.
     pub authority: Option<String>,
-    /// A PEM file on the nodes with the client certificate and its key, for a broker that asks for one.
+    /// The path of a PEM file with the client certificate and its key, for a broker that asks for one.
     pub certificate: Option<String>,
     /// Where the parts of a message stand in JSON of no known form.
     pub paths: Paths,

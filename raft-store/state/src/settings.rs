@@ -78,6 +78,7 @@ impl State {
         settings.values = change.values.clone();
         settings.conflicts = change.conflicts.clone();
         settings.awaited.retain(|node| Some(*node) != change.offered_by);
+        self.follow_valve_settings(change.offered_by.is_some());
         Ok(Reply::Done)
     }
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use plant_state::settings::{SettingsChange, Values};
+use plant_state::valve_rules::Demands;
 
 use super::*;
 
@@ -31,4 +32,20 @@ fn a_change_from_an_older_revision_is_refused_and_no_debug_form_has_a_value() {
     all(&mut state, [raise_to(FeatureLevel::V9), change(0, Some(1)), change(1, None)]);
     assert!(is_refused(&run(&mut state, &change(1, None))));
     assert!(!format!("{state:?} {:?}", change(2, None)).contains("s3cret"));
+}
+
+#[test]
+fn no_file_lifts_a_rule_for_closing_valves_and_none_sets_one_after_the_takeover() {
+    let on = Demands { reason: true, second_person: true };
+    let demand = |node: Option<u64>, demands| Entry::SetValveRules { node: node.map(NodeId), demands };
+    let setting = |state: &State| state.settings.values.0.get("commands.second_person_to_close").cloned();
+    for last in [change(1, Some(2)), Entry::RemoveNode { node: NodeId(2) }] {
+        let mut state = small_cluster();
+        all(&mut state, [demand(Some(1), on), raise_to(FeatureLevel::V9), change(0, Some(1)), last]);
+        assert_eq!((state.valve_rules.in_force(), setting(&state).as_deref()), (on, Some("true")));
+        let revision = state.settings.revision;
+        all(&mut state, [demand(None, Demands::default()), demand(Some(1), on)]);
+        assert_eq!((state.valve_rules.in_force(), setting(&state).as_deref()), (Demands::default(), Some("false")));
+        assert_eq!(state.settings.revision, revision + 1);
+    }
 }

@@ -53,7 +53,7 @@ impl Admin {
         }
         let state = self.read().await?.state;
         let is_restored = state.restores.unacknowledged().is_some();
-        let settings = checked(state, None, given).await?;
+        let settings = self.checked_outlet(state, None, given).await?;
         let outlet = Some(message(&name, &settings));
         let cursor = self.feed.cursor_at(first).await.map_err(feed_error)?;
         let mut added = Outlet { settings, cursor };
@@ -70,7 +70,7 @@ impl Admin {
         let state = self.read().await?.state;
         let before = state.outlets.all.get(&name).ok_or_else(|| not_found("outlet", &name))?.settings.clone();
         let read = Expected::outlet(&state, &name);
-        let settings = checked(state, Some(before), request.settings.unwrap_or_default()).await?;
+        let settings = self.checked_outlet(state, Some(before), request.settings.unwrap_or_default()).await?;
         let outlet = message(&name, &settings);
         self.propose_if_unchanged(read, Entry::ChangeOutlet { name, change: OutletChange::Configure(settings) })
             .await?;
@@ -84,19 +84,22 @@ impl Admin {
         self.propose(Entry::ChangeOutlet { name: request.name, change: OutletChange::Remove }).await?;
         Ok(api::RemoveOutletReply {})
     }
-}
 
-/// This looks at files and at every meter.
-async fn checked(
-    state: Arc<State>,
-    before: Option<OutletSettings>,
-    given: api::OutletSettings,
-) -> Result<OutletSettings, Status> {
-    run_blocking(move || {
-        let selector = selector(&state, given.selector.as_deref().unwrap_or_default())?;
-        settings::changed(before.as_ref(), given, selector, &state.registry).map_err(Message::invalid_argument)
-    })
-    .await
+    /// Checks the settings of an outlet, which looks at files and at every meter.
+    async fn checked_outlet(
+        &self,
+        state: Arc<State>,
+        before: Option<OutletSettings>,
+        given: api::OutletSettings,
+    ) -> Result<OutletSettings, Status> {
+        let config = self.cluster.settings().of(&state).await;
+        run_blocking(move || {
+            let selector = selector(&state, given.selector.as_deref().unwrap_or_default())?;
+            settings::changed(before.as_ref(), given, selector, &state.registry, &config)
+                .map_err(Message::invalid_argument)
+        })
+        .await
+    }
 }
 
 fn message(name: &str, settings: &OutletSettings) -> api::Outlet {

@@ -59,7 +59,7 @@ pub struct Options {
     /// Read headers for a webhook from this file, one in each line, such as `Authorization: Bearer TOKEN`; `-` is standard input
     #[arg(long, value_name = "FILE")]
     header_file: Option<PathBuf>,
-    /// PEM file on every node with the CAs of the receiver's certificate; by default the public ones
+    /// PEM file with the CAs of the receiver's certificate, on the answering node or in the setting certificates.PATH; by default the public ones
     #[arg(long, value_name = "PATH")]
     authority_file: Option<String>,
     /// Time between deliveries, such as 15m; by default 1m for a folder, else 0s

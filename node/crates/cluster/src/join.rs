@@ -132,9 +132,10 @@ fn refuse_older(state: &State, name: &str, reported: u32) -> Result<(), Status> 
 /// A new node may lead one day, and needs the database then: whoever may join may have the passwords.
 fn settings(cluster: &Cluster) -> Result<messages::CommonSettings, Status> {
     let has_own = cluster.state().state.settings_in_force().is_some();
-    let CommonSettings { text, files } = CommonSettings::read(cluster.settings_file(), has_own).map_err(|error| {
+    let own = CommonSettings::read(cluster.settings_file(), has_own).map_err(|error| {
         Status::failed_precondition(format!("node {} cannot give its settings: {error}", cluster.node()))
     })?;
+    let CommonSettings { text, files } = own.for_other_machine();
     Ok(messages::CommonSettings { text, files: files.into_iter().collect() })
 }
 

@@ -77,15 +77,20 @@ fn offer_entry(state: &State, node: NodeId, config: &Config) -> Option<Entry> {
             state.membership.members.values().map(|member| member.name.clone()),
         ));
     }
-    let changes = changes_between(&before, &after);
     let change = SettingsChange { revision: *revision, values: after.into(), conflicts, offered_by: Some(node) };
+    Some(takeover_entry(config, &before, change))
+}
+
+/// Returns the entry of a `change` that comes from this node's files, with what the audit log says of it.
+pub(crate) fn takeover_entry(config: &Config, before: &ClusterValues, change: SettingsChange) -> Entry {
+    let changes = changes_between(before, &(&change.values).into());
     let entry = Entry::ChangeSettings { change };
     if changes.is_empty() {
-        return Some(entry);
+        return entry;
     }
     let what = shortened(coded!(act::SettingsTakenOver { changes: changes_text(&changes) }), ACT_TEXT_MAX);
     let act = Act { by: format!("configuration of {}", config.node.name), what, ..Act::default() };
-    Some(Entry::Recorded { at: cluster_now(), act, entry: Box::new(entry) })
+    Entry::Recorded { at: cluster_now(), act, entry: Box::new(entry) }
 }
 
 /// Applies each revision of the cluster's settings to this node. Runs until the consensus ends.

@@ -1,4 +1,4 @@
-//! Brings what this node's configuration demands for closing valves into the replicated state, where it binds every node.
+//! Brings what this node's file demands for closing valves into the replicated state, until the cluster has its own settings.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -28,7 +28,9 @@ pub fn act(demands: Demands) -> Message {
 pub async fn replicate(cluster: Cluster, config: Arc<Config>) {
     let (node, demands, mut applied) = (cluster.node(), configured(&config.commands), cluster.applied());
     let differs = |Applied { state, .. }: &Applied| {
-        state.membership.members.contains_key(&node) && state.valve_rules.of_node(node) != demands
+        state.settings_in_force().is_none()
+            && state.membership.members.contains_key(&node)
+            && state.valve_rules.of_node(node) != demands
     };
     while applied.wait_for(differs).await.is_ok() {
         // A node that replays its log passes through older states.

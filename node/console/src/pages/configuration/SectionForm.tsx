@@ -2,12 +2,14 @@
 import { useState } from "preact/hooks";
 import { api } from "../../api/client";
 import { Settings as Service, type SettingSection } from "../../api/generated/settings_pb";
+import { noted } from "../../api/session";
 import { at } from "../../browser/places";
 import { useUnsaved } from "../../browser/unsaved";
 import { Act } from "../../parts/Act";
+import { Field } from "../../parts/Field";
 import { Head } from "../../parts/Head";
 import { Change, type Preview, preview, type Request } from "./Change";
-import { isPort, titleOf } from "./groups";
+import { CERTIFICATES, isPort, titleOf } from "./groups";
 import { type Edit, SettingField } from "./SettingField";
 import { w } from "./words";
 
@@ -35,6 +37,12 @@ export function SectionForm({ section, etag, reload }: Props) {
     setOutcome({ text: w.saved, isGood: true });
     reload();
   };
+  const addCertificate = (input: HTMLInputElement) => {
+    const file = input.files?.[0];
+    if (!file) return;
+    const asked = requestOf({ ...edits, [`${CERTIFICATES}./${file.name}`]: file }).then(ask);
+    void asked.catch((error: unknown) => setOutcome({ text: noted(error).text, isGood: false })).finally(() => (input.value = ""));
+  };
   const test = async () => {
     setOutcome({ text: w.testing, isGood: true });
     const { error } = await api.settings.test({ section: section.name }).finally(() => setOutcome(undefined));
@@ -49,6 +57,11 @@ export function SectionForm({ section, etag, reload }: Props) {
       {section.settings.map((setting) => (
         <SettingField key={setting.key} setting={setting} edit={edits[setting.key]} onEdit={(value) => edit(setting.key, value)} />
       ))}
+      {section.name === CERTIFICATES && (
+        <Field label={w.newCertificate} hint={w.newCertificateHint} class="configuration-acts">
+          <input type="file" name="certificate" onChange={(event) => addCertificate(event.currentTarget)} />
+        </Field>
+      )}
       <div class="row wrap configuration-acts">
         <Act call={Service.method.change} look="main" hindrance={isEdited ? undefined : w.nothingEdited} onClick={async () => ask(await requestOf(edits))}>
           {w.save}
@@ -58,7 +71,7 @@ export function SectionForm({ section, etag, reload }: Props) {
             {w.test}
           </Act>
         )}
-        {section.settings.some((setting) => setting.value) && (
+        {section.name !== CERTIFICATES && section.settings.some((setting) => setting.value) && (
           <Act call={Service.method.change} onClick={() => ask({ values: { [section.name]: "" } })}>
             {isPort(section) ? w.removePort : w.reset}
           </Act>

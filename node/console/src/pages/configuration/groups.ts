@@ -10,6 +10,8 @@ interface Group {
 }
 
 const PORTS = "dialin";
+/** The section whose keys are paths. */
+export const CERTIFICATES = "certificates";
 
 const GROUPS: readonly Group[] = [
   {
@@ -54,6 +56,7 @@ const GROUPS: readonly Group[] = [
       admin: ["Status", "状态", "Status"],
       membership: ["Voters and dead nodes", "投票节点与失效节点", "Stimmberechtigte und ausgefallene Knoten"],
       assigner: ["Assigning lines to nodes", "线路分配", "Zuteilung der Linien"],
+      [CERTIFICATES]: ["Certificates of lines and outlets", "线路与推送出口的证书", "Zertifikate von Linien und Ausgängen"],
       cloud: ["Nodes on OpenStack", "OpenStack 节点", "Knoten in OpenStack"],
     },
   },
@@ -83,4 +86,4 @@ export function grouped(sections: readonly SettingSection[]): { title: string; s
 }
 
 /** Returns a key without its section. */
-export const nameOf = (key: string): string => key.slice(key.lastIndexOf(".") + 1);
+export const nameOf = (key: string): string => key.slice((key.startsWith(CERTIFICATES) ? CERTIFICATES.length : key.lastIndexOf(".")) + 1);

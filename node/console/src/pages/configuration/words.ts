@@ -31,6 +31,12 @@ export const w = words({
     "Gesetzt, aber nicht einsehbar. Ein neuer Wert ersetzt ihn.",
   ],
   typeSecret: ["The secret itself, not a path", "请输入密码本身，而非路径", "Das Geheimnis selbst, kein Pfad"],
+  newCertificate: ["Add a file", "添加文件", "Datei hinzufügen"],
+  newCertificateHint: [
+    "A line or an outlet names it by a slash and its file name, such as /broker-ca.pem.",
+    "线路或推送出口用斜杠加文件名来引用它，例如 /broker-ca.pem。",
+    "Eine Linie oder ein Ausgang nennt sie mit Schrägstrich und Dateinamen, etwa /broker-ca.pem.",
+  ],
   unset: ["Remove it", "移除", "Entfernen"],
   save: ["Save…", "保存…", "Speichern…"],
   nothingEdited: ["Nothing has been changed", "没有更改", "Nichts wurde geändert"],

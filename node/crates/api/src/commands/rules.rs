@@ -4,7 +4,7 @@ use api_messages::admin as api;
 use control::valve_rules::configured;
 use message_codes::Message;
 use message_codes::coded;
-use metering_model::meter::{Action, MeterId};
+use metering_model::meter::{Action, MeterId, NodeId};
 use plant_state::expected::Expected;
 use plant_state::valve_rules::Demands;
 use plant_state::{Entry, State};
@@ -46,7 +46,7 @@ impl Admin {
 
     /// This node's own settings count before they are replicated, and below the feature level that replicates them.
     pub(super) fn valve_demands(&self, state: &State) -> Demands {
-        state.valve_rules.in_force().with(configured(&self.config.commands))
+        state.valve_rules.in_force().with(self.file_demands(state, self.cluster.node()))
     }
 
     pub(super) async fn valve_rules(&self, _: api::GetValveRulesRequest) -> Result<api::ValveRules, Status> {
@@ -66,7 +66,9 @@ impl Admin {
             }
         }
         let state = self.state();
-        let before = state.valve_rules.of_cluster(&state.membership);
+        let rules = &state.valve_rules;
+        let before =
+            if state.settings_in_force().is_some() { rules.in_force() } else { rules.of_cluster(&state.membership) };
         let demands = Demands {
             reason: asked.reason_to_close.unwrap_or(before.reason),
             second_person: asked.second_person_to_close.unwrap_or(before.second_person),
@@ -75,16 +77,20 @@ impl Admin {
         self.valve_rules(api::GetValveRulesRequest {}).await
     }
 
+    /// Returns what the file of `node` demands, for as long as files count.
+    fn file_demands(&self, state: &State, node: NodeId) -> Demands {
+        if state.settings_in_force().is_some() {
+            Demands::default()
+        } else if node == self.cluster.node() {
+            configured(&self.config.commands)
+        } else {
+            state.valve_rules.of_node(node)
+        }
+    }
+
     fn rules_message(&self, state: &State) -> api::ValveRules {
         let configured_on = |rule: fn(Demands) -> bool| {
-            let demands = |node| {
-                if node == self.cluster.node() {
-                    configured(&self.config.commands)
-                } else {
-                    state.valve_rules.of_node(node)
-                }
-            };
-            let members = state.membership.members.iter().filter(|(node, _)| rule(demands(**node)));
+            let members = state.membership.members.iter().filter(|(node, _)| rule(self.file_demands(state, **node)));
             members.map(|(_, member)| member.name.clone()).collect()
         };
         let Demands { reason, second_person } = self.valve_demands(state);

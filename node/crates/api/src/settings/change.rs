@@ -5,7 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use api_messages::admin as api;
-use base::config::{Change, Changed, CloudOptions, ClusterValues, Config, KeyChange, changes_between};
+use base::config::{Change, Changed, CloudOptions, ClusterValues, Config, KeyChange, certificate_key, changes_between};
 use control::settings::changes_text;
 use message_codes::{Message, coded};
 use plant_state::settings::SettingsChange;
@@ -102,6 +102,10 @@ fn check_files(config: &Config) -> Result<(), String> {
             Encryption::new(authorities.as_deref(), certificate.as_deref())
                 .map_err(|error| format!("[{section}]: {error}"))?;
         }
+    }
+    for path in config.certificate_paths() {
+        let readable = security::tls::to_services(Some(&config.certificate_file(path)));
+        readable.map_err(|error| format!("{}: {error}", certificate_key(path)))?;
     }
     let Some(file) = &cloud.clouds_file else { return Ok(()) };
     let options = CloudOptions::read(file, &cloud.name).map_err(|fault| format!("cloud.clouds_file {fault}"))?;

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 
 use sha2::{Digest as _, Sha256};
 
-use super::{ClusterValues, ConfigError, WrongSetting};
+use super::{ClusterValues, ConfigError, WrongSetting, certificates};
 
 const FOLDER: &str = "settings";
 const VALUES: &str = "cluster.json";
@@ -64,7 +64,8 @@ pub(super) fn file(folder: &Path, key: &str, text: &str) -> Result<PathBuf, Wron
     Ok(path)
 }
 
-fn file_name(key: &str, text: &str) -> String {
+pub(super) fn file_name(key: &str, text: &str) -> String {
+    let key = certificates::path_in(key).map_or(key, |_| certificates::SECTION);
     format!("{key}.{}", data_encoding::HEXLOWER.encode(Sha256::digest(text).split_at(DIGEST_BYTES).0))
 }
 

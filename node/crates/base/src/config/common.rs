@@ -62,6 +62,14 @@ impl CommonSettings {
         Ok(Self { text: settings.to_string(), files })
     }
 
+    /// Leaves out `polling.source`, an address that no other machine has.
+    #[must_use]
+    pub fn for_other_machine(self) -> Self {
+        let mut settings: Table = self.text.parse().expect("it was written as TOML");
+        settings.get_mut("polling").and_then(Value::as_table_mut).map(|polling| polling.remove("source"));
+        Self { text: settings.to_string(), ..self }
+    }
+
     /// Writes them to the file `path`, below those of `[node]`, and the files that they name into the same folder. Returns all files.
     pub fn write(&self, path: &Path, node: &Table) -> Result<Vec<PathBuf>, ConfigError> {
         let folder = path.parent().unwrap_or(Path::new("."));

@@ -20,9 +20,9 @@ settings! {
         valve_travel: Duration as "crate::durations" = Duration::from_secs(90),
         /// How many downlinks a line publishes to The Things Stack in a minute, evenly spaced and at most 120. It ends a connection that exceeds its limit.
         downlinks_per_minute: u32 = 10,
-        /// Closing a valve needs a reason (`--reason`). Set on any one node, it binds all. `hearth command rules` sets it for the cluster.
+        /// Closing a valve needs a reason (`--reason`). `hearth command rules` sets it, too.
         reason_to_close: bool = false,
-        /// Closing a valve needs approval by a second person. Set on any one node, it binds all. `hearth command rules` sets it for the cluster.
+        /// Closing a valve needs approval by a second person. `hearth command rules` sets it, too.
         second_person_to_close: bool = false,
     }
     unlisted {

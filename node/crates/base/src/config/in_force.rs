@@ -44,8 +44,14 @@ impl SettingsInForce {
     pub fn publish(&self, revision: u64, config: Option<Config>) {
         self.0.send_modify(|applied| {
             applied.revision = revision;
-            if let Some(config) = config {
-                applied.config = Arc::new(config);
+            match config {
+                Some(config) => applied.config = Arc::new(config),
+                None if applied.config.sources.is_outdated => {}
+                None => {
+                    let mut former = Config::clone(&applied.config);
+                    former.sources.is_outdated = true;
+                    applied.config = Arc::new(former);
+                }
             }
         });
     }

@@ -1,6 +1,7 @@
 //! Puts a node's settings together from its file and the cluster's values.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use toml::Table;
 
@@ -15,6 +16,10 @@ pub struct Sources {
     pub cluster: ClusterValues,
     /// Whether these are the cluster's own values. Otherwise they are from the node's file.
     pub is_of_cluster: bool,
+    /// Whether the cluster has newer values, which the node could not apply.
+    pub is_outdated: bool,
+    /// The folder with the files of the cluster's values.
+    pub(super) folder: PathBuf,
 }
 
 impl std::fmt::Debug for Sources {
@@ -68,7 +73,21 @@ impl Config {
         // The cluster's files lie elsewhere than those that the node's file names.
         let have_files_moved =
             own.is_of_cluster != other.is_of_cluster && own.cluster.files().any(|file| has_prefix(&file));
-        have_files_moved || !own.cluster.0.iter().filter(has_prefix).eq(other.cluster.0.iter().filter(has_prefix))
+        have_files_moved
+            || own.is_outdated != other.is_outdated
+            || !own.cluster.0.iter().filter(has_prefix).eq(other.cluster.0.iter().filter(has_prefix))
+    }
+
+    /// Returns the same settings without the retentions, and without a limit on the number of backups.
+    #[must_use]
+    pub fn keeping_everything(&self) -> Self {
+        let mut config = self.clone();
+        config.mysql.retentions().into_iter().for_each(|kept| *kept = Duration::ZERO);
+        config.ledger.keep = Duration::ZERO;
+        if config.backup.keep > 0 {
+            config.backup.keep = usize::MAX;
+        }
+        config
     }
 
     fn parse(path: &Path) -> Result<(Self, Table), ConfigError> {
@@ -86,7 +105,7 @@ impl Config {
         let cluster =
             config.complete_machine().and_then(|()| config.complete()).and_then(|()| ClusterValues::take(&mut table));
         let cluster = cluster.map_err(|wrong| ConfigError::Wrong { path: config.file.clone(), wrong })?;
-        config.sources = Sources { machine: table, cluster, is_of_cluster: false };
+        config.sources = Sources { machine: table, cluster, ..Sources::default() };
         Ok(config)
     }
 
@@ -95,7 +114,13 @@ impl Config {
         values.insert_into(&mut table, |key, text| cache::file(folder, key, text))?;
         let unreadable = |error: toml::de::Error| WrongSetting::new("the cluster's settings", "TOML", error.message());
         let config: Self = table.try_into().map_err(unreadable)?;
-        let sources = Sources { machine: machine.clone(), cluster: values.clone(), is_of_cluster: true };
+        let sources = Sources {
+            machine: machine.clone(),
+            cluster: values.clone(),
+            is_of_cluster: true,
+            is_outdated: false,
+            folder: folder.to_owned(),
+        };
         Ok(Self { file: self.file.clone(), sources, node: self.node.clone(), ..config })
     }
 

@@ -84,8 +84,7 @@ pub(super) static SECTIONS: &[Section] = &[
     section!("[sanity]", Sanity, CLUSTER),
     section!("[[dialin]]", DialIn, CLUSTER),
     section!("[units]", Units, NODE),
-    // The cluster has these two rules in another form: `hearth command rules`.
-    section!("[commands]", Commands, Scope::AllBut(&["reason_to_close", "second_person_to_close"])),
+    section!("[commands]", Commands, CLUSTER),
     section!("[survey]", Survey, NODE),
     section!("[trace]", Trace, NODE),
     section!("[admin]", Admin, Scope::AllBut(&["exports"])),
@@ -103,6 +102,23 @@ pub(super) static SECTIONS: &[Section] = &[
     section!("[assigner]", Assigner, CLUSTER),
     section!("[cloud]", Cloud, CLUSTER, Some("clouds_file"), &[]),
 ];
+
+/// The files of lines and outlets. It is no section of a file, and has one key for each path.
+pub(super) static CERTIFICATES: Section = Section {
+    header: "[certificates]",
+    about: "The CA files and client certificates of lines and outlets, each under the path by which these name it.",
+    settings: &[],
+    scope: CLUSTER,
+    service: None,
+    destinations: &[],
+};
+
+/// Each key of [`CERTIFICATES`].
+pub(super) static CERTIFICATE: Declared = Declared {
+    name: "certificate_file",
+    about: "A PEM file with certificate authorities, or with a client certificate, its chain and its unencrypted key.",
+    kind: Kind::File,
+};
 
 impl Section {
     pub(super) fn is_of_cluster(&self, name: &str) -> bool {

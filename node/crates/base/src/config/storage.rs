@@ -274,10 +274,14 @@ impl Mysql {
         if self.archive.url.is_some() { Duration::ZERO } else { retention }
     }
 
+    pub(super) const fn retentions(&mut self) -> [&mut Duration; 5] {
+        let Self { retention, missed_retention, raw_retention, audit_retention, feed_retention, .. } = self;
+        [retention, missed_retention, raw_retention, audit_retention, feed_retention]
+    }
+
     /// Rounds each retention of a day or more up to whole days: a year or a month has none.
     pub(super) fn round_retentions(&mut self) {
-        let Self { retention, missed_retention, raw_retention, audit_retention, feed_retention, .. } = self;
-        for kept in [retention, missed_retention, raw_retention, audit_retention, feed_retention] {
+        for kept in self.retentions() {
             if *kept >= days(1) {
                 *kept = days(kept.as_secs().div_ceil(days(1).as_secs()));
             }

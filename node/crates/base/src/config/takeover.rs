@@ -22,7 +22,7 @@ enum Caution {
     Both,
 }
 
-const CAUTIONS: [(&str, Caution); 18] = [
+const CAUTIONS: [(&str, Caution); 20] = [
     ("mysql.retention", Caution::Longest),
     ("mysql.missed_retention", Caution::Longest),
     ("mysql.audit_retention", Caution::Longest),
@@ -33,6 +33,8 @@ const CAUTIONS: [(&str, Caution); 18] = [
     ("backup.every", Caution::Shortest),
     ("backup.external", Caution::Is("false")),
     ("backfill.days", Caution::Largest),
+    ("commands.reason_to_close", Caution::Is("true")),
+    ("commands.second_person_to_close", Caution::Is("true")),
     ("access.login_life", Caution::Shortest),
     ("access.password_length", Caution::Largest),
     ("alarms.open_after", Caution::Shortest),

@@ -10,8 +10,8 @@ use plant_state::settings::Values;
 use toml::{Table, Value};
 
 use super::kinds::plain;
-use super::sections::{self, Declared, SECTIONS, Section};
-use super::{CloudOptions, Config, ConfigError, Kind, WrongSetting, loading, without_passwords};
+use super::sections::{self, CERTIFICATE, CERTIFICATES, Declared, SECTIONS, Section};
+use super::{CloudOptions, Config, ConfigError, Kind, WrongSetting, certificates, loading, without_passwords};
 
 pub(super) const PORTS: &str = "dialin";
 /// The path or the query of a chat service's address is its secret.
@@ -35,6 +35,14 @@ pub struct Key<'a> {
 
 impl<'a> Key<'a> {
     pub fn parse(text: &'a str) -> Result<Self, Message> {
+        if certificates::path_in(text).is_some() {
+            return Ok(Self {
+                text,
+                section: certificates::SECTION,
+                declared: &CERTIFICATE,
+                declared_in: &CERTIFICATES,
+            });
+        }
         let unknown = || coded!(error::SettingUnknown { key: text });
         let (section, name) = text.rsplit_once('.').ok_or_else(unknown)?;
         let declared_in = declared_section(section).ok_or_else(unknown)?;
@@ -308,7 +316,9 @@ impl ClusterValues {
                 Some(value) => value,
                 None => path_of(key.text, text)?.display().to_string().into(),
             };
-            key.insert(file, port_number(key.section).map_or(0, |number| ports.range(..number).count()), value);
+            if key.section != certificates::SECTION {
+                key.insert(file, port_number(key.section).map_or(0, |number| ports.range(..number).count()), value);
+            }
         }
         Ok(())
     }
@@ -343,6 +353,13 @@ impl ClusterValues {
                 name,
             }));
         }
+        listed.push(ListedSection {
+            name: certificates::SECTION.to_owned(),
+            about: CERTIFICATES.about,
+            keys: self.0.keys().filter(|key| certificates::path_in(key).is_some()).cloned().collect(),
+            has_service: false,
+            is_new: false,
+        });
         listed
     }
 

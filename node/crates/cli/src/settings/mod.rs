@@ -103,7 +103,7 @@ async fn get(key: &str, session: &Session, out: Out) -> Result<(), Failure> {
     base::config::Key::parse(key).map_err(|why| Failure::Refused(why.text))?;
     let found = settings(session).await?.into_iter().find(|setting| setting.key == key);
     let setting = found.ok_or_else(|| {
-        Failure::Refused(format!("{key} is of a port that does not exist: see `hearth config list dialin`"))
+        Failure::Refused(format!("{key} is of a port or a certificate that does not exist: see `hearth config list`"))
     })?;
     let value = if setting.value.is_empty() { &setting.default } else { &setting.value };
     out.item(|| json::message(&setting), || value.clone())

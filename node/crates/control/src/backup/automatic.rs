@@ -212,7 +212,9 @@ impl Task {
         }
         // A node that replays its log passes through older states, with an older key.
         let Ok(applied) = self.cluster.read().await else { return };
-        if recovery_key::current(&self.config, &applied.state).as_ref() != Some(key) {
+        if recovery_key::current(&self.config, &applied.state).as_ref() != Some(key)
+            || !self.has_settings_of(&applied.state).await
+        {
             return;
         }
         let began = Instant::now();
@@ -225,6 +227,11 @@ impl Task {
         self.memory.attempt = Some((Attempt { took: began.elapsed(), failures }, Instant::now()));
         self.memory.failing_since = written.is_err().then(|| self.memory.failing_since.unwrap_or(began));
         self.memory.write_error = written.err().and_then(|error| self.complaint(&error));
+    }
+
+    /// Whether this task has the settings of `state`. With older ones it might delete backups that are to be kept.
+    async fn has_settings_of(&self, state: &State) -> bool {
+        !self.cluster.settings().of(state).await.differs_in(&self.config, &["backup."])
     }
 
     async fn write(&self, backup: Backup, key: &Key, found: &Found) -> io::Result<()> {
@@ -259,6 +266,10 @@ impl Task {
         let pause = ASK_EVERY.min(self.config.backup.every);
         let has_just_failed = self.memory.archive_error.as_ref().is_some_and(|(_, at)| at.elapsed() < pause);
         if has_just_failed || self.memory.archived.as_ref() == Some(name) {
+            return;
+        }
+        let Ok(newest) = self.cluster.read().await else { return };
+        if !self.has_settings_of(&newest.state).await {
             return;
         }
         let error = copy_to_archive(&self.config, name).await.err();

@@ -1,5 +1,5 @@
 //! What the leading node does for the cluster. All of it starts when a term of leadership begins here, and is stopped before
-//! another one begins. It also starts anew when a setting of the cluster changes.
+//! another one begins. A group of tasks also starts anew when a setting changes that it uses.
 //!
 //! ```text
 //!   readings, slots, audit log   to the database                                    the crate writer
@@ -40,6 +40,7 @@ use base::clock::cluster_time_known;
 use base::config::Config;
 use base::metrics::Metrics;
 use cluster::{Cluster, Leadership};
+use futures::future::join_all;
 use message_codes::coded;
 use plant_state::level::FeatureLevel;
 use status::leader_status::LeaderStatus;
@@ -48,8 +49,38 @@ use status::source::StatusSource;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
-/// Before the leader's tasks are started again.
+use crate::task_settings::TaskSettings;
+
+/// Before a group of tasks is started again.
 const RESTART_PAUSE: Duration = Duration::from_millis(200);
+
+/// Tasks that start and end together. A start of the database's tasks holds up the readings for seconds, and one of the letters' can
+/// repeat a message, so a setting that they do not use leaves them running.
+#[derive(Debug, Clone, Copy)]
+enum Group {
+    Database,
+    Alarms,
+    Letters,
+    Outlets,
+    Nodes,
+}
+
+impl Group {
+    const ALL: [Self; 5] = [Self::Database, Self::Alarms, Self::Letters, Self::Outlets, Self::Nodes];
+
+    /// Returns what the keys of its settings begin with.
+    fn settings(self) -> Vec<&'static str> {
+        const OF_READINGS: &[&str] = &["mysql.", "ledger.", "archive.", "sanity."];
+        let own: &[&str] = match self {
+            Self::Database => &["backfill."],
+            Self::Alarms => &["alarms."],
+            Self::Letters => &["mail."],
+            Self::Outlets => &["certificates."],
+            Self::Nodes => &[""],
+        };
+        [OF_READINGS, own].concat()
+    }
+}
 
 /// Starts and stops the leader's tasks.
 #[derive(Debug)]
@@ -78,42 +109,46 @@ impl Leader {
         }
     }
 
-    /// Runs the tasks of one term. When one of them ends by itself all are started again: without it nothing would move.
+    /// Runs the tasks of one term.
     async fn lead(&self, term: Leadership, stop: &CancellationToken) {
         let mut leadership = self.cluster.leadership();
         let (node, number) = (self.cluster.node(), term.term);
         let coded = coded!(event::LeaderElected { node, term: number });
         self.leader_status.event(coded, format!("node {node} leads in term {number}"));
-        tokio::select! {
-            () = stop.cancelled() => return,
-            _ = leadership.wait_for(|next| *next != term) => return,
-            () = self.prepare() => {}
-        }
-        loop {
-            let Some(config) = stop.run_until_cancelled(self.cluster.current_settings()).await else { return };
+        let end = stop.child_token();
+        let work = async {
+            if end.run_until_cancelled(self.prepare()).await.is_some() {
+                let marks = MeterMarks::begin();
+                join_all(Group::ALL.map(|group| self.run_group(group, &marks, &end))).await;
+            }
+        };
+        let watch_term = async {
+            end.run_until_cancelled(leadership.wait_for(|next| *next != term)).await;
+            end.cancel();
+        };
+        tokio::join!(biased; watch_term, work);
+    }
+
+    /// Runs the tasks of `group` until `stop`. When one of them ends by itself all are started again: without it nothing would move.
+    async fn run_group(&self, group: Group, marks: &MeterMarks, stop: &CancellationToken) {
+        let prefixes = group.settings();
+        while let Some(settings) = stop.run_until_cancelled(TaskSettings::current(&self.cluster)).await {
             let end = stop.child_token();
-            let mut tasks = self.start_tasks(&config, &end);
-            let mut have_settings_changed = false;
+            let mut tasks = self.start_tasks(group, &settings.config, marks, &end);
             // In this order: tasks that were told to end do not end by themselves.
             let ended = tokio::select! {
                 biased;
                 () = stop.cancelled() => None,
-                _ = leadership.wait_for(|next| *next != term) => None,
-                _ = self.cluster.settings().changed(&config, &[""]) => {
-                    have_settings_changed = true;
-                    None
-                }
+                () = settings.changed(&self.cluster, &prefixes) => None,
                 ended = tasks.join_next() => ended,
             };
             end.cancel();
             while tasks.join_next().await.is_some() {}
-            if have_settings_changed {
-                continue;
+            if let Some(ended) = ended {
+                let reason = ended.err().map_or_else(|| "it returned".to_owned(), |error| error.to_string());
+                tracing::error!(?group, reason, "a task of the leader ended by itself: its group is started again");
+                tokio::time::sleep(RESTART_PAUSE).await;
             }
-            let Some(ended) = ended else { return };
-            let reason = ended.err().map_or_else(|| "it returned".to_owned(), |error| error.to_string());
-            tracing::error!(reason, "a task of the leader ended by itself: all are started again");
-            tokio::time::sleep(RESTART_PAUSE).await;
         }
     }
 
@@ -128,37 +163,65 @@ impl Leader {
         }
     }
 
-    fn start_tasks(&self, settings: &Arc<Config>, stop: &CancellationToken) -> JoinSet<()> {
+    fn start_tasks(
+        &self,
+        group: Group,
+        settings: &Arc<Config>,
+        marks: &MeterMarks,
+        stop: &CancellationToken,
+    ) -> JoinSet<()> {
         let (cluster, status) = (|| self.cluster.clone(), || self.leader_status.clone());
         let (config, stop) = (|| Arc::clone(settings), || stop.clone());
         let mut tasks = JoinSet::new();
-        let (marks, archived) = (MeterMarks::begin(), Arc::new(tokio::sync::Notify::new()));
-        let writer = writer::Writer { cluster: cluster(), status: status(), config: config(), stop: stop() };
-        writer.start(&mut tasks, self.metrics.clone(), marks.clone(), Arc::clone(&archived), &self.flushes);
-        let (leader_status, source) = (status(), self.status.clone());
-        tasks.spawn(
-            AlarmUpdater { cluster: cluster(), leader_status, config: config(), status: source, marks }.run(stop()),
-        );
-        tasks.spawn(RuleWatcher { cluster: cluster(), leader_status: status(), config: config() }.run(stop()));
-        tasks.spawn(command_expiry::run(cluster(), settings.commands.deadline_max, stop()));
-        tasks.spawn(inventory::Comparison::new(cluster(), status(), config()).run(archived, stop()));
-        tasks.spawn(gateways::run(cluster(), status(), settings.ledger.every, stop()));
-        let (leader_status, intake) = (status(), self.intake.clone());
-        tasks.spawn(
-            kept_telegrams::KeptTelegrams { cluster: cluster(), leader_status, config: config(), intake }.run(stop()),
-        );
-        tasks.spawn(undelivered::run(cluster(), stop()));
-        tasks.spawn(HeatAnalyser::new(cluster(), status(), config()).run(stop()));
-        let plant = delivery::Plant { cluster: cluster(), config: config() };
-        tasks.spawn(delivery::InformationScheduler { plant: plant.clone(), leader_status: status() }.run(stop()));
-        tasks.spawn(delivery::watch_holders(plant.clone(), status(), stop()));
-        tasks.spawn(delivery::Sender::new(plant, status()).run(stop()));
-        tasks.spawn(feed::outlets::run(cluster(), status(), config(), stop()));
-        tasks.spawn(assigner::Assigner::new(cluster(), status(), config()).run(stop()));
-        tasks.spawn(membership::Membership::new(cluster(), status(), config()).run(stop()));
-        tasks.spawn(fleet::run(cluster(), status(), config(), stop()));
-        tasks.spawn(feature_level::run(cluster(), status(), settings.lease.dead_after, stop()));
-        tasks.spawn(leadership_transfer::run(cluster(), status(), config(), stop()));
+        match group {
+            Group::Database => {
+                let archived = Arc::new(tokio::sync::Notify::new());
+                let writer = writer::Writer { cluster: cluster(), status: status(), config: config(), stop: stop() };
+                writer.start(&mut tasks, self.metrics.clone(), marks.clone(), Arc::clone(&archived), &self.flushes);
+                tasks.spawn(RuleWatcher { cluster: cluster(), leader_status: status(), config: config() }.run(stop()));
+                tasks.spawn(inventory::Comparison::new(cluster(), status(), config()).run(archived, stop()));
+                tasks.spawn(gateways::run(cluster(), status(), settings.ledger.every, stop()));
+                let intake = self.intake.clone();
+                let kept = kept_telegrams::KeptTelegrams {
+                    cluster: cluster(),
+                    leader_status: status(),
+                    config: config(),
+                    intake,
+                };
+                tasks.spawn(kept.run(stop()));
+                tasks.spawn(undelivered::run(cluster(), stop()));
+                tasks.spawn(HeatAnalyser::new(cluster(), status(), config()).run(stop()));
+            }
+            Group::Alarms => {
+                let updater = AlarmUpdater {
+                    cluster: cluster(),
+                    leader_status: status(),
+                    config: config(),
+                    status: self.status.clone(),
+                    marks: marks.clone(),
+                };
+                tasks.spawn(updater.run(stop()));
+            }
+            Group::Letters => {
+                let plant = delivery::Plant { cluster: cluster(), config: config() };
+                tasks.spawn(
+                    delivery::InformationScheduler { plant: plant.clone(), leader_status: status() }.run(stop()),
+                );
+                tasks.spawn(delivery::watch_holders(plant.clone(), status(), stop()));
+                tasks.spawn(delivery::Sender::new(plant, status()).run(stop()));
+            }
+            Group::Outlets => {
+                tasks.spawn(feed::outlets::run(cluster(), status(), config(), stop()));
+            }
+            Group::Nodes => {
+                tasks.spawn(command_expiry::run(cluster(), settings.commands.deadline_max, stop()));
+                tasks.spawn(assigner::Assigner::new(cluster(), status(), config()).run(stop()));
+                tasks.spawn(membership::Membership::new(cluster(), status(), config()).run(stop()));
+                tasks.spawn(fleet::run(cluster(), status(), config(), stop()));
+                tasks.spawn(feature_level::run(cluster(), status(), settings.lease.dead_after, stop()));
+                tasks.spawn(leadership_transfer::run(cluster(), status(), config(), stop()));
+            }
+        }
         tasks
     }
 }

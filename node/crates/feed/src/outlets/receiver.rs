@@ -1,5 +1,7 @@
 //! The three kinds of receiver.
 
+use std::path::PathBuf;
+
 use base::config::Config;
 use jiff::tz::TimeZone;
 use plant_state::outlets::OutletSettings;
@@ -24,11 +26,17 @@ impl Receiver {
         if settings.secrets.is_none() {
             return Err("its URL and secret were not in the backup, which was not encrypted: set both again".to_owned());
         }
+        let file = |path: PathBuf| config.certificate_file(&path);
         Ok(match Target::of(settings).map_err(|wrong| wrong.text)? {
-            Target::Webhook { url, secret, headers } => {
-                Self::Webhook(Box::new(Webhook::new(url, secret, headers, authority_path(settings).as_deref())?))
-            }
-            Target::Broker { broker, topic } => {
+            Target::Webhook { url, secret, headers } => Self::Webhook(Box::new(Webhook::new(
+                url,
+                secret,
+                headers,
+                authority_path(settings).map(file).as_deref(),
+            )?)),
+            Target::Broker { mut broker, topic } => {
+                broker.authority_file = broker.authority_file.map(file);
+                broker.certificate_file = broker.certificate_file.map(file);
                 let home_assistant =
                     settings.home_assistant.then(|| HomeAssistant::new(feed.clone(), outlet, settings, &topic, config));
                 Self::Broker(Box::new(Broker::new(broker, topic, home_assistant)))

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use api_messages::admin as api;
+use base::config::Config;
 use message_codes::coded;
 use message_codes::{Message, escaped};
 use mqtt::Login;
@@ -66,6 +67,7 @@ pub fn changed(
     given: api::OutletSettings,
     selector: Option<Selector>,
     registry: &Registry,
+    config: &Config,
 ) -> Result<OutletSettings, Message> {
     for (setting, text) in [("url", &given.url), ("secret", &given.secret), ("headers", &given.headers)] {
         check_size(setting, text.as_ref().map_or(0, String::len), TEXT_BYTES_MAX)?;
@@ -95,13 +97,15 @@ pub fn changed(
         Target::Webhook { url, .. } => settings.receiver = url.origin().ascii_serialization(),
         Target::Broker { broker, .. } => {
             if let Some(path) = &broker.certificate_file {
-                Encryption::new(None, Some(path)).map_err(|error| unusable(path, &error))?;
+                Encryption::new(None, Some(&config.certificate_file(path)))
+                    .map_err(|error| unusable_file(path, &error))?;
             }
         }
         Target::Folder(path) => drop(std::fs::read_dir(&path).map_err(|error| unusable(&path, &error))?),
     }
     if let Some(path) = authority_path(&settings) {
-        security::tls::to_services(Some(&path)).map_err(|error| unusable(&path, &error))?;
+        security::tls::to_services(Some(&config.certificate_file(&path)))
+            .map_err(|error| unusable_file(&path, &error))?;
     }
     check_home_assistant(&settings, registry)?;
     Ok(settings)
@@ -170,6 +174,19 @@ fn check_size(setting: &str, value: usize, most: usize) -> Result<(), Message> {
 
 fn unusable(path: &Path, error: &dyn std::fmt::Display) -> Message {
     coded!(error::OutletPathUnusable { path: path.display(), error })
+}
+
+fn unusable_file(path: &Path, error: &dyn std::fmt::Display) -> Message {
+    coded!(error::OutletCertificateUnusable { path: path.display(), error })
+}
+
+/// Returns the paths of an outlet's CA file and client certificate.
+pub fn files(settings: &OutletSettings) -> impl Iterator<Item = PathBuf> + use<> {
+    let certificate = match Target::of(settings) {
+        Ok(Target::Broker { broker, .. }) => broker.certificate_file,
+        _ => None,
+    };
+    authority_path(settings).into_iter().chain(certificate)
 }
 
 fn check_home_assistant(settings: &OutletSettings, registry: &Registry) -> Result<(), Message> {
@@ -245,7 +262,7 @@ mod tests {
     }
 
     fn new(given: api::OutletSettings) -> Result<OutletSettings, Message> {
-        changed(None, given, None, &Registry::default())
+        changed(None, given, None, &Registry::default(), &Config::default())
     }
 
     #[test]
@@ -259,7 +276,7 @@ mod tests {
             ("mqtt://me:s3cret@host", Some("x"), "outlet-login-wrong"),
             ("mqtt://me@host?certificate=/client.pem", None, "outlet-option-wrong"),
             ("mqtts://me@host?password=s3cret", None, "outlet-option-wrong"),
-            ("mqtts://me@host?certificate=/no/such.pem", None, "outlet-path-unusable"),
+            ("mqtts://me@host?certificate=/no/such.pem", None, "outlet-certificate-unusable"),
             ("mqtt://host", Some("s3cret"), "outlet-login-wrong"),
             ("mqtt://host/a/+/b", None, "outlet-topic-wrong"),
             ("file:///no/such/folder", None, "outlet-path-unusable"),
@@ -273,7 +290,8 @@ mod tests {
     fn a_change_keeps_the_secret_unless_it_changes_the_kind_of_receiver() {
         let webhook = new(given("https://me:pass@erp.example.com/s3cret?key=1", Some("sesame"))).expect("valid");
         assert_eq!(webhook.receiver, "https://erp.example.com");
-        let change = |given| changed(Some(&webhook), given, None, &Registry::default()).expect("valid");
+        let change =
+            |given| changed(Some(&webhook), given, None, &Registry::default(), &Config::default()).expect("valid");
         let slower = change(api::OutletSettings { interval_s: Some(5), ..Default::default() });
         assert_eq!(slower, OutletSettings { interval_s: 5, ..webhook.clone() });
         assert_eq!(change(given("mqtt://broker", None)).secrets.expect("valid").secret, None);
@@ -283,7 +301,7 @@ mod tests {
     fn a_password_is_forgotten_when_its_user_its_broker_or_the_trust_in_that_changes() {
         let outlet = new(given("mqtts://me@a/heat", Some("sesame"))).expect("valid");
         let is_kept = |before: &OutletSettings, given| {
-            changed(Some(before), given, None, &Registry::default())
+            changed(Some(before), given, None, &Registry::default(), &Config::default())
                 .expect("valid")
                 .secrets
                 .expect("valid")
@@ -312,7 +330,11 @@ mod tests {
             ("https://erp/a", &b"Bearer s3cret&=#"[..])
         );
         assert_eq!(webhook.receiver, "https://erp");
-        let names = |given| header_names(&changed(Some(&webhook), given, None, &Registry::default()).expect("valid"));
+        let names = |given| {
+            header_names(
+                &changed(Some(&webhook), given, None, &Registry::default(), &Config::default()).expect("valid"),
+            )
+        };
         assert_eq!(names(api::OutletSettings::default()), ["authorization", "x-plant"]);
         assert_eq!(names(given("https://erp/a", None)).len(), 2);
         for change in [given("https://erp/b", None), given("http://erp/a", None), with("https://erp/a", "")] {

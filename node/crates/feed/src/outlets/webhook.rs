@@ -35,7 +35,11 @@ impl Webhook {
         authority_file: Option<&Path>,
     ) -> Result<Self, String> {
         let client = HttpClient::plain(authority_file, RESPONSE_LIMIT);
-        let client = client.map_err(|error| format!("{error}: provide the outlet's authority file on every node"))?;
+        let client = client.map_err(|error| {
+            format!(
+                "{error}: give the cluster the outlet's authority file with `hearth config set certificates.PATH=FILE`"
+            )
+        })?;
         Ok(Self { client, url, secret, headers, page_size: PageSize::down_to(READINGS_MIN) })
     }
 

@@ -26,14 +26,18 @@ impl ListeningTask {
             let password = state.radio.passwords.get(&self.held.line).cloned();
             let client_id = client_id(&state.membership.cluster_id, self.held.line.0, topic);
             drop(state);
+            let config = self.context.settings.get();
+            let file = |path: &String| config.certificate_file(Path::new(path));
+            let authority = listener.authority.as_ref().map(file);
+            let certificate = listener.certificate.as_ref().map(file);
             let started = Instant::now();
             let subscriber = Subscriber {
                 broker,
                 topic,
                 client_id: &client_id,
                 password: password.as_ref().map(|it| it.text.as_str()),
-                authority: listener.authority.as_deref().map(Path::new),
-                certificate: listener.certificate.as_deref().map(Path::new),
+                authority: authority.as_deref(),
+                certificate: certificate.as_deref(),
             };
             let Err(error) = self.follow(subscriber, link).await;
             let code = if let BrokerError::Io(error) = &error { channel_code(error) } else { "broker-refuses" };

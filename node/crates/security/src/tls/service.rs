@@ -79,7 +79,7 @@ fn read_certified_key(path: &Path) -> Result<CertifiedKey, TlsError> {
     let thing = format!("the client certificate {}", path.display());
     let wrong = |reason: String| TlsError::unusable(&thing, reason);
     let text = base::encoding::read_file(path);
-    let text = text.map_err(|error| wrong(format!("{error}: put it on every node, readable by hearth's user")))?;
+    let text = text.map_err(|error| wrong(format!("{error}: give it to the cluster with `hearth config set`")))?;
     let chain = read_certificates(&thing, &text)?;
     let key = PrivateKeyDer::from_pem_slice(text.as_bytes());
     let key = key.map_err(|_| wrong("holds no private key: append the key to it, without a passphrase".to_owned()))?;

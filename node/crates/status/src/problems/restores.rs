@@ -53,8 +53,8 @@ fn restored(restores: &Restores) -> Option<Problem> {
             "the cluster was restored to {state} at {}: later changes may be lost, and older residents' links are suspended",
             utc_text(restore.at.0)
         ),
-        "redo what was done since: erasures; revocations of links, users, tokens and passwords; new radio keys; billing data. Find out \
-         which runs were issued and mailed. Then run `hearth database acknowledge` with --keep-links or --revoke-links",
+        "redo what was done since: erasures; revocations of links, users, tokens and passwords; new radio keys; billing data; settings, \
+         whose retentions delete nothing meanwhile. Find out which runs were issued and mailed. Then run `hearth database acknowledge` with --keep-links or --revoke-links",
     ))
 }
 
