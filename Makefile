@@ -162,8 +162,8 @@ console-check: console-modules ## the tests of the web console, and whether node
 console-browser: console-modules build-tests ## the web console in a real browser, on a real cluster (about 15 minutes)
 	$(IN_MEMORY) $(SKIP) run "all browser tests" mariadb chromium letters -- npm --prefix node/console run --silent test:browser -- $(FILES)
 
-# The browser tests that go through every page and every tutorial.
-PAGE_TESTS = browser/console.test.ts browser/tutorials.test.ts
+# The browser tests that go through every page, every tutorial, and a cluster that grows.
+PAGE_TESTS = browser/console.test.ts browser/tutorials.test.ts browser/one-place.test.ts
 
 .PHONY: browser-work
 browser-work:

@@ -4,7 +4,7 @@ use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use api_messages::admin::{LineSpec, MeterSpec, StatusReply};
+use api_messages::admin::{LineSpec, MeterSpec, Problem, StatusReply};
 use chaos::clock::Stamp;
 use chaos::judge;
 use chaos::programs::{CONTEXTS_VARIABLE, Cluster};
@@ -16,6 +16,12 @@ use tokio::process::Command;
 const PATIENCE: Duration = Duration::from_secs(120);
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 const SETTINGS: &str = "\n[assigner]\nimbalance_for = \"500ms\"\n[alarms]\nopen_after = \"2s\"\n";
+/// In what the nodes' files differ. Those of the chaos suite agree.
+const OWN_SETTINGS: [&str; 3] = [
+    "[ledger]\nkeep = '400days'\n",
+    "repeat_every = '10m'\n[ledger]\nkeep = '800days'\n",
+    "[ledger]\nkeep = '500days'\n",
+];
 const NODES: [&str; 3] = ["node-1", "node-2", "node-3"];
 const METERS: u32 = 90;
 
@@ -28,7 +34,7 @@ struct Upgrade {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "make test-upgrade builds the release that it needs"]
-async fn a_rolling_upgrade_with_an_alarm_and_a_rollback_misses_no_slot() {
+async fn a_rolling_upgrade_with_an_alarm_a_rollback_and_differing_files_misses_no_slot() {
     let old = PathBuf::from(std::env::var_os("HEARTH_RELEASED").expect("HEARTH_RELEASED names the old program"));
     let new = crate::support::hearth().expect("hearth is built");
     let dir = tempfile::tempdir().unwrap().keep();
@@ -55,6 +61,12 @@ async fn a_rolling_upgrade_with_an_alarm_and_a_rollback_misses_no_slot() {
     upgrade.restart("node-3", &new).await;
     upgrade.until("the new feature level", has_level_of_all_nodes).await;
     upgrade.commit_everywhere("after-the-upgrade").await;
+    let is_conflict = |problem: &Problem| {
+        problem.code == "settings-conflict" && problem.what.contains("alarms.repeat_every, ledger.keep")
+    };
+    upgrade.until("the files' conflict", |status| status.problems.iter().any(is_conflict)).await;
+    assert_eq!(upgrade.client(&new, &["config", "get", "ledger.keep"]).await.unwrap(), b"800days\n");
+    assert_eq!(upgrade.client(&new, &["config", "get", "alarms.repeat_every"]).await.unwrap(), b"10m\n");
 
     let site = upgrade.site;
     let sql = format!(
@@ -80,8 +92,12 @@ impl Upgrade {
         let installed = dir.join("hearth");
         std::os::unix::fs::symlink(old, &installed).unwrap();
         let setup = Setup { hearth: installed.clone(), dir: dir.to_owned(), seed: 1 };
-        let plan =
-            SitePlan { nodes: vec![SETTINGS.to_owned(); 3], meters: METERS, interval_s: 10, ..SitePlan::default() };
+        let plan = SitePlan {
+            nodes: OWN_SETTINGS.map(|own| SETTINGS.to_owned() + own).into(),
+            meters: METERS,
+            interval_s: 10,
+            ..SitePlan::default()
+        };
         Self { site: Site::start(&setup, &plan).await.unwrap(), installed, old: old.to_owned() }
     }
 
@@ -142,7 +158,11 @@ impl Upgrade {
 
     /// What the command line of the old release prints, if it succeeds.
     async fn old_client(&self, args: &[&str]) -> Option<Vec<u8>> {
-        let mut command = Command::new(&self.old);
+        self.client(&self.old, args).await
+    }
+
+    async fn client(&self, program: &Path, args: &[&str]) -> Option<Vec<u8>> {
+        let mut command = Command::new(program);
         let output = command.args(args).env(CONTEXTS_VARIABLE, self.site.cluster.contexts()).output().await.unwrap();
         eprint!("{}", String::from_utf8_lossy(&output.stderr));
         output.status.success().then_some(output.stdout)

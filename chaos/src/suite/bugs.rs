@@ -42,6 +42,7 @@ pub const BUGS: &[Bug] = &[
     bug("ack-before-commit", "stored-once", DATABASE),
     bug("push-ack-before-sync", "pushed-once", &[Kill]),
     bug("checksum-ignored", "true-values", &[GarbledReplies]),
+    bug("profile-change-ignored", "profile-in-force", &[Kill]),
     bug("missed-not-recorded", "slots-accounted", &[Kill, PowerLossAll]),
     bug("counts-not-outdated", "true-counts", &[Kill]),
     bug("feed-skips-late", "whole-feed", &[Kill]),

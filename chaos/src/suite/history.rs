@@ -129,6 +129,29 @@ pub struct History {
     /// The alarms of rules that are open at the end; `None` if they could not be listed.
     #[serde(default)]
     pub rule_alarms: Option<Vec<RuleAlarm>>,
+    #[serde(default)]
+    pub profiles: Profiles,
+}
+
+/// The meter whose profile changes. Each version multiplies its energy by another scale.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct Profiles {
+    /// By scale, from the call that added it to the answer. One without an answer may take effect at any later time.
+    pub changes: BTreeMap<u32, Span>,
+    /// By when they were heard.
+    pub telegrams: BTreeMap<Ms, ScaledTelegram>,
+    /// The meter's rows at the end.
+    pub rows: Vec<Row>,
+}
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct ScaledTelegram {
+    pub node: String,
+    pub watt_hours: u32,
+    /// The scale that was in force by a linearizable read on that node, just before; `None` if the node could not tell.
+    pub scale: Option<u32>,
+    /// From that read to the receipt. Without a receipt it has no end.
+    pub span: Span,
 }
 
 /// A record that a node has offered to its spool.

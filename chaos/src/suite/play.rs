@@ -14,7 +14,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::fault::Need;
 use super::history::{History, Ms, PlayedEpisode, Span, now};
-use super::radio_plant::{self, BACKLOG_METER, EAST, MAST, SOURCE};
+use super::radio_plant::{self, BACKLOG_METER, EAST, MAST, SCALED_METER, SOURCE};
 use super::retry::retry;
 use super::schedule::{Schedule, Step};
 use super::testbed::{PATIENCE, Programs, Testbed};
@@ -186,11 +186,14 @@ async fn until_closed(bed: &Testbed, ended: Ms) -> Result<()> {
     .await
 }
 
+/// The meters that have a promise of their own.
+const JUDGED_APART: [&str; 2] = [BACKLOG_METER, SCALED_METER];
+
 fn read_acceptance_logs(bed: &Testbed) -> Result<()> {
     let names = bed.recorder.with(|history| history.meter_rows.iter().cloned().collect());
     for server in &bed.servers {
         let entries = acceptance_log::read(&bed.dir, server.number, &names)?;
-        let entries = entries.into_iter().filter(|entry| entry.row.meter != BACKLOG_METER);
+        let entries = entries.into_iter().filter(|entry| !JUDGED_APART.contains(&entry.row.meter.as_str()));
         bed.recorder.with(|history| history.spooled.extend(entries));
     }
     Ok(())
@@ -200,9 +203,10 @@ async fn read_tables(bed: &Testbed) -> Result<()> {
     let database = &bed.database;
     let horizon = horizon(bed).await?;
     let mut tables = judge::database::read(&database.url().await).await?;
-    tables.rows.retain(|row| row.meter != BACKLOG_METER);
-    tables.missed.retain(|row| row.meter != BACKLOG_METER);
-    tables.schedules.duties.remove(BACKLOG_METER);
+    let scaled = tables.rows.iter().filter(|row| row.meter == SCALED_METER).cloned().collect();
+    tables.rows.retain(|row| !JUDGED_APART.contains(&row.meter.as_str()));
+    tables.missed.retain(|row| !JUDGED_APART.contains(&row.meter.as_str()));
+    tables.schedules.duties.retain(|meter, _| !JUDGED_APART.contains(&meter.as_str()));
     let meters = database.query("SELECT meter_id, name FROM meter").await?;
     let commands = database.query("SELECT command_id, idempotency_key FROM command").await?;
     let audit = database.query("SELECT what FROM audit WHERE is_done").await?;
@@ -216,6 +220,7 @@ async fn read_tables(bed: &Testbed) -> Result<()> {
         for (meter, slot, at) in closed {
             history.closed.entry(meter).or_default().insert(slot, at);
         }
+        history.profiles.rows = scaled;
         (history.horizon, history.tables) = (horizon, tables);
         (history.meter_rows, history.command_rows, history.audit_rows) = (meters, commands, audit);
     });

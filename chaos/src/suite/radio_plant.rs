@@ -26,6 +26,10 @@ pub const MAST: &str = "mast";
 pub const BACKLOG_METER: &str = "backlog";
 pub const BACKLOG_INTERVAL_S: u32 = 300;
 
+/// The meter whose profile changes throughout the run. It is none of [`meters`], and its profile has the same name.
+pub const SCALED_METER: &str = "scaled";
+const SCALED_INTERVAL_S: u32 = 2;
+
 /// From one telegram of a meter to its next.
 pub const TRANSMIT_EVERY: Ms = 1_500;
 const INTERVAL_S: u32 = 4;
@@ -60,14 +64,40 @@ pub fn source(seed: u64) -> Source {
         ..meter.transmitter(seed).spec(&meter.name, SOURCE, INTERVAL_S)
     };
     let backlog = backlog_transmitter(seed);
-    let keys = meters.iter().map(|meter| meter.transmitter(seed).key()).chain([backlog.key()]).collect();
-    let meters = meters.iter().map(spec).chain([backlog.spec(BACKLOG_METER, SOURCE, BACKLOG_INTERVAL_S)]).collect();
+    let scaled = scaled_transmitter(seed);
+    let others = [
+        backlog.spec(BACKLOG_METER, SOURCE, BACKLOG_INTERVAL_S),
+        MeterSpec { profile: SCALED_METER.to_owned(), ..scaled.spec(SCALED_METER, SOURCE, SCALED_INTERVAL_S) },
+    ];
+    let keys = meters.iter().map(|meter| meter.transmitter(seed).key()).chain([backlog.key(), scaled.key()]).collect();
+    let meters = meters.iter().map(spec).chain(others).collect();
     Source { name: SOURCE, meters, keys }
 }
 
 /// An odd serial number gives it a counter that does not wrap.
 pub fn backlog_transmitter(seed: u64) -> Transmitter {
     Transmitter::new(seed, FIRST_SERIAL + 999, HEAT)
+}
+
+pub fn scaled_transmitter(seed: u64) -> Transmitter {
+    Transmitter::new(seed, FIRST_SERIAL + 997, HEAT)
+}
+
+/// Returns the text of the profile of [`SCALED_METER`] that multiplies its energy by `scale`. The folder of the nodes has that of 1.
+pub fn scaled_profile(scale: u32) -> String {
+    format!(
+        r#"name = "{SCALED_METER}"
+dialect = "mbus"
+source = "invented"
+column = [{{ quantity = "energy", record = "energy", scale = "{scale}" }}]
+
+[[golden]]
+action = "read-now"
+telegrams = [["1040014116", "E5"], ["107B017C16", "68151568080172010000003A630104000000000406010000002916"]]
+values = {{ energy = {} }}
+"#,
+        u64::from(scale) * 3_600_000
+    )
 }
 
 impl RadioMeter {

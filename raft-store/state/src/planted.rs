@@ -59,6 +59,8 @@ bugs! {
     EarlyDeletion = "early-deletion",
     /// A node keeps accepting a token that it has once accepted.
     RevocationCached = "revocation-cached",
+    /// A node keeps the profiles that it has first taken from the cluster.
+    ProfileChangeIgnored = "profile-change-ignored",
     /// A billing run is issued although it shares days with an issued one.
     BillOverlap = "bill-overlap",
     /// A run neither carries what an issued one has charged wrongly, nor asks for a correction.

@@ -15,6 +15,7 @@ mod healing;
 mod intervals;
 mod linearizability;
 mod losses;
+mod profiles;
 mod pushed;
 #[cfg(test)]
 mod radio_tests;
@@ -59,11 +60,12 @@ const fn timed(name: &'static str, claim: &'static str, check: fn(&Evidence, &mu
 }
 
 /// Those of the guarantees page, in its order, and then the others.
-pub const PROMISES: [Promise; 24] = [
+pub const PROMISES: [Promise; 25] = [
     safety("one-sender", "Only one node transmits on a line at a time", sender::check),
     safety("stored-once", "Every accepted reading is stored exactly once", stored::check),
     safety("pushed-once", "The slot of an acknowledged message has one reading, and no later one", pushed::check),
     safety("true-values", "Every stored value is what that meter said in that slot", values::check),
+    safety("profile-in-force", "Every reading equals what the profile in force gives", profiles::check),
     safety("slots-accounted", "Every due slot has a reading, or is missed with a reason", slots::check),
     safety("true-counts", "Every stored count equals its source, or is marked as outdated", counts::check),
     safety(

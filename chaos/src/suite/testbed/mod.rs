@@ -20,7 +20,7 @@ pub use server::{Machine, Server};
 use super::fault::{Fault, Need};
 use super::history::Recorder;
 use super::schedule::{Role, Schedule};
-use super::{acceptance_log, plant};
+use super::{acceptance_log, plant, radio_plant};
 use crate::field::config::Config;
 use crate::field::{Field, import};
 use crate::programs::network::{self, Network};
@@ -98,6 +98,7 @@ impl Testbed {
             std::fs::create_dir_all(folder).with_context(|| folder.display().to_string())?;
         }
         std::fs::write(profiles.join("double.toml"), include_str!("../double.toml"))?;
+        std::fs::write(profiles.join("scaled.toml"), radio_plant::scaled_profile(1))?;
         if network.is_some() {
             // In memory, the speed of the machine's disk plays no part. libfaketime leaves files in /dev/shm when it is killed.
             for folder in [&volatile, Path::new("/dev/shm")] {

@@ -5,6 +5,7 @@ mod archive;
 mod backlog;
 mod billing;
 mod commands;
+mod configuration;
 mod feed;
 mod imports;
 mod radio;
@@ -100,5 +101,8 @@ pub async fn run(bed: &Testbed, length: Duration, prepared: &Prepared, stop: &Ca
         residents::run(client(10, 0), length),
         backlog::run(client(11, 0), prepared.past, &prepared.token, length),
         feed::run(client(12, 0), &prepared.followers),
+        configuration::change_settings(client(13, 0)),
+        configuration::change_profile(client(14, 0)),
+        configuration::deliver_telegrams(client(15, 0), &prepared.token),
     );
 }

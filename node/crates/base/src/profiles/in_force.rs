@@ -6,6 +6,7 @@ use imbl::OrdMap;
 use meter_protocols::profile::Catalogue;
 use metering_model::meter::NodeId;
 use plant_state::State;
+use plant_state::planted::Bug;
 use plant_state::profiles::Profile;
 
 /// Stands in place of a file's path for the profiles of the cluster.
@@ -38,7 +39,8 @@ impl ProfilesInForce {
             return self.folder.clone();
         }
         let mut parsed = self.parsed.lock().unwrap_or_else(PoisonError::into_inner);
-        if !parsed.profiles.ptr_eq(&state.profiles.all) {
+        let is_ignored = Bug::ProfileChangeIgnored.is_planted() && !parsed.profiles.is_empty();
+        if !parsed.profiles.ptr_eq(&state.profiles.all) && !is_ignored {
             parsed.catalogue = catalogue_of(state.profiles.texts_on(self.node).map(|(_, text)| text));
             parsed.profiles = state.profiles.all.clone();
         }
