@@ -41,7 +41,7 @@ fn no_file_lifts_a_rule_for_closing_valves_and_none_sets_one_after_the_takeover(
     let setting = |state: &State| state.settings.values.0.get("commands.second_person_to_close").cloned();
     for last in [change(1, Some(2)), Entry::RemoveNode { node: NodeId(2) }] {
         let mut state = small_cluster();
-        all(&mut state, [demand(Some(1), on), raise_to(FeatureLevel::V9), change(0, Some(1)), last]);
+        all(&mut state, [raise_to(FeatureLevel::V9), demand(Some(1), on), change(0, Some(1)), last]);
         assert_eq!((state.valve_rules.in_force(), setting(&state).as_deref()), (on, Some("true")));
         let revision = state.settings.revision;
         all(&mut state, [demand(None, Demands::default()), demand(Some(1), on)]);
