@@ -108,7 +108,7 @@ async fn a_full_disk_is_foretold_and_a_cluster_without_its_archive_is_named_and_
     office.store(&[("jump", daily(0..=40, |day| day))]);
     office.sql("ANALYZE TABLE reading");
     office.node.start();
-    assert!(office.problem("archive-not-set").await.contains("archive.url"));
+    assert!(office.problem("archive-not-set").await.contains("archive.url is not set"));
     assert!(office.problem("database-disk-fills").await.contains("is full within a day"));
     let doctor = office.on_its_machine("doctor").expect_err("it finds a problem");
     assert!(doctor.contains("its disk is full in 0 days") && doctor.contains("archive.url"), "{doctor}");
